@@ -1,6 +1,6 @@
-/** What an account holds, proven by the validators instead of told by one node: a final header names the root of the state at some height, and the
- *  account's record leads up to it. SHA-256 and one BLS check. The layout of records and tree is that of L9 and L10 (ledger/SPEC.md), read here by
- *  itself. */
+/** Verifies an account's balance without trusting the node: a final header commits to a state root, and a Merkle proof links the
+ *  account's record to it. This costs SHA-256 and one BLS check. The layout of records and tree follows L9 and L10 (ledger/SPEC.md) and
+ *  is implemented here independently. */
 
 import "./codecs.ts";
 
@@ -12,8 +12,8 @@ import { type Leaf, type Proof, proofCodec, TREE_DEPTH } from "./account_proof_c
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 
-/** notCertified: the node shows no certificate, as in the first seconds after its start. wrongRoot: the record does not lead to the header's root.
- *  wrongKey, notAdjacent: it is another account's, or proves no absence. */
+/** notCertified: the node sent no certificate, as in the first seconds after its start. wrongRoot: the proof does not lead to the
+ *  header's root. wrongKey: the record is another account's. notAdjacent: the records do not prove absence. */
 export type AccountProofFlaw =
   | "notCertified"
   | "malformedHeader"
@@ -27,14 +27,15 @@ export type AccountProofFlaw =
 export type ProvenAccount =
   | {
       readonly ok: true;
-      /** What the account can spend after `header.executedHeight`; undefined: it was not open. Below zero when an issuer overdrew it. */
+      /** The spendable balance after `header.executedHeight`. Undefined if the account was not open, and negative for an issuer that has
+       *  issued. */
       readonly available: bigint | undefined;
-      /** Its time says how fresh this is: payments of later blocks, and of the last few before it, are not in it. */
+      /** Its time shows how fresh the balance is. Payments in later blocks, and in the last few before it, are not included. */
       readonly header: BlockHeader;
     }
   | { readonly ok: false; readonly reason: AccountProofFlaw };
 
-/** Bytes of a record at which its fields begin. */
+/** Byte offsets of a record's fields. */
 const AT = { asset: 32, next: 40, debitsPending: 64, debitsPosted: 80, creditsPosted: 112 } as const;
 
 /** `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
@@ -54,7 +55,8 @@ export function verifyAccount(
   return typeof found === "string" ? refuse(found) : { ok: true, available: found.available, header };
 }
 
-/** Presence is one record; absence the greatest smaller key, whose link leads to a greater one, shown too, or to the end. */
+/** One record proves presence. Absence is proven by the greatest smaller key, whose link leads to the end or to a greater key that is
+ *  included too. */
 function findAccount(
   [first, second]: readonly Leaf[],
   key: Uint8Array,
@@ -67,10 +69,10 @@ function findAccount(
   return second === undefined || compareToKey(second, key) > 0 ? { available: undefined } : "notAdjacent";
 }
 
-/** The record that a closed account left names itself as the next one, and stands for no key. */
+/** The record of a closed account links to itself and represents no key. */
 const isClosed = ({ slot, record }: Leaf): boolean => slot !== 0 && uint32At(record, AT.next) === slot;
 
-/** Keys in order: the bytes of the account id, then the number of the asset. Slot 0 is the head, before all keys. */
+/** Keys sort by account id, then by asset. Slot 0 is the head, which sorts before all keys. */
 function compareToKey({ slot, record }: Leaf, key: Uint8Array): number {
   return slot === 0 ? -1 : compareBytes(concatBytes([record.subarray(0, 32), bigEndian(uint32At(record, AT.asset))]), key);
 }
@@ -81,7 +83,8 @@ function availableIn(record: Uint8Array): bigint {
   return uint128At(record, AT.creditsPosted) - uint128At(record, AT.debitsPosted) - uint128At(record, AT.debitsPending);
 }
 
-/** From a record up to the root of the state: the smallest full tree, the list's limit, its length, the other tables. */
+/** Hashes a record up to the state root: through the smallest full tree, the padding to the list's limit, the length, and the other
+ *  tables. */
 function rootFrom({ slot, record, siblings }: Leaf, { count, stateSiblings }: Proof): Uint8Array {
   const part = (at: number): Uint8Array => hashPair(record.subarray(at, at + 32), record.subarray(at + 32, at + 64));
   let root = hashPair(part(0), part(64));

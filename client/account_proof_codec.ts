@@ -1,9 +1,9 @@
-/** The encoding of a proof about an account: one or two records of the state's tree, with what leads from them to its root. */
+/** The encoding of an account proof: one or two records of the state tree, with their Merkle paths. */
 
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 
 const RECORD_BYTES = 128;
-/** Levels of the tree of accounts. */
+/** The depth of the account tree. */
 export const TREE_DEPTH = 28;
 const STATE_SIBLINGS = 3;
 

@@ -149,7 +149,7 @@ function orderedStatusOf(json: unknown, reported: string): TransactionStatus | u
   const { height, code, codeName = `code ${code}`, operationCodes = [], advice } = response;
   if (code === undefined) return reported === "executed" ? undefined : { type: "ordered", height };
   const position = lanePosition.read(json);
-  // Only a builder brings a bundle, and only a builder pays.
+  // Only a builder's block has a bundle or a payment.
   if (position === undefined || (position.builder === null && (position.lane === "bundle" || position.paid > 0n))) return undefined;
   const operationCodeNames = operationCodes.map((each, index) => response.operationCodeNames?.[index] ?? `code ${each}`);
   const result = { code, codeName, operationCodes, operationCodeNames, ...(advice && { advice }) };

@@ -50,7 +50,7 @@ export interface RegisteredBuilder extends Omit<NonNullable<Infer<typeof builder
 export type BuilderReason = NonNullable<Infer<typeof builder>["reason"]>;
 
 export interface BuilderAnswer extends Omit<Infer<typeof builder>, "registered"> {
-  /** Undefined: the account is no builder, so no bundle that it is given reaches a block. */
+  /** Undefined if the account is not a registered builder, in which case its bundles reach no block. */
   readonly registered: RegisteredBuilder | undefined;
 }
 

@@ -1,6 +1,7 @@
-/** Bundles: open transactions that run in this order, all or none, for a tip to the builder that brings them. Private to that builder until
- *  their block is final (CL7 of SPEC.md), and signed for this group alone where the chain knows that (CL8). Names them as the builder does,
- *  and finds what no builder would take; whether they will run is the builder's simulation's business. */
+/** Bundles: open transactions that execute in order and atomically, for a tip to the builder that includes them. Only that builder sees
+ *  them until their block is final (CL7 of SPEC.md), and they are signed for this group alone if the chain supports that (CL8). This file
+ *  computes a bundle's id as the builder does and rejects what no builder would accept. Only the builder's simulation shows whether it
+ *  will execute. */
 
 import "./codecs.ts";
 
@@ -23,28 +24,27 @@ import { type PreparedTransaction, signedForGroup, type TransactionTerms } from 
 import { findOperationsError, isUnsigned, transfer } from "./operations.ts";
 
 export interface BundleContents {
-  /** At least one, of any senders; those of one sender in the order of their nonces. Let them expire at `to`: what is not signed for the
-   *  group can be sent alone by who gets hold of it. */
+  /** At least one, from any senders, with each sender's in nonce order. Let them expire at `to`: anybody who obtains a transaction that
+   *  is not signed for the group can submit it alone. */
   readonly transactions: readonly PreparedTransaction[];
-  /** Heights of the blocks that it may stand in, both included; from 1 on. */
+  /** The inclusive range of heights at which the bundle may be included. The lowest height is 1. */
   readonly from: Height;
   readonly to: Height;
-  /** The least that it brings the builder's fee recipient, its fees and its transfers to it together, in the smallest unit of the fee
-   *  asset. What brings less is left out. */
+  /** The minimum that the builder's fee recipient receives, fees and transfers together, in the smallest unit of the fee asset. A bundle
+   *  that pays less is left out. */
   readonly tip: bigint;
 }
 
-/** Ready to be submitted. Sending the same one again is safe: its name and its nonces let it run once. */
+/** A bundle that is ready to be submitted. Submitting it again is safe: its id and its nonces let it execute only once. */
 export interface PreparedBundle extends BundleContents {
   readonly id: BundleId;
-  /** The last height at which all of it can be ordered: `to`, or where the first of its transactions expires. */
+  /** The last height at which the whole bundle can be ordered: `to`, or the earliest expiry of its transactions. */
   readonly lastHeight: Height;
 }
 
-/** empty: it has no transaction. tooManyTransactions: more than any bundle holds; a builder may take fewer. oversize: more than the largest
- *  sealed bundle holds. notOpen: the transaction is sealed, or none. nonceOrder: of one sender, a nonce not above the one before.
- *  tipOutOfRange: not from 0 and below 2^128. heightOutOfRange: no height, or 0. rangeEmpty: the last height, or an expiry, is below the
- *  first height. */
+/** empty: no transactions. tooManyTransactions: above the protocol's limit; a builder's may be lower. oversize: does not fit the largest
+ *  sealed bundle. notOpen: a transaction is sealed or malformed. nonceOrder: a sender's nonces do not ascend. tipOutOfRange: negative, or
+ *  not below 2^128. heightOutOfRange: not a height, or 0. rangeEmpty: the last height, or an expiry, is below the first height. */
 export type BundleFlaw =
   | "empty"
   | "tooManyTransactions"
@@ -55,13 +55,13 @@ export type BundleFlaw =
   | "heightOutOfRange"
   | "rangeEmpty";
 
-/** `position`: of the transaction that the reason is about; undefined when it is about the bundle. */
+/** `position` is the index of the offending transaction, or undefined if the reason concerns the whole bundle. */
 export type PrepareBundleResult =
   | { readonly ok: true; readonly bundle: PreparedBundle }
   | { readonly ok: false; readonly reason: BundleFlaw; readonly position: number | undefined };
 
-/** CL8: what `signOpen` signed for any place is signed again for this group, so hashes are those of the result. `rules`: of the chain; left out: the
- *  newest that this program has heard of from a node, 1 if none. */
+/** CL8: transactions that `signOpen` signed without a group are signed again for this group, so take their hashes from the result.
+ *  `rules` is the chain's protocol version. It defaults to the newest that a node has reported to this program, or 1. */
 export function prepareBundle(given: BundleContents & { readonly rules?: ProtocolRules | undefined }): PrepareBundleResult {
   const { from, to, tip } = given;
   const flaw = findError(given);
@@ -82,8 +82,9 @@ export function prepareBundle(given: BundleContents & { readonly rules?: Protoco
   return { ok: true, bundle: { id, transactions, from, to, tip, lastHeight } };
 }
 
-/** Names the group of these transactions, in this order. Parties that do not share their keys agree on the terms of all, and each signs its own with
- *  `signOpen({ …, group })`; whoever has all of them prepares the bundle. Undefined: an operation or a number is out of range, or there is none. */
+/** The hash that identifies these transactions, in this order, as a group. Parties with separate keys agree on the terms of all
+ *  transactions, each signs its own with `signOpen({ …, group })`, and one of them prepares the bundle. Undefined if the list is empty,
+ *  or an operation or a number is out of range. */
 export function groupOf(members: readonly TransactionTerms[]): GroupHash | undefined {
   const isEncodable = members.every(({ operations, nonce, expiryHeight, feeMax }) => {
     const isInRange = isUnsigned(nonce, 53) && isUnsigned(expiryHeight, 53) && feeMax >= 0n && feeMax < 2n ** 64n;
@@ -101,8 +102,8 @@ function signedTogether({ transactions, rules }: Parameters<typeof prepareBundle
   return transactions.map((transaction) => signedForGroup(transaction, group));
 }
 
-/** The operation that tips a builder: a transfer to its fee recipient. As one of the bundle's operations it is paid when all of the bundle
- *  runs, and else not at all. The fees come on top for the builder, so a bundle with it may name `amount` as its tip. */
+/** The operation that tips a builder: a transfer to its fee recipient. Inside a bundle it is paid only if the whole bundle executes. The
+ *  builder gets the fees as well, so the bundle may declare `amount` as its tip. */
 export function tipTransfer(given: {
   readonly builder: { readonly feeRecipient: AccountId };
   readonly parameters: { readonly feeAsset: number };
@@ -112,7 +113,7 @@ export function tipTransfer(given: {
   return transfer({ to: builder.feeRecipient, asset: parameters.feeAsset, amount });
 }
 
-/** The body of the request that submits it. */
+/** Encodes the request body that submits a bundle. */
 export function encodeBundleRequest({ transactions, from, to, tip }: PreparedBundle): Uint8Array {
   const request = { transactions: transactions.map(({ bytes }) => toHex(bytes)), fromHeight: from, toHeight: to, tip: tip.toString() };
   return new TextEncoder().encode(JSON.stringify(request));

@@ -1,6 +1,6 @@
-/** Is this header final? A commit certificate over it says so: more than two thirds of the weight signed. What has to be known beforehand is the
- *  validator set, in other words the genesis or its hash, the chain id. The validators' keys are taken as proven by possession: genesis is checked
- *  for that by every validator. */
+/** Verifies that a header is final: more than two thirds of the weight signed a commit certificate over it. The caller must know the
+ *  validator set, which follows from the genesis and thus from its hash, the chain id. Proofs of possession are not checked here, since
+ *  every validator checks those of the genesis. */
 
 import "./codecs.ts";
 
@@ -13,20 +13,20 @@ import { ballotSigningBytes } from "../types/votes/signing.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 
-/** A block's hash, for whoever shows a proven header. */
+/** Computes a block's hash, for callers that display a proven header. */
 export { hashHeader };
 
 export interface ChainTrust {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;
-  /** Others are known to have taken over: what these have certified is history, and says nothing of today. */
+  /** A later set is known to have taken over, so this set's certificates say nothing about the present. */
   readonly isReplaced?: boolean;
-  /** Left out: BLS on @noble/curves, which runs everywhere. */
+  /** Defaults to BLS on @noble/curves, which runs everywhere. */
   readonly bls?: Pick<BlsSuite, "verifyAggregate"> | undefined;
 }
 
-/** otherBlock: the certificate is not over this header. notCommit: it certifies less than finality. wrongEpoch: of another validator set.
- *  noQuorum, badSignature: not certified. */
+/** otherBlock: the certificate is for another header. notCommit: it is not a commit certificate. wrongEpoch: it is from another validator
+ *  set. noQuorum, badSignature: it is invalid. */
 export type CertificateError = "notCommit" | "otherBlock" | "wrongEpoch" | "noQuorum" | "badSignature";
 
 /** Decodes a header and its commit certificate, and returns the header if the certificate proves it final. */

@@ -1,5 +1,5 @@
-/** CL10: what is verified about a chain, whichever node showed it. The light clients of several nodes share one, so that no node can take back what
- *  another has proven. */
+/** CL10: the verified facts about a chain, from any node. The light clients of several nodes share them, so that no node can roll back
+ *  what another has proven. */
 
 import type { BlockHeader } from "../types/blocks/block.ts";
 import type { ValidatorSets } from "./validator_sets.ts";

@@ -1,5 +1,5 @@
-/** Which protocol rules a chain has, as far as nodes have told this program. Rules only go up, so the newest that was heard counts. Bounded: the chains
- *  heard of last. A node that lies makes transactions that the chain refuses, never ones that can be misused. */
+/** Remembers the protocol version that nodes have reported, for a bounded number of recently seen chains. Versions only rise, so the
+ *  highest counts. A false report leads to transactions that the chain rejects, never to ones that can be misused. */
 
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { ChainId } from "../types/ids.ts";
@@ -12,7 +12,7 @@ export function noteRules(chainId: ChainId, rules: ProtocolRules): void {
   if (rules > rulesObserved(chainId)) observed.set(chainId, rules);
 }
 
-/** 1 when nobody has told more. */
+/** Returns 1 if no node has reported a higher version. */
 export function rulesObserved(chainId: ChainId): ProtocolRules {
   return observed.get(chainId) ?? 1;
 }

@@ -1,23 +1,24 @@
-/** Two ways in which events of a node arrive: a WebSocket, and the body of an answer. Each ends when it is lost, silent for long, or aborted. Never throws. */
+/** The two transports for a node's events: WebSocket and server-sent events. A connection ends when it is lost, stays silent for too long
+ *  or is aborted. Never throws. */
 
 import { type Fetch, malformed, type RpcFailure, readAnswer, refusalOf } from "./http.ts";
 import { type JsonObject, objectOf } from "./json.ts";
 import type { Target } from "./node_address.ts";
 
 export interface EventConnection {
-  /** As the node tells them, with their `type`. */
+  /** The events as the node sends them, with their `type`. */
   readonly events: AsyncIterable<JsonObject>;
-  /** Known at the end: did anything ever come? */
+  /** Whether anything was received. Valid after the connection has ended. */
   hasWorked(): boolean;
-  /** Known at the end: why the node did not let it begin. */
+  /** Why the node refused the connection. Valid after the connection has ended. */
   refusal(): RpcFailure | undefined;
 }
 
-/** A node says something every 15 s. */
+/** A node sends something at least every 15 s. */
 const SILENCE_MS_MAX = 45_000;
-/** A socket cannot be told to wait: beyond so many events that nobody has taken it is closed, and begun again when they are. */
+/** A WebSocket has no backpressure. Above this many unconsumed events it is closed, and it reconnects once they are consumed. */
 const WAITING_MAX = 50_000;
-/** The longest piece of text without an end of an event: one block. */
+/** The limit on the text of one event, which must hold a block. */
 const CHARACTERS_MAX = 16 * 1024 * 1024;
 
 export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortSignal | undefined): EventConnection {
@@ -63,7 +64,7 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
   return { events: listen(), hasWorked: () => hasWorked, refusal: () => undefined };
 }
 
-/** Undefined: the runtime refuses the address, as a page over HTTPS refuses `ws:`. */
+/** Undefined if the runtime refuses the URL, as a page over HTTPS refuses `ws:`. */
 function connect(Socket: typeof WebSocket, url: string): WebSocket | undefined {
   try {
     return new Socket(url.replace(/^http/i, "ws"));
@@ -97,7 +98,7 @@ export function openStream(fetchLike: Fetch, target: Target, signal: AbortSignal
         for (const part of parts) yield* eventIn(part);
       }
     } catch {
-      // Lost, or ended by us: the caller comes again if it wants to.
+      // The connection was lost or closed by us. The caller decides whether to reconnect.
     } finally {
       clearTimeout(silence);
       signal?.removeEventListener("abort", end);
@@ -107,7 +108,7 @@ export function openStream(fetchLike: Fetch, target: Target, signal: AbortSignal
   return { events: read(), hasWorked: () => hasWorked, refusal: () => refusal };
 }
 
-/** Undefined: events follow. A page or a document with status 200 is what an address gives that is not that of a node. */
+/** Undefined if the response is an event stream. Any other document with status 200 means that the address is not a node's. */
 async function refusalIn(response: Response): Promise<RpcFailure | undefined> {
   if (response.ok)
     return /html|json/.test(response.headers.get("content-type") ?? "")
@@ -122,7 +123,7 @@ function eventsIn(text: string): readonly JsonObject[] {
   return Array.isArray(list) ? list.map(objectOf).filter((item) => item !== undefined) : [];
 }
 
-/** One event as a stream has it. An id alone says how far the node is. */
+/** Parses one server-sent event. An id without data reports the node's progress. */
 function eventIn(part: string): readonly JsonObject[] {
   const fields = new Map(part.split("\n").map((line) => [line.slice(0, line.indexOf(": ")), line.slice(line.indexOf(": ") + 2)]));
   const [type, data, id] = [fields.get("event"), fields.get("data"), fields.get("id")];

@@ -1,6 +1,6 @@
-/** Follows a node: blocks, receipts, what happens in the markets, and certificates as they become final, in order, each once, without a gap. Over a WebSocket
- *  where there is one that works, else over server-sent events; connections that break are made again where they broke. All but certificates is the word of
- *  the node. */
+/** Streams a node's blocks, receipts, market events and commit certificates, in order, exactly once and without gaps. It uses a WebSocket
+ *  if one works, and otherwise server-sent events. A broken connection resumes where it broke. Only the certificates can be verified; the
+ *  rest is taken on trust. */
 
 import type { AccountId, Height } from "../types/ids.ts";
 import { chainEvent } from "../types/rpc/events.ts";
@@ -24,24 +24,24 @@ export type ChainEvent =
   | MarketChange
   /** An encoded header and its commit certificate, for `verify` of a light client. */
   | Streamed<"finality">
-  /** The last event: asking again would not help, as with a wrong address or password, or a node that no longer has the blocks. */
+  /** The last event, for failures that a retry would not fix, such as a wrong address or password, or pruned blocks. */
   | { readonly type: "refused"; readonly failure: RpcFailure };
 
 export interface FollowEventsOptions {
-  /** Of the node, as for `createRpc`. With `user:password@` no WebSocket is tried, since it can carry no header. */
+  /** The node's address, as for `createRpc`. With `user:password@` no WebSocket is tried, since it cannot carry the header. */
   readonly baseUrl: string;
-  /** Left out: the next block. */
+  /** Defaults to the next block. */
   readonly from?: Height | undefined;
-  /** Left out: blocks and receipts. */
+  /** Defaults to blocks and receipts. */
   readonly types?: readonly Exclude<ChainEvent["type"], "refused">[] | undefined;
-  /** Only receipts of what it sent or what names it, and what happens to its orders; left out: all. */
+  /** Limits receipts to transactions that this account sent or that name it, and market events to its orders. */
   readonly account?: AccountId | undefined;
-  /** Of the markets only what happens in this one; left out: in all. */
+  /** Limits market events to this market. */
   readonly market?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Left out: the runtime's own. */
+  /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch | undefined;
-  /** Left out: the runtime's own, where it has one. */
+  /** Defaults to the runtime's `WebSocket`, if it has one. */
   readonly WebSocket?: typeof WebSocket | undefined;
 }
 
@@ -51,7 +51,7 @@ const PAUSE_MS_MAX = 5_000;
 /** A proxy may answer 404 or a page while its node restarts. With the pauses between them, these take about six seconds. */
 const STATUS_RETRIES_MAX = 6;
 
-/** Goes on until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
+/** Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
 export async function* followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
   const { signal } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
@@ -65,7 +65,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
   let statusRetries = 0;
   let isSocketGood = Socket !== undefined;
 
-  /** One connection, to its end. Returns why it did not begin, where that is known. */
+  /** Yields the events of one connection. Returns the reason if the connection was refused. */
   async function* connect(target: Target): AsyncGenerator<ChainEvent, RpcFailure | undefined, undefined> {
     if (place.next === undefined) {
       const first = await nextHeight(fetchLike, base, signal);
@@ -80,7 +80,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
       const event = place.take(item);
       if (event !== undefined) yield event;
     }
-    // Proxies and nodes of older releases may know no sockets.
+    // Proxies and nodes of older releases may not support WebSockets.
     if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
     return connection.refusal();
   }
@@ -98,7 +98,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
   }
 }
 
-/** A relative address counts from the page, and the caller's own `fetch` may take any. */
+/** A relative address resolves against the page, and a caller's own `fetch` may accept any address. */
 function isReachable({ url }: Target, options: FollowEventsOptions): boolean {
   const page = (globalThis as { readonly location?: { readonly href: string } }).location;
   return options.fetch !== undefined || httpUrlOf(url, page?.href) !== undefined;

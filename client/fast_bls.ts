@@ -1,5 +1,6 @@
-/** BLS by WebAssembly for programs that verify much: four times as fast as what the SDK brings along, and 190 kB more to load.
- *  `createLightClient({ rpc, chainId, bls: await loadFastBls() })`. It judges alike: what does not parse, is infinity or lies outside the subgroup is false. */
+/** BLS in WebAssembly, for programs that verify many certificates: four times as fast as the SDK's default, and 190 kB more to load. Use
+ *  it as `createLightClient({ rpc, chainId, bls: await loadFastBls() })`. Like the default, it rejects points that do not parse, are
+ *  infinity or lie outside the subgroup. */
 
 import bls from "bls-eth-wasm";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
@@ -7,20 +8,20 @@ import type { ChainTrust } from "./certified_header.ts";
 
 type PublicKey = InstanceType<typeof bls.PublicKey>;
 
-/** The keys of the largest validator set. */
+/** The size of the largest validator set. */
 const KEYS_MAX = 128;
-/** First bits of an encoding: compressed, and infinity. */
+/** The flag bits in the first byte of an encoded point. */
 const [COMPRESSED, INFINITY] = [0x80, 0x40];
 const [PUBLIC_KEY_BYTES, SIGNATURE_BYTES] = [48, 96];
 
-/** Rejects where WebAssembly is not allowed, as by some pages' content security policy. */
+/** Rejects if WebAssembly is not allowed, as under some content security policies. */
 export async function loadFastBls(): Promise<NonNullable<ChainTrust["bls"]>> {
   await bls.init(bls.BLS12_381);
   bls.verifyPublicKeyOrder(true);
   bls.verifySignatureOrder(true);
   const keys = createBoundedMap<string, PublicKey>(KEYS_MAX);
 
-  /** Throws for what is no key. */
+  /** Throws for an invalid key. */
   function keyOf(bytes: Uint8Array): PublicKey {
     const name = bytes.join();
     const known = keys.get(name);

@@ -1,5 +1,6 @@
-/** Which headers are final, asked of a node that need not be trusted. A block has a commit certificate of its own, or it became final under a later one's: after a
- *  lost view, when a node caught up, or at the end of an epoch. Then the headers that lead from it to that one prove it. */
+/** Proves headers final through an untrusted node. A block either has its own commit certificate or was finalized by a descendant's:
+ *  after a failed view, when a node caught up, or at the end of an epoch. In that case the chain of headers up to that descendant proves
+ *  it. */
 
 import "./codecs.ts";
 
@@ -17,14 +18,14 @@ export type HeaderRefusal =
   | { readonly ok: false; readonly reason: BoundaryError | "malformedHeader" | "malformedCertificate" | "notCertified" }
   | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
 
-/** Each costs a question. A node that has caught up may have its next certificate further on: ask another one. */
+/** Each descendant costs a request. On a node that has caught up, the next certificate may be further away; ask another node then. */
 const DESCENDANTS_MAX = 256;
 
-/** `height`: what was asked for, if anything. */
+/** `height` is the requested height, if there was one. */
 export type ProveHeader = (shown: CertifiedBlock, height?: Height) => Promise<BlockHeader | HeaderRefusal>;
 
 export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: ValidatorSets): ProveHeader {
-  /** Those on the last way that led to a certificate: who follows a chain asks for them next. */
+  /** The blocks on the last path that led to a certificate. A caller that follows the chain asks for them next. */
   let proven: ReadonlySet<BlockHash> = new Set();
 
   async function isCertified({ header, certificate }: Decoded): Promise<true | HeaderRefusal> {
@@ -38,7 +39,7 @@ export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: Validato
     const height = Height.next(parent.height);
     const answer = await rpc.certificate(height);
     if (!answer.ok) {
-      // Final blocks are shown one by one, as they are executed.
+      // A node serves final blocks one by one, as it executes them.
       const isAwaited = answer.failure.type === "refused" && answer.failure.code === "notFound";
       return isAwaited ? { ok: false, reason: "notCertified" } : { ok: false, reason: "unanswered", failure: answer.failure };
     }

@@ -1,6 +1,6 @@
-/** From submission to the result: sends a transaction, or a bundle to its builder, until a node takes it, then asks for its status until
- *  that is final, with pauses that grow while nothing changes and are never shorter than a node asks for. Ends by a result, the deadline or the caller's signal; it never waits
- *  without a bound. */
+/** Submits a transaction to a node, or a bundle to its builder, until it is accepted, and then polls its status until that is final. The
+ *  polling backs off while nothing changes, and waits at least as long as the node asks. It always ends: with a result, at the deadline
+ *  or on the caller's signal. */
 
 import "./codecs.ts";
 
@@ -16,15 +16,15 @@ import type { PreparedTransaction } from "./open.ts";
 import type { Rpc } from "./rpc.ts";
 
 export interface FollowOptions<Status = TransactionStatus> {
-  /** For the whole; a request under way at its end is waited for, up to the deadline of requests. */
+  /** The overall deadline. A request that is in flight then is still awaited, up to its own deadline. */
   readonly deadlineMs: number;
-  /** The pause after a change, and the longest one: each pause is twice the one before. A node that is busy may ask for a longer one. */
+  /** The pause after a change, and the longest pause. Pauses double in between. A busy node may ask for a longer one. */
   readonly pauseMsMin: number;
   readonly pauseMsMax: number;
   readonly signal?: AbortSignal | undefined;
-  /** Told about every change of the status, the last one included. */
+  /** Called for every change of the status, including the last. */
   readonly onStatus?: ((status: Status) => void) | undefined;
-  /** Left out: the runtime's clock and timers. */
+  /** Defaults to the runtime's clock and timers. */
   readonly timing?: FollowTiming | undefined;
 }
 
@@ -34,14 +34,15 @@ export interface FollowTiming {
   pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** Whoever stops following has to know whether it may still happen before doing the same again with another nonce. */
+/** Whether the transaction may still execute. A caller that stops following must know this before it repeats the action with another
+ *  nonce. */
 export interface Outlook {
-  /** The last height at which it may still be ordered: once a node's `finalHeight` has reached that and it does not know the transaction, it will
-   *  never happen. never: it will not happen, unless the same bytes were sent by other ways. Left out: nobody said. */
+  /** The last height at which the transaction may be ordered. It will never execute once a node has reached that `finalHeight` and does
+   *  not know it. "never": it will not execute, unless the same bytes were sent another way. Absent if that is unknown. */
   readonly mayHappenUntil?: Height | "never" | undefined;
 }
 
-/** deadline: nothing is known yet beyond `last`; follow again. failed: not submitted, or a node that cannot be asked. */
+/** deadline: `last` is the latest known status; follow again. failed: it was not submitted, or the node cannot be queried. */
 export type Unfinished<Status> = Outlook &
   (
     | { readonly type: "deadline"; readonly last: Status | undefined; readonly failure: RpcFailure | undefined }
@@ -49,8 +50,8 @@ export type Unfinished<Status> = Outlook &
     | { readonly type: "failed"; readonly failure: RpcFailure }
   );
 
-/** executed: see its code; sealed ones that did not open have one too. dropped: a node let go of it before it was ordered; another node
- *  may still order it, see `mayHappenUntil`. */
+/** executed: see its code, which a sealed transaction that failed to decrypt has too. dropped: a node removed it from its mempool;
+ *  another may still order it, see `mayHappenUntil`. */
 export type FollowResult =
   | { readonly type: "executed"; readonly status: ExecutedStatus }
   | (Outlook & { readonly type: "dropped"; readonly refusal: Refusal })
@@ -58,15 +59,15 @@ export type FollowResult =
 
 export type IncludedBundle = Extract<BundleStatus, { readonly type: "included" }>;
 
-/** included: all of it ran. notIncluded: none of it did, by this builder, and none will. unknown: the builder has forgotten the bundle, as
- *  it does when it restarts; ask for its transactions. */
+/** included: the whole bundle executed. notIncluded: this builder has included none of it, and will not. unknown: the builder has
+ *  forgotten the bundle, as after a restart; query its transactions. */
 export type FollowBundleResult =
   | { readonly type: "included"; readonly status: IncludedBundle }
   | { readonly type: "notIncluded"; readonly reason: NotIncludedReason }
   | (Outlook & { readonly type: "unknown" })
   | Unfinished<BundleStatus>;
 
-/** Asks one node until the transaction is executed there. Failures that may pass are tried again. */
+/** Polls one node until it has executed the transaction. Transient failures are retried. */
 export function followTransaction(rpc: Pick<Rpc, "transaction">, hash: TransactionHash, options: FollowOptions): Promise<FollowResult> {
   return follow<TransactionStatus, FollowResult>(options, {
     ask: (signal) => rpc.transaction(hash, { signal }),
@@ -89,10 +90,10 @@ export function followTransaction(rpc: Pick<Rpc, "transaction">, hash: Transacti
 }
 
 const NEVER: Outlook = { mayHappenUntil: "never" };
-/** Why a node lets go of what no node can order any more: the chain has passed its expiry height, or has used its nonce. */
+/** Drop reasons after which no node can order the transaction: it has expired, or its nonce is used. */
 const HOPELESS_CODES: ReadonlySet<string> = new Set(["expired", "nonceReplayed", "nonceTooOld"]);
 
-/** Asks its builder until the bundle is included or cannot be any more. Failures that may pass are tried again. */
+/** Polls the builder until the bundle is included or no longer can be. Transient failures are retried. */
 export function followBundle(rpc: Pick<Rpc, "bundle">, id: BundleId, options: FollowOptions<BundleStatus>): Promise<FollowBundleResult> {
   return follow<BundleStatus, FollowBundleResult>(options, {
     ask: (signal) => rpc.bundle(id, { signal }),
@@ -109,8 +110,8 @@ export function followBundle(rpc: Pick<Rpc, "bundle">, id: BundleId, options: Fo
   });
 }
 
-/** Submits and follows. The same bytes are sent again while it is unknown whether the node took them, which is safe: their nonce lets them
- *  run once. After such a doubt a refusal decides nothing, since it may be about our own first try: the transaction is followed. */
+/** Submits and follows. While it is unknown whether the node accepted the transaction, the same bytes are resent, which their nonce makes
+ *  safe. A refusal after that may be caused by our own first attempt, so the transaction is followed anyway. */
 export async function submitAndFollow(
   rpc: Pick<Rpc, "submit" | "transaction">,
   transaction: PreparedTransaction,
@@ -126,7 +127,7 @@ export async function submitAndFollow(
   return result.type === "executed" ? result : { mayHappenUntil: expiryHeightOf(transaction.bytes), ...result };
 }
 
-/** Undefined: no transaction of this version. */
+/** Undefined if this version cannot decode the transaction. */
 function expiryHeightOf(bytes: Uint8Array): Height | undefined {
   const open = signedTransactionCodec.decode(bytes);
   if (open.ok) return open.value.payload.expiryHeight;
@@ -134,7 +135,7 @@ function expiryHeightOf(bytes: Uint8Array): Height | undefined {
   return sealed.ok ? sealed.value.expiryHeight : undefined;
 }
 
-/** Submits to a builder and follows there, in the same manner. A bundle that the builder knows already is followed. */
+/** Like `submitAndFollow`, for a bundle and its builder. A bundle that the builder already knows is followed. */
 export async function submitAndFollowBundle(
   rpc: Pick<Rpc, "submitBundle" | "bundle">,
   bundle: PreparedBundle,
@@ -150,12 +151,12 @@ export async function submitAndFollowBundle(
 
 interface Followed<Status, Result> {
   readonly ask: (signal: AbortSignal | undefined) => Promise<Answer<Status>>;
-  /** Two statuses with the same key are no change. */
+  /** Statuses with the same key count as unchanged. */
   readonly keyOf: (status: Status) => string;
   readonly endOf: (status: Status) => Result | undefined;
-  /** Of failures that tell an end. */
+  /** The result for a failure that is a final outcome. */
   readonly endOfFailure: (failure: RpcFailure) => Result | undefined;
-  /** What the last status says of whoever stops here. */
+  /** Whether it may still execute, given the last status. */
   readonly outlookOf: (last: Status | undefined) => Outlook;
 }
 
@@ -190,7 +191,8 @@ async function follow<Status, Result>(
 
 const ABORTED = { type: "aborted" } as const;
 
-/** Until it is taken. `knownCodes`: of refusals that say that it was taken before. `lastHeight`: at which it may be ordered, if it was taken. */
+/** Submits until it is accepted. `knownCodes` are the refusals that mean that it was accepted earlier. `lastHeight` is the last height at
+ *  which it may be ordered. */
 async function send(
   options: FollowOptions<never>,
   given: {
@@ -208,7 +210,7 @@ async function send(
     const answer = await given.send(options.signal);
     if (answer.ok) break;
     const { failure } = answer;
-    // Whatever is no refusal came too late to say what the node did.
+    // Any failure other than a refusal leaves open whether the node accepted it.
     isInDoubt ||= failure.type !== "refused";
     if (failure.type === "aborted") return { ...ABORTED, ...outlook() };
     if (failure.type === "refused" && !failure.canRetry && (isInDoubt || given.knownCodes.includes(failure.code))) break;
@@ -221,7 +223,7 @@ async function send(
 
 interface Pacer {
   reset(): void;
-  /** Waits, at least as long as the node asked for, and says what ended the whole, if anything did. */
+  /** Waits at least as long as the node asked. Returns the reason if following must end. */
   pause(askedMs: number): Promise<"aborted" | "deadline" | undefined>;
 }
 

@@ -1,6 +1,6 @@
-/** One `fetch` handler in front of several nodes: for edge functions, `deno serve` and Node. To each answer it adds `proven`: what the validators have
- *  certified of it; the rest is the word of one node. Where that cannot be proven, the next node is asked. So a page that uses it needs to trust no
- *  node, only whoever runs this. */
+/** A `fetch` handler in front of several nodes, for edge functions, `deno serve` and Node. It adds `proven` to each response: the part
+ *  that the validators have certified. The rest is unverified. If a proof fails, it asks the next node. So a page that uses it trusts
+ *  only the gateway's operator. */
 
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
@@ -18,17 +18,17 @@ export interface GatewayOptions {
   /** Addresses of nodes, such as `https://v0.example`, as `createRpc` takes them. */
   readonly nodes: readonly string[];
   readonly chainId: ChainId;
-  /** As a light client takes it. */
+  /** As for the light client. */
   readonly checkpoint?: LightClientOptions["checkpoint"];
-  /** As a light client takes it. */
+  /** As for the light client. */
   readonly bls?: LightClientOptions["bls"];
   /** Declared modules whose table proofs the gateway verifies, and whose queries it passes at their own paths too. */
   readonly modules?: readonly ModuleApi[];
-  /** For each request to a node, and its `waitMs` on top; 5 s when left out. */
+  /** The deadline of each request to a node, not counting its `waitMs`. Defaults to 5 s. */
   readonly deadlineMs?: number;
-  /** How old the newest block may be, and the one that proves a balance; 30 s when left out. */
+  /** The maximum age of the newest block, and of the block that proves a balance. Defaults to 30 s. */
   readonly ageMsMax?: number;
-  /** Left out: the runtime's own. */
+  /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch;
   readonly nowMs?: () => number;
 }
@@ -37,7 +37,8 @@ type Sent = Pick<HttpRequest, "body" | "signal">;
 
 const DEADLINE_MS = 5_000;
 const WAIT_MS_MAX = 60_000;
-/** In deadlines: the time for all the requests of one proof, since a node chooses how many it takes; and that for a second opinion. */
+/** Time limits, as multiples of the deadline: for all requests of one proof, since the node controls their number, and for a second
+ *  opinion. */
 const [PROOF_DEADLINES, SECOND_OPINION_DEADLINES] = [3, 0.2];
 const BODY_BYTES_MAX = 1024 * 1024;
 const HEADERS = { "access-control-allow-origin": "*", "access-control-expose-headers": "retry-after", "cache-control": "no-store" };
@@ -57,7 +58,7 @@ const RETIRED_SET = {
 const RATE_LIMITED: JsonObject = {
   error: { code: "busy", message: "the nodes limit this gateway's requests", canRetry: true, advice: "ask again later" },
 };
-/** Reasons that all honest nodes give to a gateway that is set up wrongly. */
+/** Reasons that every honest node causes if the gateway is misconfigured. */
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
 export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
@@ -97,7 +98,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     return { type: "index" in proven && !("code" in proven) ? "partial" : "proven", response };
   }
 
-  /** The same bytes can be executed only once, so any node may get them again. Of more than a third of the nodes, one that accepts them is honest. */
+  /** The same bytes execute only once, so they may be sent to several nodes. If more than a third of the nodes accept them, one of those
+   *  is honest. */
   async function firstGood(url: URL, sent: Sent): Promise<Response> {
     const oneHonest = Math.max(1, Math.ceil(nodes.length / 3));
     const wanted = Math.min(nodes.length, Math.max(2, oneHonest));
@@ -133,7 +135,7 @@ function noProvenAnswer(failures: readonly NodeFailure[]): JsonObject {
   const nodes = failures.map(({ node, reason }) => ({ node: withoutCredentials(node), reason }));
   const canRetry = nodes.length === 0 || !nodes.every(({ reason }) => OF_SETTINGS.includes(reason));
   const advice = canRetry
-    ? "ask again later; `nodes` tells why each one failed"
+    ? "ask again later; `nodes` says why each one failed"
     : "tell whoever runs it to check the gateway's `checkpoint` and `chainId`; a checkpoint expires after ten days";
   return { error: { code: "noProvenAnswer", message: "no node gave an answer that its validators certified", canRetry, advice, nodes } };
 }
@@ -157,7 +159,7 @@ const bareRefusal = (httpStatus: number): JsonObject => ({
   },
 });
 
-/** What a response is worth before any proof. `proven` is the gateway's word alone. */
+/** Classifies a response before any proof. Only the gateway may set `proven`. */
 function attemptOf(answer: HttpAnswer): Attempt {
   const { httpStatus } = answer;
   const given = objectOf(answer.json);
@@ -172,7 +174,7 @@ function attemptOf(answer: HttpAnswer): Attempt {
   return { type: "unproven", response, rank: rankOf(json), claim: `${textOf(json.status)} ${textOf(json.hash)}` };
 }
 
-/** Of a batch, how much was accepted. A node that does not know a transaction says less than one that does. */
+/** Ranks a batch by how much was accepted, and a known transaction above an unknown one. */
 function rankOf({ results, status, dropped }: JsonObject): number {
   if (Array.isArray(results)) return results.filter((result: unknown) => objectOf(result)?.status === "accepted").length;
   if (status !== "unknown") return 2;

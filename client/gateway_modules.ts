@@ -21,7 +21,7 @@ export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): 
   return PASSED.test(pathname) || modules.some(({ queries }) => Object.values(queries).some(({ path }) => matches(path)));
 }
 
-/** What is added as `proven`, or why the response is not passed on. Empty for all but a table proof of one of `modules`. */
+/** Returns what is added as `proven`, or why the response is rejected. Empty except for a table proof of one of `modules`. */
 export async function proveModuleRead(
   { url, json }: { readonly url: URL; readonly json: JsonObject },
   { modules, light }: { readonly modules: readonly ModuleApi[]; readonly light: NodeLightClient },

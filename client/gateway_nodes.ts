@@ -1,5 +1,5 @@
-/** CL11: which nodes a gateway asks, in which order, and whose response it passes on. Only a proof ends the search: nothing that one node merely says
- *  keeps the others from being asked. */
+/** CL11: which nodes a gateway asks, in which order, and whose response it passes on. Only a proof ends the search, so no unverified
+ *  claim of one node keeps the others from being asked. */
 
 import { RETRY_AFTER_MS_MAX } from "./http.ts";
 import { type JsonObject, objectOf } from "./json.ts";
@@ -10,10 +10,9 @@ export interface NodeResponse {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** What came of asking one node.
- *  proven: no other node would do better. partial: proven, though another node may prove more. unproven: a success on the node's word; a higher `rank`
- *  says more, and equal `claim`s say the same. refused: it says that asking again will not help. busy: it says that it may. failed: no response, or a
- *  false one. */
+/** The outcome of asking one node. proven: no other node could do better. partial: proven, but another node may prove more. unproven: an
+ *  unverified success; a higher `rank` is more informative, and equal `claim`s agree. refused: the node says that a retry will not help.
+ *  busy: it says that one may. failed: no response, or an invalid one. */
 export type Attempt =
   | { readonly type: "proven" | "partial" | "busy"; readonly response: NodeResponse }
   | { readonly type: "unproven" | "refused"; readonly response: NodeResponse; readonly rank: number; readonly claim: string }
@@ -27,27 +26,27 @@ export interface NodeFailure {
 export interface Asking {
   /** There is an unproven success already, so the node is not asked to wait. */
   readonly isSecondOpinion: boolean;
-  /** There are enough of them to pass one on, so the caller should not be kept waiting. */
+  /** There are enough unproven successes to pass one on, so the caller should not be kept waiting. */
   readonly isOptional: boolean;
 }
 
 export interface Search {
   /** Never rejects. */
   readonly ask: (node: string, how: Asking) => Promise<Attempt>;
-  /** So many unproven successes of the highest rank end the search. */
+  /** This many unproven successes of the highest rank end the search. */
   readonly successesEnough: number;
   /** Fewer unproven successes are not passed on. */
   readonly successesMin: number;
-  /** The same where a node limits the gateway, which any caller can bring about. */
+  /** The minimum that applies while a node rate-limits the gateway, which any caller can provoke. */
   readonly successesMinIfLimited: number;
   readonly signal: AbortSignal | undefined;
 }
 
 interface Source {
   readonly node: string;
-  /** 0: it is in good standing. Otherwise it is asked last. A pause never skips a node, since a caller may have provoked it. */
+  /** 0 for a node in good standing. A paused node is asked last but never skipped, since a caller may have provoked the pause. */
   pausedUntilMs: number;
-  /** Its 429 with `Retry-After`: it is not asked at all until then. */
+  /** The node's 429 with `Retry-After`. It is not asked at all until then. */
   limit: { readonly untilMs: number; readonly response: NodeResponse } | undefined;
 }
 
@@ -71,7 +70,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     if (isLimit) source.limit = { untilMs, response: attempt.response };
   }
 
-  /** A refusal counts against a node only where another one proved it wrong: a bad request must not pause the honest ones. */
+  /** A refusal counts against a node only if another node proved it wrong, so that a bad request cannot pause honest nodes. */
   function pauseRefusers(tried: readonly Tried[]): void {
     for (const { source, attempt } of tried) if (attempt.type === "refused") source.pausedUntilMs = nowMs() + PAUSE_MS;
   }
@@ -92,7 +91,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
       const attempt = await ask(source.node, { isSecondOpinion: ranks.length > 0, isOptional: ranks.length >= needed });
       if (signal?.aborted === true) break;
       note({ source, attempt });
-      // It takes its turn after the others, so a caller who asks again hears another node first.
+      // Moves the node to the end, so that a caller who retries reaches another node first.
       if (isFirst && attempt.type !== "proven") sources = [...sources.filter((each) => each !== source), source];
       isFirst = false;
       if (attempt.type === "proven" || attempt.type === "partial") {
@@ -109,13 +108,15 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
   };
 }
 
-/** Such as a nonce that is too far ahead. Any caller can cause that, so it must not pause the node. */
+/** Whether the request itself is at fault, as with a nonce that is too far ahead. Any caller can cause that, so it must not pause the
+ *  node. */
 function isAboutRequest({ httpStatus, json }: NodeResponse): boolean {
   const code = objectOf(json.error)?.code;
   return httpStatus === 503 && code !== undefined && code !== "busy" && code !== "standstill";
 }
 
-/** A success says no more than `successesMin` nodes do. A refusal makes the caller give up, so it needs half of the nodes, and more of them than say that they are busy. */
+/** A success claims no more than `successesMin` nodes confirm. A refusal makes the caller give up, so it needs half of the nodes, and
+ *  more than report being busy. */
 function choose(attempts: readonly Attempt[], successesMin: number): NodeResponse | undefined {
   const success = mostCommon(attempts, "unproven", successesMin)[0];
   if (success !== undefined) return success;
@@ -126,7 +127,7 @@ function choose(attempts: readonly Attempt[], successesMin: number): NodeRespons
   return busy.toSorted((left, right) => (left.retryAfterMs ?? 0) - (right.retryAfterMs ?? 0))[0];
 }
 
-/** By rank, then by how many nodes say the same, then in the order of asking. A rank that fewer than `countMin` nodes reach is left out. */
+/** Chooses by rank, then by how many nodes agree, then by the order of asking. A rank that fewer than `countMin` nodes reach is ignored. */
 function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused", countMin = 1): readonly NodeResponse[] {
   const said = attempts.flatMap((attempt) => (attempt.type === type ? [attempt] : []));
   const countOf = (claim: string): number => said.filter((each) => each.claim === claim).length;

@@ -1,4 +1,4 @@
-/** What the validators certified of one answer of a node, for the gateway. An answer that contradicts its own proof is refused as "otherAnswer". */
+/** Verifies a node's response for the gateway. A response that contradicts its own proof is rejected as "otherAnswer". */
 
 import "./codecs.ts";
 
@@ -8,10 +8,10 @@ import { genesisAnswerOf } from "./genesis.ts";
 import type { JsonObject } from "./json.ts";
 import { awaitHead, type LightClient, type NodeLightClient, type ProvenOutcome } from "./light_client.ts";
 
-/** What is added as `proven`, or why the answer is not passed on. */
+/** What is added as `proven`, or why the response is rejected. */
 export type Verdict = JsonObject | string;
 
-/** The one reason that an honest node can do nothing about: only retired validators have certified the transaction. */
+/** Only retired validators have certified the transaction. This is the one reason that an honest node cannot avoid. */
 export const TOO_OLD = "tooOld";
 
 export interface Judge {
@@ -50,13 +50,14 @@ async function proveAccount(query: { readonly account: AccountId; readonly asset
 async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict> {
   const answer = sealingOf(json);
   if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
-  // CL1: on every chain, since one may get members without a genesis that says so. A node that hides a fresh key cannot show a recent header.
+  // CL1: done on every chain, since a chain may get members that its genesis does not announce. A node that hides a new key cannot show
+  // a recent header.
   const head = await awaitHead(() => light.head());
   const verdict = head.ok ? await light.sealingKey(answer.proof) : head;
   return verdict.ok ? { keyId: verdict.value.keyId } : verdict.reason;
 }
 
-/** What is not final yet is named by nothing, what a bundle executed by no header, and results only by some chains, a few blocks later. */
+/** No header commits to a transaction that is not final or that ran in a bundle. Only some chains commit to results, a few blocks later. */
 async function proveTransaction(hash: TransactionHash, json: JsonObject, { light }: Judge): Promise<Verdict> {
   const reported = transactionStatusOf(json);
   if (reported?.type !== "executed") return reported === undefined ? "malformed" : {};
@@ -69,7 +70,8 @@ async function proveTransaction(hash: TransactionHash, json: JsonObject, { light
   return withOutcome(placed, receipt.value, reported);
 }
 
-/** E25, X59: those who certified its block prove nothing any more, but a root over results has all heights, and today's validators certify it. */
+/** E25, X59: the validators that certified its block are no longer trusted. The root over results covers all heights, though, and the
+ *  current validators certify it. */
 async function proveOldTransaction(hash: TransactionHash, reported: ExecutedStatus, light: LightClient): Promise<Verdict> {
   const receipt = await light.receipt(hash);
   if (!receipt.ok) return receipt.reason === "retiredSet" ? TOO_OLD : receipt.reason;

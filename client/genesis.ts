@@ -38,7 +38,7 @@ const parameters = t.object({
   keygenWindowMs: t.u32,
   builderBondMin: t.u128,
 });
-/** A chain that begins with the first rules of the protocol has none of these parameters. */
+/** A chain that starts with protocol version 1 has none of these parameters. */
 const laterParameters = t.object({ rules: count, accountDeposit: t.u128, assetDeposit: t.u128, feeBurnPercent: percent });
 const validator = t.object({
   blsPublicKey: t.hex(48),
@@ -89,7 +89,7 @@ export function validatorsOf({ epoch, validators }: Genesis): ValidatorSetContex
   return validatorSetContext({ epoch, validators });
 }
 
-/** Undefined when a field is missing or out of range, or when the codec would not take it. */
+/** Undefined if a field is missing, out of range or not encodable. */
 export function genesisOf(json: unknown): Genesis | undefined {
   const fields = genesisJson.read(json);
   const later = laterParametersOf(objectOf(json)?.parameters);

@@ -1,4 +1,5 @@
-/** One request to a node and its JSON answer, over `fetch`, with a deadline, a bound on the answer and every failure as a value. */
+/** Makes one request to a node with `fetch` and reads its JSON response. It has a deadline and a size limit, and returns every failure as
+ *  a value. */
 
 import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
@@ -7,7 +8,7 @@ import { failure as failureBody } from "../types/rpc/values.ts";
 import { select } from "../types/schema/index.ts";
 import { NO_ADDRESS, targetOf } from "./node_address.ts";
 
-/** What `fetch` is used for; a test brings its own. */
+/** The part of `fetch` that the SDK uses. Tests pass their own. */
 export type Fetch = (
   url: string,
   init: {
@@ -19,10 +20,9 @@ export type Fetch = (
   },
 ) => Promise<Response>;
 
-/** Why there is no answer to use.
- *  unreachable: no connection, or it broke. deadline: no complete answer in time; after a submission the node may still have taken it.
- *  aborted: by the caller's signal. refused: the node said no and why. malformed: an answer that this version does not understand, or a
- *  redirect. An address that no request can be sent to is refused with the code "badAddress". */
+/** unreachable: the connection failed or broke. deadline: no complete response in time; the node may still have accepted a submission.
+ *  aborted: by the caller's signal. refused: the node returned an error. malformed: a redirect, or a response that this version cannot
+ *  read. An unusable address gives "refused" with the code "badAddress". */
 export type RpcFailure =
   | { readonly type: "unreachable"; readonly message: string }
   | { readonly type: "deadline"; readonly deadlineMs: number }
@@ -34,7 +34,7 @@ export type RpcFailure =
       readonly message: string;
       readonly canRetry: boolean;
       readonly advice: string;
-      /** With `canRetry`, where the node said it: earlier it is no use. */
+      /** With `canRetry`: how long the node asks the caller to wait first. */
       readonly retryAfterMs?: number | undefined;
       /** With the code "pruned": where the node's history begins, and which of its peers have more. */
       readonly history?: HistoryHint | undefined;
@@ -43,7 +43,7 @@ export type RpcFailure =
 
 export interface HistoryHint {
   readonly oldestHeight: Height;
-  /** By the addresses under which nodes reach each other; their RPC is on the same machine, as a rule. */
+  /** The peers are named by their p2p addresses. Their RPC is usually on the same host. */
   readonly holders: readonly { readonly oldestHeight: Height; readonly addresses: readonly string[] }[];
   /** URLs of archives, where the node's operator names some. */
   readonly archives?: readonly string[];
@@ -53,29 +53,29 @@ export type Answer<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export interface HttpAnswer {
   readonly httpStatus: number;
-  /** Undefined for a refusal without JSON, as proxies give it. */
+  /** Undefined for an error response without JSON, as proxies send. */
   readonly json: unknown;
   /** What the header `Retry-After` of a refusal asks for. */
   readonly retryAfterMs?: number | undefined;
 }
 
 export interface RequestBody {
-  /** "application/octet-stream" or "application/json", for a node to take it. */
+  /** A node accepts "application/octet-stream" and "application/json". */
   readonly contentType: string;
   readonly bytes: Uint8Array;
 }
 
 export interface HttpRequest {
   readonly url: string;
-  /** POST; undefined: GET. */
+  /** A request with a body is a POST, and one without a GET. */
   readonly body: RequestBody | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
-/** Longer answers are given up; the largest that a node gives to a client of this SDK is a genesis. */
+/** Longer responses are abandoned. The largest that a node sends to this SDK is a genesis. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-/** CL5: nobody can verify how long a node says that it is busy, so no longer wait is honoured. */
+/** CL5: the longest wait that is honoured, since a node's claim to be busy cannot be verified. */
 export const RETRY_AFTER_MS_MAX = 60_000;
 
 export const BAD_ADDRESS: RpcFailure = {
@@ -103,17 +103,17 @@ export function canRetry(failure: RpcFailure): boolean {
   }
 }
 
-/** How long the node asked to be left alone; 0: it did not say. */
+/** How long the node asked the caller to wait, or 0 if it did not say. */
 export function retryAfterMsOf(failure: RpcFailure): number {
   return failure.type === "refused" ? Math.min(failure.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX) : 0;
 }
 
-/** Any HTTP status is an answer; see `refusalOf` for those that say no. */
+/** Any HTTP status counts as a response. `refusalOf` reads the errors. */
 export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Answer<HttpAnswer>> {
   const { body, deadlineMs, signal } = given;
   const target = targetOf(given.url);
   if (target === undefined) return { ok: false, failure: BAD_ADDRESS };
-  // A timer of our own: one of AbortSignal.timeout goes on after the answer and keeps some runtimes alive.
+  // Uses its own timer, because that of AbortSignal.timeout outlives the response and keeps some runtimes alive.
   const ending = new AbortController();
   let isLate = false;
   const timer = setTimeout(() => {
@@ -135,7 +135,7 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
   } catch (cause) {
     if (signal?.aborted === true) return { ok: false, failure: { type: "aborted" } };
     if (isLate) return { ok: false, failure: { type: "deadline", deadlineMs } };
-    // Runtimes name the URL, and a password with an unencoded / or # is still in it.
+    // Runtimes put the URL into the message, and it still contains a password that has an unencoded / or #.
     const message = target.url.includes("@") ? "no connection" : cause instanceof Error ? cause.message : String(cause);
     return { ok: false, failure: { type: "unreachable", message } };
   } finally {
@@ -203,7 +203,7 @@ async function readText(response: Response, bytesMax: number): Promise<string | 
   return bytes && new TextDecoder().decode(bytes);
 }
 
-/** Undefined: it is longer, and the rest was not read. */
+/** Undefined if the body exceeds `bytesMax`; the rest is not read. */
 export async function readBody({ body }: Request | Response, bytesMax: number): Promise<Uint8Array | undefined> {
   if (body === null) return new Uint8Array(0);
   const reader = body.getReader();
@@ -221,7 +221,7 @@ export async function readBody({ body }: Request | Response, bytesMax: number): 
   }
 }
 
-/** JSON `null` is no answer either. */
+/** JSON `null` counts as no value too. */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) ?? undefined;

@@ -16,7 +16,7 @@ export const signedAmountOf = t.signedAmount.read;
 export const hashOf = <T extends string>(value: unknown): T | undefined => t.hash.read(value) as T | undefined;
 export const bytesOf = (value: unknown, bytesMax: number): Uint8Array | undefined => t.hex(bytesMax).read(value);
 
-/** All items or nothing. */
+/** Undefined unless every item can be read. */
 export function listOf<T>(value: unknown, read: (item: unknown) => T | undefined, countMax: number): readonly T[] | undefined {
   if (!Array.isArray(value) || value.length > countMax) return undefined;
   const items = value.map((each) => read(each));

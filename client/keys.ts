@@ -1,4 +1,4 @@
-/** A user's account: an Ed25519 key pair, named by its public key. Keeps the seed in memory and gives it to nobody. */
+/** A user's account: an Ed25519 key pair, identified by its public key. The seed stays in memory and is never exposed. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../crypto/ed25519_noble.ts";
 import { toHex } from "../types/bytes.ts";

@@ -1,5 +1,5 @@
-/** The SSZ library asks for Node's Buffer whenever a list type is made, for Merkle roots that we never take. Where there is none, a plain view stands
- *  in until `codecs.ts` has loaded all types: other code of a page that looks for a Buffer must not find this one. */
+/** The SSZ library needs Node's Buffer whenever a list type is created, for Merkle roots that we never compute. Where Buffer is missing,
+ *  a stand-in is installed until `codecs.ts` has loaded all types. It is then removed, so that other code on the page does not find it. */
 
 const host = globalThis as { Buffer?: unknown };
 

@@ -1,5 +1,6 @@
-/** Reads a chain through a node without trusting it. Known beforehand is the chain id alone: genesis hashes to it and names the validators, and what
- *  they have not certified is refused, with the reason. A node that shows only old things is found out by the clock and by what was seen before. */
+/** The light client: reads a chain through an untrusted node. It trusts only the chain id, which is the hash of the genesis that names
+ *  the validators. It rejects, with a reason, whatever they have not certified. It detects stale data by the clock and by what it has
+ *  verified before. */
 
 import "./codecs.ts";
 
@@ -27,9 +28,9 @@ import {
   type ValidatorSetsOptions,
 } from "./validator_sets.ts";
 
-/** unanswered: no answer at all, see `failure`. otherChain: the genesis is that of another chain. stale: older than it may be, or than what was proven
- *  before. otherBody: the transactions are not those that the header names. notFinal: the node does not say that the transaction is final. inBundle: the
- *  node says that it ran in a builder's bundle, and no header names those by their hashes. */
+/** unanswered: no response, see `failure`. otherChain: the genesis is another chain's. stale: too old, or older than what was proven
+ *  before. otherBody: the transactions do not match the header. notFinal: the node does not report the transaction as final. inBundle:
+ *  the node reports that it ran in a builder's bundle, whose transaction hashes no header commits to. */
 export type LightFlaw =
   | BoundaryError
   | CertificateError
@@ -49,9 +50,10 @@ export type Proven<Value> =
 export type ProvenKey = Proven<SealingKey> | { readonly ok: false; readonly reason: KeyProofFlaw | "replacedKey" };
 
 export interface ProvenOutcome {
-  /** Of the final block that has the transaction. */
+  /** The height of the final block that contains the transaction. */
   readonly height: Height;
-  /** As `verifyReceipt` tells them. Undefined: the node has no proof of them, as on chains whose state has no root over results (X59). */
+  /** The result codes, as `verifyReceipt` returns them. Undefined if the node has no proof, as on chains whose state has no root over
+   *  results (X59). */
   readonly codes: Omit<ProvenReceipt, "height"> | undefined;
 }
 
@@ -59,36 +61,39 @@ export interface LightClientOptions {
   readonly rpc: Pick<Rpc, "genesis" | "status" | "certificate" | "blockTransactions" | "account" | "transaction"> &
     Partial<Pick<Rpc, "boundaries" | "receiptProof" | "transactionBytes">>;
   readonly chainId: ChainId;
-  /** CL9: a chain with members that is older than ten days needs an epoch whose set you know from somebody whom you trust; earlier sets then prove nothing.
-   *  "genesis": you believe all sets since, for ever. */
+  /** CL9: a chain with members that is older than ten days needs a validator set from a trusted source. Certificates of earlier sets then
+   *  prove nothing. "genesis" trusts all sets since genesis, forever. */
   readonly checkpoint?: Checkpoint | "genesis" | undefined;
-  /** How old the newest block may be, by our clock; 30 s when left out. An idle chain has a block each second. */
+  /** The maximum age of the newest block, by the local clock. Defaults to 30 s; an idle chain makes a block each second. */
   readonly ageMsMax?: number;
   readonly nowMs?: (() => number) | undefined;
-  /** Left out: BLS on @noble/curves, which runs everywhere. */
+  /** Defaults to BLS on @noble/curves, which runs everywhere. */
   readonly bls?: ChainTrust["bls"];
 }
 
 export interface LightClient {
   /** The newest final block. */
   head(): Promise<Proven<Height>>;
-  /** What an account can spend; undefined: it is not open. A few blocks old, see the header's `executedHeight`. */
+  /** An account's spendable balance, or undefined if it is not open. It is a few blocks old; see the header's `executedHeight`. */
   balance(query: { readonly account: AccountId; readonly asset: number }): Promise<Proven<bigint | undefined>>;
-  /** The height of a certified header, as events of type "finality" bring them. Followed with these, a node is asked only about blocks that became final under a
-   *  later one's certificate. */
+  /** Verifies a certified header from a "finality" event and returns its height. The node is queried only for blocks that were finalized
+   *  by a descendant's certificate. */
   verify(block: CertifiedBlock): Promise<Proven<Height>>;
-  /** The transactions of a final block, however old it is, in order and without those of a builder's bundle, which no header names by their hashes. */
+  /** The transaction hashes of a final block of any age, in order. Those of a builder's bundle are left out, since no header commits to
+   *  them. */
   block(height: Height): Promise<Proven<readonly TransactionHash[]>>;
-  /** Where a transaction stands in the chain. It may have failed there: see `receipt`. */
+  /** The position of a transaction in the chain. It may have failed there; see `receipt`. */
   place(hash: TransactionHash): Promise<Proven<{ readonly height: Height; readonly index: number }>>;
-  /** That a transaction is final, and how it ended where that can be proven. "notCertified" for a few blocks after its own. */
+  /** Proves that a transaction is final, and its result if the chain commits to results. Returns "notCertified" for a few blocks after
+   *  inclusion. */
   receipt(hash: TransactionHash): Promise<Proven<ProvenOutcome>>;
-  /** What a final transaction says: sender, nonce, operations. Undefined: it is no open one, or the node does not show it. */
+  /** The sender, nonce and operations of a final transaction. Undefined if it is not an open transaction or the node does not return it. */
   content(hash: TransactionHash): Promise<Proven<TransactionPayload | undefined>>;
-  /** CL1: the key to seal to, from what `rpc.sealing` shows. The node's newest header must not name another; where trust expires (CL9), it must be
-   *  of the last five minutes. */
+  /** CL1: verifies the sealing key from `rpc.sealing`. The node's newest header must not name another key. Where trust expires (CL9),
+   *  that header must be at most five minutes old. */
   sealingKey(proof: KeyProof): Promise<ProvenKey>;
-  /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt` and the like. They count for this header alone. */
+  /** The validator set that certifies an encoded header of any epoch, for `verifyFill`, `verifyReceipt` and the like. Use it for this
+   *  header only. */
   trustOf(
     shown: { readonly header: Uint8Array; readonly certificate?: Uint8Array } | undefined,
   ): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
@@ -106,9 +111,9 @@ export interface NodeLightClient extends LightClient {
 export const AGE_MS_MAX = 30_000;
 /** Accounts are proven some blocks below the newest one; the age by the clock bounds the rest. */
 const CERTIFIED_BLOCKS_MAX = 1_000;
-/** Long enough for a clock that is somewhat wrong: it would keep its user from trading. */
+/** Generous, so that a somewhat wrong clock does not stop its user from trading. */
 const KEY_AGE_MS_MAX = 300_000;
-/** A node's newest block may be final under the certificate of one that it is about to show. */
+/** A node's newest block may have been finalized by the certificate of a block that it does not serve yet. */
 const HEAD_RETRIES = { countMax: 10, pauseMs: 100 } as const;
 
 export function createLightClient(options: LightClientOptions): LightClient {
@@ -119,10 +124,10 @@ export function createLightClient(options: LightClientOptions): LightClient {
 export function createNodeLightClient(options: LightClientOptions, knowledge: ChainKnowledge): NodeLightClient {
   const { rpc, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
   const chain = createChain({ ...options, nowMs }, knowledge);
-  /** The newest of the headers that events brought: these lag behind answers. */
+  /** Headers from events are tracked separately, because they lag behind responses. */
   const events = createChainKnowledge();
 
-  /** `bound` is of the moment of asking: answers to questions at the same time come in any order. */
+  /** `bound` is taken when the request is sent, since concurrent responses arrive in any order. */
   function fresh<Value>(value: Value, header: BlockHeader, bound: Parameters<typeof isBehind>[1]): Proven<Value> {
     if (nowMs() - header.timeMs > ageMsMax || isBehind(header, bound)) return refuse("stale");
     noteProven(knowledge, header);
@@ -181,7 +186,7 @@ async function proveKey(
   const followed = await chain.trustOf(proof);
   if (!followed.ok) return followed;
   if (!isRecent()) {
-    // On every chain, since one may get members by a switch. A caller's own `rpc` may be unable to show certificates.
+    // Done on every chain, since any chain may switch to members later. A caller's own `rpc` may be unable to return certificates.
     const head = await awaitHead(() => chain.headHeader()).catch(() => refuse("notCertified"));
     if (!("ok" in head)) noteProven(knowledge, head);
     // Where trust does not expire, neither a wrong clock nor a missing header stops trading.
@@ -213,7 +218,7 @@ export async function awaitHead<Head extends BlockHeader | Proven<Height>>(ask: 
 
 interface Chain extends Pick<LightClient, "block" | "trustOf"> {
   learn(): Promise<Learned | Refusal>;
-  /** Of the block that the node calls its newest. */
+  /** The verified header of the node's newest block. */
   headHeader(): Promise<BlockHeader | Refusal>;
 }
 
@@ -222,7 +227,7 @@ interface Learned {
   readonly prove: ProveHeader;
 }
 
-/** What does not depend on how new it is. */
+/** The verification that does not depend on freshness. */
 function createChain(options: LightClientOptions & { readonly nowMs: () => number }, knowledge: ChainKnowledge): Chain {
   const { rpc, chainId, checkpoint, bls, nowMs } = options;
   const ask: ValidatorSetsOptions["ask"] = async (from) => (await rpc.boundaries?.(from)) ?? { ok: true, value: [] };

@@ -1,5 +1,5 @@
-/** Operations on markets, by name. Prices are in ticks, sizes in lots, money in grains, times in ms of block time (0: no end). Nothing here says whether an
- *  operation will succeed: the ledger does. `subaccount`: left out, 0. */
+/** Constructors for market operations. Prices are in ticks, sizes in lots, money in grains, and times in ms of block time (0: no end).
+ *  Only the ledger decides whether an operation succeeds. `subaccount` defaults to 0. */
 
 import "./codecs.ts";
 
@@ -23,23 +23,23 @@ export interface NewOrder extends OfMarket {
   readonly size: number;
   /** Any number that no other open order of the subaccount has. */
   readonly id: number;
-  /** Left out: limit. */
+  /** Defaults to a limit order. */
   readonly mode?: OrderMode | undefined;
   readonly tillMs?: number | undefined;
 }
 
 export interface OrderName extends OfMarket {
   readonly id: number;
-  /** Only if so much is still open. */
+  /** The operation applies only if this size is still open. */
   readonly openSize?: number | undefined;
 }
 
 export interface Quote extends OfMarket {
-  /** 0 to 15; left out: 0. */
+  /** 0 to 15; defaults to 0. */
   readonly layer?: number | undefined;
   readonly bid?: Offer | undefined;
   readonly ask?: Offer | undefined;
-  /** At least that of the last quote of the subaccount. */
+  /** Must not be below the number of the subaccount's last quote. */
   readonly number: number;
   readonly tillMs?: number | undefined;
 }
@@ -57,7 +57,7 @@ interface Money extends OfSubaccount {
   readonly grains: number;
 }
 
-/** From the sender's account into the markets. */
+/** Moves funds from the sender's account into the markets. */
 export const deposit = ({ subaccount = 0, ...money }: Money): Operation => encode({ type: "deposit", subaccount, ...money });
 export const withdraw = ({ subaccount = 0, ...money }: Money): Operation => encode({ type: "withdraw", subaccount, ...money });
 
@@ -69,12 +69,12 @@ export function cancelOrder({ subaccount = 0, openSize = 0, ...order }: OrderNam
   return encode({ type: "cancel", subaccount, openSize, ...order });
 }
 
-/** Both or neither: where a trade comes between, name the size that must still be open. */
+/** Cancels and places atomically. To guard against a trade in between, pass the size that must still be open. */
 export function replaceOrder(old: OrderName, order: NewOrder): readonly Operation[] {
   return linked([cancelOrder(old), placeOrder(order)]);
 }
 
-/** Left out, `market` is all of them, and `sides` both. */
+/** `market` defaults to all markets, and `sides` to both. */
 export function cancelAllOrders({
   subaccount = 0,
   market = ALL_MARKETS,
@@ -83,7 +83,8 @@ export function cancelAllOrders({
   return encode({ type: "cancelAll", subaccount, market, sides });
 }
 
-/** All orders of the subaccount are cancelled above this height, unless it is moved on before. Undefined: they are not. */
+/** A dead man's switch: all orders of the subaccount are cancelled above this height, unless it is extended first. Undefined turns it
+ *  off. */
 export function cancelAfter({ subaccount = 0, height }: OfSubaccount & { readonly height: Height | undefined }): Operation {
   return encode({ type: "cancelAfter", subaccount, height: height ?? 0 });
 }
@@ -94,7 +95,7 @@ export function quoteLayer({ subaccount = 0, layer = 0, bid, ask, tillMs = 0, ma
   return encode({ type: "quote", subaccount, layer, tillMs, market, number, ...sides });
 }
 
-/** Lets a key that serves this subaccount trade or cancel there. Left out, `market` is all of them. */
+/** Authorizes a key that serves this subaccount to trade or cancel for it. `market` defaults to all markets. */
 export function setAgent(
   given: OfSubaccount & {
     readonly key: AccountId;
@@ -107,14 +108,14 @@ export function setAgent(
   return encode({ type: "agentSet", subaccount, market, tillMs, key, rights });
 }
 
-/** From now on the sender trades for this subaccount of somebody else; undefined: for its own ones. */
+/** Makes the sender trade for another owner's subaccount from now on. Undefined returns it to its own subaccounts. */
 export function serve(given: (OfSubaccount & { readonly owner: AccountId }) | undefined): Operation {
   return encode({ type: "agentServe", subaccount: given?.subaccount ?? 0, owner: given?.owner ?? NOBODY });
 }
 
 const NOBODY = "0".repeat(64) as AccountId;
 
-/** What no encoding could carry is refused when it is signed, as with all operations ("operationOutOfRange"). */
+/** Values that cannot be encoded are rejected at signing with "operationOutOfRange", as for all operations. */
 function encode(operation: MarketOperation): Operation {
   const isInRange = isEncodable(operation) && !("id" in operation && operation.id >= ORDER_ID_MAX);
   return isInRange

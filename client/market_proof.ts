@@ -1,5 +1,5 @@
-/** What happened in the markets and what a subaccount holds there, proven by the validators instead of told by one node: a final header names the root of the
- *  state, and event or holdings lead up to it. The layout is that of the rules of markets (modules/markets/SPEC.md), read here by itself. */
+/** Verifies market events and a subaccount's holdings without trusting the node: a final header commits to the state root, and a Merkle
+ *  proof links them to it. The layout follows modules/markets/SPEC.md and is implemented here independently. */
 
 import "./codecs.ts";
 
@@ -27,8 +27,8 @@ import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
 
-/** notCertified: the node shows no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: it is of another one. incomplete:
- *  holdings are missing. otherEvent: what is proven is not what the node told. */
+/** notCertified: the node sent no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: the proof is for
+ *  another subaccount. incomplete: holdings are missing. otherEvent: the proven event differs from the reported one. */
 export type MarketProofFlaw =
   | "notCertified"
   | "malformedHeader"
@@ -74,8 +74,8 @@ export function verifyMarketEvent(shown: CertifiedAccount | undefined, trust: Ch
   });
 }
 
-/** Was this trade certified just as the node told it? The proven event names subaccounts by their slots, and `verifySlot` tells which one is yours.
- *  `shown`: what `marketEvent` answers for it. */
+/** Verifies that a trade was certified as the node reported it. The proven event identifies subaccounts by slot, and `verifySlot` proves
+ *  which slot is yours. `shown` is the response of `marketEvent`. */
 export function verifyFill(fill: Fill, shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenEvent> {
   const proven = verifyMarketEvent(shown, trust);
   if (!proven.ok) return proven;
@@ -116,7 +116,8 @@ export function verifyHoldings(
   });
 }
 
-/** By which slot events name a subaccount since it was opened. Before that, the slot may have been somebody else's. `certified`: as for `verifyHoldings`. */
+/** The slot that identifies a subaccount in events since it was opened. Earlier, the slot may have belonged to another. `certified` is as
+ *  for `verifyHoldings`. */
 export function verifySlot(
   { certified, ...id }: SubaccountId & { readonly certified: CertifiedAccount | undefined },
   trust: ChainTrust,
@@ -128,8 +129,8 @@ export function verifySlot(
   );
 }
 
-/** What a transaction resulted in, in whichever lane. `shown`: what `receiptProof` answers for it. A code that says that its nonce was used leaves open whether the
- *  same transaction ran earlier. */
+/** Verifies a transaction's result, in any lane. `shown` is the response of `receiptProof`. A code for a used nonce does not rule out
+ *  that the same transaction ran earlier. */
 export function verifyReceipt(hash: TransactionHash, shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenReceipt> {
   return verify(shown, { trust, codec: receiptProofCodec }, (proof, root) => {
     const { height, code, operationCodes } = proof;
@@ -140,7 +141,7 @@ export function verifyReceipt(hash: TransactionHash, shown: CertifiedAccount | u
   });
 }
 
-/** An order as it stood in the book after the header's `executedHeight`. `shown`: what `orderProof` answers for it. */
+/** Verifies an order as it was in the book after the header's `executedHeight`. `shown` is the response of `orderProof`. */
 export function verifyOpenOrder(
   name: SubaccountId & { readonly id: number },
   shown: CertifiedAccount | undefined,
@@ -178,7 +179,7 @@ function findSubaccountError(
   return isNamed && uint32At(record, AT.status) === OPEN ? undefined : "wrongSubaccount";
 }
 
-/** The codecs have checked the numbers of siblings. A slot beyond the table would climb the way of a lower one. */
+/** The codecs have checked the number of siblings. A slot beyond the table would have the same Merkle path as a lower one. */
 function isInTable(
   leaf: ProvenLeaf,
   { count, field, siblings }: { readonly count: number; readonly field: number; readonly siblings: readonly Uint8Array[] },
@@ -197,7 +198,7 @@ function isInHistory(
   return bytesEqual(climb(history, STATE_FIELDS.history, proof.stateSiblings), root);
 }
 
-/** Bytes of records at which their fields begin: of a subaccount, then of a holding. */
+/** Byte offsets of the fields of a subaccount record, then of a holding record. */
 const AT = { number: 32, holding: 36, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
 const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
 const OPEN = 1;
@@ -219,7 +220,7 @@ function verify<Proof, Value extends object>(
 
 const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));
 
-/** From a node up by its siblings; `position`: among all nodes of its level. */
+/** Hashes a node up its Merkle path. `position` is its index within its level. */
 function climb(node: Uint8Array, position: number, siblings: readonly Uint8Array[]): Uint8Array {
   return siblings.reduce(
     (root, sibling, level) => (Math.floor(position / 2 ** level) % 2 === 1 ? hashPair(sibling, root) : hashPair(root, sibling)),

@@ -30,9 +30,9 @@ interface CallOptions {
 /** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state. */
 export interface MarketRpc {
   markets(options?: CallOptions): Promise<Answer<MarketList>>;
-  /** `depth`: prices of each side; left out: 20. */
+  /** `depth` is the number of price levels per side, 20 by default. */
   book(query: { readonly market: number; readonly depth?: number | undefined }, options?: CallOptions): Promise<Answer<BookAnswer>>;
-  /** The last ones, in their order; `beforeMs`: those that begin before. A span without a trade has none. */
+  /** The latest candles in order, or those that begin before `beforeMs`. An interval without a trade has no candle. */
   candles(
     query: {
       readonly market: number;
@@ -42,20 +42,21 @@ export interface MarketRpc {
     },
     options?: CallOptions,
   ): Promise<Answer<readonly Candle[]>>;
-  /** What it holds and has open. Refused with the code "notFound" where it is not open. */
+  /** A subaccount's holdings and open orders. Fails with the code "notFound" if it is not open. */
   subaccount(id: SubaccountId, options?: CallOptions): Promise<Answer<SubaccountAnswer>>;
-  /** What became of an order, a moment after its block. */
+  /** An order's status, available a moment after its block. */
   order(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<OrderStatus>>;
-  /** Trades of all subaccounts of an account. `before`: the `next` of the page before. */
+  /** The trades of all subaccounts of an account. `before` is the previous page's `next`. */
   fills(
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
     options?: CallOptions,
   ): Promise<Answer<FillsPage>>;
-  /** For `verifyMarketEvent`. Refused with "busy" until validators have certified a state that has it: a few blocks later. */
+  /** The proof for `verifyMarketEvent`. Fails with "busy" for a few blocks, until the validators have certified a state that contains the
+   *  event. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
-  /** For `verifyReceipt`, and refused alike. */
+  /** The proof for `verifyReceipt`. Fails like `marketEvent`. */
   receiptProof(hash: TransactionHash, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
-  /** For `verifyOpenOrder`, and refused alike. */
+  /** The proof for `verifyOpenOrder`. Fails like `marketEvent`. */
   orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
 

@@ -8,7 +8,8 @@ export interface Target {
 
 export const NO_ADDRESS = "the address of a node must be a URL such as http://127.0.0.1:8080, with / ? # of a password percent-encoded";
 
-/** Undefined: it may hold a password and is no HTTP URL. Other text is left to `fetch`, which may know a base for it. */
+/** Undefined if the address may contain a password and is not an HTTP URL. Other text is passed to `fetch`, which may resolve it against
+ *  a base. */
 export function targetOf(address: string): Target | undefined {
   if (!address.includes("@")) return { url: address, headers: {} };
   const url = httpUrlOf(address);
@@ -26,7 +27,7 @@ export function targetOf(address: string): Target | undefined {
 /** For messages. It cuts up to the last `@`, so it also hides the password of an address that does not parse. */
 export const withoutCredentials = (address: string): string => address.replace(/^([a-z]+:\/\/)?.*@/is, "$1");
 
-/** `base`: of a page, against which a relative address counts. */
+/** `base` is the page's URL, against which a relative address resolves. */
 export function httpUrlOf(address: string, base?: string): URL | undefined {
   try {
     const url = new URL(address, base);

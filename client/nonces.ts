@@ -1,8 +1,7 @@
-/** Nonces that this program has handed out and the chain has not seen used yet, so that two payments of one account at once do not take the same one.
- *  Who asks a node for an account gets the nonces of others that are under way among the used ones, whichever function or node they went through.
- *
- *  Nothing is lost when a nonce is never used: a sender may leave gaps (L3). So what was handed out and not signed is free again after a while, and
- *  what lies far from where the chain stands, as of another chain, does not count. */
+/** Tracks the nonces that this program has reserved and the chain has not used yet, so that concurrent payments of one account get
+ *  different ones. An account query reports the reserved nonces as used, whichever function or node reserved them. An unused nonce does
+ *  no harm, since a sender may leave gaps (L3). So a reservation that is not signed expires, and one that is far from the chain's window,
+ *  such as another chain's, is ignored. */
 
 import { type BoundedMap, createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -10,15 +9,15 @@ import type { AccountId } from "../types/ids.ts";
 export interface NonceWindow {
   /** The lowest nonce that may be unused. */
   readonly base: number;
-  /** Above it, ascending. */
+  /** The used nonces above `base`, ascending. */
   readonly used: readonly number[];
 }
 
 /** An interactive program may ask its user between looking up the account and signing. */
 const HANDED_MS = 10_000;
-/** What was signed may be on its way for as long as anybody follows it. */
+/** A signed transaction may be in flight for as long as somebody follows it. */
 const SIGNED_MS = 600_000;
-/** Half of what the chain takes ahead of the highest nonce used: the rest is for other programs. */
+/** Half of the chain's window above the highest used nonce. The other half is left for other programs. */
 const AHEAD_MAX = 128;
 const ACCOUNTS_MAX = 4_096;
 
@@ -27,14 +26,14 @@ interface Taken {
   readonly isSigned: boolean;
 }
 
-/** Of one account, the nonce handed out first first. */
+/** One account's reserved nonces, the oldest reservation first. */
 type TakenNonces = BoundedMap<number, Taken>;
 
 const takenBy = createBoundedMap<AccountId, TakenNonces>(ACCOUNTS_MAX);
 
 const takenOf = (account: AccountId): TakenNonces => takenBy.get(account) ?? createBoundedMap(2 * AHEAD_MAX);
 
-/** The window as whoever asked should see it; the next `count` nonces after it are theirs. */
+/** Returns the nonce window that the caller should see, and reserves the next `count` nonces after it. */
 export function handOutNonces(account: AccountId, { base, used }: NonceWindow, count: number): NonceWindow {
   const nowMs = performance.now();
   const taken = takenOf(account);
@@ -47,7 +46,7 @@ export function handOutNonces(account: AccountId, { base, used }: NonceWindow, c
     return next;
   };
   let next = nextAfter(inOrder());
-  // Somebody looks at balances all the time: only what was signed counts.
+  // A program that polls balances reserves nonces without using them, so only signed ones count here.
   if (next + count > first + AHEAD_MAX) next = nextAfter(inOrder().filter(([, { isSigned }]) => isSigned));
   if (next + count > first + AHEAD_MAX) next = first;
   for (let nonce = next; nonce < next + count; nonce++) taken.set(nonce, { untilMs: nowMs + HANDED_MS, isSigned: false });

@@ -1,4 +1,4 @@
-/** Open transactions: everybody reads them as soon as they are sent. For what must not be read before its place is final, see seal.ts. */
+/** Open transactions, which anybody can read as soon as they are sent. seal.ts encrypts transactions until their position is final. */
 
 import "./codecs.ts";
 
@@ -11,19 +11,19 @@ import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
 import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
 
-/** Ready to be submitted. Sending the same bytes again is safe: the nonce lets them run once. */
+/** A transaction that is ready to be submitted. Sending the same bytes again is safe: the nonce lets them execute only once. */
 export interface PreparedTransaction {
   readonly hash: TransactionHash;
   readonly bytes: Uint8Array;
 }
 
-/** What a sender says; everything but the signature. */
+/** The fields of a transaction without its signature. */
 export interface TransactionTerms {
   readonly sender: AccountId;
   readonly chainId: ChainId;
   readonly nonce: number;
   readonly expiryHeight: Height;
-  /** The most that is paid; the chain takes what it must. */
+  /** The maximum fee. The chain charges only what is due. */
   readonly feeMax: bigint;
   readonly operations: readonly Operation[];
 }
@@ -33,7 +33,7 @@ export type PrepareResult<Reason extends string> =
   | {
       readonly ok: false;
       readonly reason: Reason;
-      /** Of expiryOutOfRange: the expiry heights that the chain takes now, both included; `to` undefined: any higher one. */
+      /** With expiryOutOfRange: the inclusive range of expiry heights that the chain accepts now. Without `to` there is no upper limit. */
       readonly range?: HeightRange | undefined;
     };
 
@@ -42,7 +42,7 @@ export interface HeightRange {
   readonly to: Height | undefined;
 }
 
-/** Undefined: in range, or nobody said where the chain stands. */
+/** Undefined if the expiry is in range or the chain's height is unknown. */
 export function expiryError(
   expiryHeight: Height,
   given: { readonly finalHeight: Height | undefined; readonly aheadMax: number | undefined },
@@ -60,12 +60,13 @@ export function signOpen(given: {
   readonly chainId: ChainId;
   readonly nonce: number;
   readonly expiryHeight: Height;
-  /** The most that is paid; the chain takes what it must. */
+  /** The maximum fee. The chain charges only what is due. */
   readonly feeMax: bigint;
   readonly operations: readonly Operation[];
-  /** Where the chain stands, as a node's status says: then an expiry height that has passed is refused here, before any node sees it. */
+  /** The chain's final height, from a node's status. With it, an expiry height that has passed is rejected locally. */
   readonly finalHeight?: Height | undefined;
-  /** The only group in which it may run, by `groupOf` of bundles.ts; left out: it may run anywhere, and `prepareBundle` signs it again for its group. */
+  /** The only group in which the transaction may execute, from `groupOf` in bundles.ts. Without it the transaction is valid anywhere, and
+   *  `prepareBundle` signs it again for its group. */
   readonly group?: GroupHash | undefined;
 }): PrepareResult<OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange"> {
   const { account, chainId, nonce, expiryHeight, feeMax, operations, group } = given;
@@ -86,10 +87,11 @@ export function signOpen(given: {
   return { ok: true, transaction };
 }
 
-/** Who can sign a transaction again for a group: known as long as somebody holds it, and never part of it, so that it may be copied and sent. */
+/** The function that signs a transaction again for a group. It is kept outside the transaction, so that the transaction can be copied and
+ *  sent. */
 const signers = new WeakMap<PreparedTransaction, (group: GroupHash) => PreparedTransaction>();
 
-/** The same transaction, signed for this group alone if it was signed here for any place; else as it is. */
+/** The transaction signed for this group alone, if this program signed it without a group. Otherwise it is returned unchanged. */
 export function signedForGroup(transaction: PreparedTransaction, group: GroupHash): PreparedTransaction {
   return signers.get(transaction)?.(group) ?? transaction;
 }

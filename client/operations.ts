@@ -1,5 +1,5 @@
-/** Operations by name, with the fields that their kind uses and zero in the others; and what no encoding could carry. Whether an
- *  operation will succeed is the ledger's business. */
+/** Constructors for operations, which zero the fields that a kind does not use, and a check that operations can be encoded. Only the
+ *  ledger decides whether an operation succeeds. */
 
 import "./codecs.ts";
 
@@ -11,7 +11,7 @@ export type OperationFlaw = "noOperations" | "tooManyOperations" | "operationOut
 const NOBODY = "0".repeat(64) as AccountId;
 const UNUSED: Omit<Operation, "kind"> = { flags: 0, index: 0, asset: 0, account: NOBODY, amount: 0n, reference: 0 };
 
-/** Names a pending transfer: who promised, in the transaction with which nonce, as which operation of it. */
+/** Identifies a pending transfer by its payer, the nonce of its transaction and its index in that transaction. */
 export interface PendingName {
   readonly payer: AccountId;
   readonly nonce: number;
@@ -30,7 +30,7 @@ export function transfer(given: { readonly to: AccountId; readonly asset: number
   return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: given.to, asset: given.asset, amount: given.amount };
 }
 
-/** `timeToLiveMs` counts in block time; 0: until it is posted or voided. */
+/** `timeToLiveMs` is in block time. With 0 the transfer stays pending until it is posted or voided. */
 export function pend(given: {
   readonly to: AccountId;
   readonly asset: number;
@@ -50,18 +50,19 @@ export function voidPending({ payer, nonce, index }: PendingName): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.void, account: payer, reference: nonce, index };
 }
 
-/** The sender's account in this asset is no more: what it holds goes to `to`, and its deposit back to who paid it. In the asset of fees it has to be the last
- *  operation of its transaction. On chains of rules 2. */
+/** Closes the sender's account in this asset. The balance goes to `to`, and the deposit back to the depositor. In the fee asset it must
+ *  be the last operation of its transaction. Needs rules 2. */
 export function closeAccount(given: { readonly asset: number; readonly to: AccountId }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.closeAccount, asset: given.asset, account: given.to };
 }
 
-/** The sender's own asset is no more, once nobody else has an account in it. On chains of rules 2. */
+/** Closes the sender's own asset, once nobody else has an account in it. Needs rules 2. */
 export function closeAsset(given: { readonly asset: number }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.closeAsset, asset: given.asset };
 }
 
-/** Makes the sender a builder, or changes what it registered. `bond` is added to what lies there; `endpoint` is where searchers reach it. */
+/** Registers the sender as a builder, or updates its registration. `bond` is added to the existing bond. `endpoint` is where searchers
+ *  reach it. */
 export function builderRegister(given: {
   readonly feeRecipient: AccountId;
   readonly bond: bigint;
@@ -73,23 +74,23 @@ export function builderRegister(given: {
   return { ...UNUSED, kind: OPERATION_KINDS.builderRegister, ...fields };
 }
 
-/** The sender builds no more; its bond can be withdrawn later. */
+/** Stops the sender from building. Its bond can be withdrawn later. */
 export function builderUnbond(): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.builderUnbond };
 }
 
-/** All of the bond goes back to the sender. */
+/** Returns the whole bond to the sender. */
 export function builderWithdraw(): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.builderWithdraw };
 }
 
-/** The same operations joined: all of them succeed or none does. Unjoined ones of a transaction stand each alone. */
+/** Links operations so that all succeed or none does. Unlinked operations of a transaction succeed or fail separately. */
 export function linked(operations: readonly Operation[]): readonly Operation[] {
   const last = operations.length - 1;
   return operations.map((operation, index) => (index === last ? operation : { ...operation, flags: OPERATION_FLAG_LINKED }));
 }
 
-/** What keeps a list of operations from being encoded. */
+/** Returns why a list of operations cannot be encoded, or undefined. */
 export function findOperationsError(operations: readonly Operation[], countMax: number): OperationFlaw | undefined {
   if (operations.length === 0) return "noOperations";
   if (operations.length > countMax) return "tooManyOperations";

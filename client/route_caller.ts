@@ -8,12 +8,12 @@ export interface RpcOptions {
   readonly baseUrl: string;
   /** For each request, its response included; `waitMs` comes on top. */
   readonly deadlineMs: number;
-  /** Left out: the runtime's `fetch`. */
+  /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch | undefined;
 }
 
 export interface RouteCallOptions<T> {
-  /** Reads the JSON of the response. Left out: the route's response schema does. */
+  /** Reads the JSON of the response. Defaults to the route's response schema. */
   readonly read?: (json: unknown) => T | undefined;
   readonly body?: RequestBody;
   /** How long the node was asked to hold the request. It is added to the deadline. */

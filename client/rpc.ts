@@ -44,39 +44,39 @@ export interface CallOptions {
 }
 
 export interface Rpc extends MarketRpc {
-  /** Open or sealed, encoded. A node that refuses it answers with a failure of type "refused" and the refusal's code. */
+  /** Submits an encoded transaction, open or sealed. A rejection is a failure of type "refused" with the node's code. */
   submit(bytes: Uint8Array, options?: CallOptions): Promise<Answer<TransactionHash>>;
-  /** At least one; one outcome for each, in order. The encodings together stay below 1 MiB. */
+  /** Submits at least one transaction and returns their outcomes in order. Together the encodings must stay below 1 MiB. */
   submitMany(transactions: readonly Uint8Array[], options?: CallOptions): Promise<Answer<readonly SubmitOutcome[]>>;
   /** With `waitMs` the node answers when the status is final, or after that time. */
   transaction(hash: TransactionHash, options?: CallOptions & { readonly waitMs?: number | undefined }): Promise<Answer<TransactionStatus>>;
   sealing(options?: CallOptions): Promise<Answer<SealingAnswer>>;
-  /** Each answer hands out the next nonce, so that payments of one account side by side do not take the same one. `nonces`: how many, for whoever
-   *  signs more than one transaction; left out: 1. */
+  /** Each call reserves the next nonce, so that concurrent payments of one account use different ones. `nonces` is how many to reserve, 1
+   *  by default. */
   account(
     query: { readonly account: AccountId; readonly asset: number },
     options?: CallOptions & { readonly nonces?: number | undefined },
   ): Promise<Answer<AccountStatus>>;
-  /** What an account sent, and what names it, the newest first. `before`: the `next` of the page before. `count`: 1 to 100; left out: 50. Refused with the
-   *  code "notFound" by a node that keeps no history. */
+  /** The transactions that an account sent or that name it, the newest first. `before` is the previous page's `next`. `count` is 1 to
+   *  100, 50 by default. A node without history fails with the code "notFound". */
   history(
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
     options?: CallOptions,
   ): Promise<Answer<HistoryPage>>;
   status(options?: CallOptions): Promise<Answer<NodeStatus>>;
-  /** Compare its chain id with the one that you know: it is the hash of everything in it. */
+  /** Compare the chain id, which is the hash of the genesis, with the one that you trust. */
   genesis(options?: CallOptions): Promise<Answer<GenesisAnswer>>;
-  /** Of a final block: its encoded header, and the commit certificate over it; nothing of it is to be believed unchecked. `createLightClient` checks it. */
+  /** The encoded header and commit certificate of a final block, unverified. `createLightClient` verifies them. */
   certificate(height: Height, options?: CallOptions): Promise<Answer<CertifiedBlock>>;
-  /** How epochs ended, from this one on, each as the encoding of its proof. `createLightClient` checks them. */
+  /** The encoded proofs of the ends of epochs, from this epoch on. `createLightClient` verifies them. */
   boundaries(from: Epoch, options?: CallOptions): Promise<Answer<readonly Uint8Array[]>>;
-  /** In the order of the block, without those of a builder's bundle. */
+  /** A block's transaction hashes in order, without those of a builder's bundle. */
   blockTransactions(height: Height, options?: CallOptions): Promise<Answer<readonly TransactionHash[]>>;
-  /** Of a final transaction, as it was submitted: it hashes to its name. Empty where the node does not show it, as of a bundle. */
+  /** The bytes of a final transaction as it was submitted. Empty if the node does not serve them, as for a bundle's transactions. */
   transactionBytes(hash: TransactionHash, options?: CallOptions): Promise<Answer<Uint8Array>>;
-  /** Only a builder's node takes bundles, here and below; others refuse with the code "notFound". The answer is the bundle's own id. */
+  /** Returns the bundle's id. Only a builder's node serves this and the following methods; others fail with the code "notFound". */
   submitBundle(bundle: PreparedBundle, options?: CallOptions): Promise<Answer<BundleId>>;
-  /** Refused with the code "notFound" where the builder has never seen the bundle, or has forgotten it. */
+  /** Fails with the code "notFound" if the builder has never seen the bundle, or has forgotten it. */
   bundle(id: BundleId, options?: CallOptions): Promise<Answer<BundleStatus>>;
   builder(options?: CallOptions): Promise<Answer<BuilderAnswer>>;
 }

@@ -1,5 +1,6 @@
-/** Sealed transactions: ordered before anyone can read them. Seals a bundle of operations to the validators' key and signs the envelope.
- *  Carries the rules CL1 to CL3 of SPEC.md; it cannot know where a key came from. */
+/** Sealed transactions: an encrypted mempool, against MEV and front-running. Encrypts a bundle of operations to the validators' threshold
+ *  key and signs the envelope, so that it is ordered before anyone can read it. Rules CL1 to CL3 of SPEC.md apply; the caller must have
+ *  verified the key. */
 
 import "./codecs.ts";
 
@@ -18,10 +19,10 @@ import { noteSigned } from "./nonces.ts";
 import { expiryError, type PrepareResult } from "./open.ts";
 import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
 
-/** `badKey`: no point of the suite's group, so nothing can be sealed to it. */
+/** `badKey`: the key is not a point of the suite's group. */
 export type SealFlaw = OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange" | "gasLimitOutOfRange" | "sizeClassOutOfRange" | "badKey";
 
-/** What sealing needs of a suite; the whole suite does. */
+/** The part of a suite that encryption needs. A whole suite satisfies it. */
 export type Sealer = Pick<SealingSuite, "suite" | "seal" | "isPublicKey">;
 
 export interface SealOptions {
@@ -30,19 +31,19 @@ export interface SealOptions {
   readonly key: Pick<SealingKey, "keyId" | "publicKey">;
   readonly nonce: number;
   readonly expiryHeight: Height;
-  /** At least the number of operations; it is paid for, whatever the content holds. */
+  /** At least the number of operations. The whole limit is charged, whatever the content. */
   readonly gasLimit: number;
-  /** Paid in full when the transaction is ordered; a higher one comes earlier in a full lane. See `feeFor`. */
+  /** Charged in full when the transaction is ordered. A higher fee has priority in a full lane. See `feeFor`. */
   readonly fee: number;
   readonly operations: readonly Operation[];
-  /** Where the chain stands, as a node's status says: then an expiry height that no validator takes is refused here: one that has passed, or lies more
-   *  than SEALED_EXPIRY_HEIGHTS_MAX above the next block. */
+  /** The chain's final height, from a node's status. With it, an expiry height is rejected locally if it has passed or lies more than
+   *  SEALED_EXPIRY_HEIGHTS_MAX above the next block. */
   readonly finalHeight?: Height | undefined;
-  /** Pads the content to 256 << sizeClass bytes; left out: the smallest that holds it. */
+  /** Pads the content to 256 << sizeClass bytes. Defaults to the smallest class that fits. */
   readonly sizeClass?: number | undefined;
-  /** The key's suite; left out: TDH2-R255-FO on @noble/curves, which runs everywhere. */
+  /** The key's suite. Defaults to TDH2-R255-FO on @noble/curves, which runs everywhere. */
   readonly suite?: Sealer | undefined;
-  /** 64 fresh bytes (CL2); left out: drawn here. For tests that want the same bytes twice. */
+  /** 64 fresh random bytes (CL2), generated here by default. Tests pass them for reproducible output. */
   readonly randomness?: Uint8Array | undefined;
 }
 
@@ -71,7 +72,7 @@ export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
   return { ok: true, transaction: { hash: hashTransaction(bytes), bytes } };
 }
 
-/** The least fee of a sealed transaction with this gas limit. */
+/** The minimum fee of a sealed transaction with this gas limit. */
 export function feeFor(
   parameters: { readonly feePerTransaction: number; readonly feePerOperation: number },
   { gasLimit }: { readonly gasLimit: number },

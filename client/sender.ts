@@ -18,13 +18,13 @@ import type { Rpc } from "./rpc.ts";
 import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
 import { RENEWAL_MS } from "./validator_sets.ts";
 
-/** otherChain: the node runs another chain. generating: the validators are generating their sealing key. Others: the key is not the validators', or
- *  the operations cannot be signed. */
+/** otherChain: the node runs another chain. generating: the validators' distributed key generation is still running. Any other reason
+ *  means that the key is not the validators', or that the operations cannot be signed. */
 export type SendError = "generating" | "replacedKey" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
 
 export type SendResult<Reason = SendError> =
   | Executed
-  /** `transaction`: to follow it further, or to send it again: its nonce lets it count once (X15). */
+  /** Use `transaction` to keep following it or to resend it. Its nonce lets it execute only once (X15). */
   | (Exclude<FollowResult, Executed> & { readonly transaction: PreparedTransaction })
   | { readonly type: "notSent"; readonly reason: Reason }
   | { readonly type: "notSent"; readonly reason: "unanswered"; readonly failure: RpcFailure };
@@ -36,14 +36,14 @@ export interface SenderOptions {
   readonly rpc: Rpc;
   readonly chainId: ChainId;
   readonly account: Account;
-  /** How long a transaction is followed; it may be executed later all the same. Left out: 30 s. */
+  /** How long a transaction is followed, 30 s by default. It may still be executed later. */
   readonly deadlineMs?: number | undefined;
-  /** Left out: what runs everywhere. */
+  /** Defaults to the suite that runs everywhere. */
   readonly suite?: Sealer | undefined;
   readonly bls?: ChainTrust["bls"];
   /** As for the light client, which verifies the sealing key. */
   readonly checkpoint?: LightClientOptions["checkpoint"];
-  /** Left out: the runtime's clock. */
+  /** Defaults to the runtime's clock. */
   readonly nowMs?: (() => number) | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface Sender {
 export const SEND_DEADLINE_MS = 30_000;
 const PAUSES = { pauseMsMin: 20, pauseMsMax: 500 } as const;
 const EXPIRES_AFTER = 300;
-/** X28: all sealed transactions of up to so many operations look alike. */
+/** X28: all sealed transactions with up to this many operations look alike. */
 const COMMON_GAS_LIMIT = 3;
 const COMMON_SIZE_CLASS = 0;
 /** Lifetime of a cached sealing key. Validators may change their key, and refuse an old one. */
@@ -69,7 +69,7 @@ const KEY_MS = 60_000;
 export const unsent = <Reason>(reason: Reason): { readonly type: "notSent"; readonly reason: Reason } => ({ type: "notSent", reason });
 export const unanswered = (failure: RpcFailure): Unsent => ({ type: "notSent", reason: "unanswered", failure });
 
-/** `light`: one that the caller uses too, so that both share what is proven. */
+/** Pass a `light` client that the caller uses too, so that both share what is proven. */
 export function createSender(options: SenderOptions, light: LightClient = createLightClient(options)): Sender {
   const { rpc, chainId, account, deadlineMs = SEND_DEADLINE_MS, nowMs = () => Date.now() } = options;
   const keys = createKeyCache(rpc, light);

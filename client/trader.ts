@@ -1,5 +1,5 @@
-/** Trades for one account: signs operations on markets, sends them and follows them to their result. What may trade at once is sealed, so that nobody can
- *  react to it before its place is final; what only rests, cancels or moves money is sent open, which is quicker. */
+/** Trades for one account: signs market operations, sends them and follows them to their result. Orders that may trade at once are sealed
+ *  against front-running. Operations that only rest, cancel or move funds are sent open, which is faster. */
 
 import "./codecs.ts";
 
@@ -9,20 +9,21 @@ import type { Operation } from "../types/transactions/transaction.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { createSender, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
 
-/** emptyBook: there is nobody to trade with. */
+/** emptyBook: the other side of the book is empty. */
 export type TradeFlaw = SendError | "emptyBook";
 export type TradeResult = SendResult<TradeFlaw>;
 export type TraderOptions = SenderOptions;
 
 export interface SendOptions {
-  /** Left out: sealed if one of the operations may take. */
+  /** By default a transaction is sealed if one of its operations may take liquidity. */
   readonly isSealed?: boolean | undefined;
 }
 
 export interface Trader {
-  /** All in one transaction. Linked ones succeed together. Calls may overlap, and are then executed in any order. */
+  /** Sends all operations in one transaction; linked ones succeed or fail together. Calls may overlap, and are then executed in any
+   *  order. */
   send(operations: readonly Operation[], options?: SendOptions): Promise<TradeResult>;
-  /** Takes what the book has at once, up to `slippagePpm` millionths beyond its best price (left out: 10,000, which is 1 %). */
+  /** A market order: trades at once, up to `slippagePpm` millionths beyond the best price. The default is 10,000, which is 1 %. */
   take(
     order: Omit<NewOrder, "price" | "mode" | "tillMs"> & { readonly slippagePpm?: number | undefined },
     options?: SendOptions,

@@ -1,9 +1,7 @@
-/** E25, CL9: from a trusted validator set to that of today, by the proofs of how each epoch ended. Each is certified by the set before it, so none can be
- *  skipped.
- *
- *  Validators of long ago may have lost their keys since, and a node can hide that they have left. So a set is believed for `BOUNDARY_AGE_MS_MAX` after it
- *  was last known to be active: by genesis, by a checkpoint, or by a header that it certified while it was believed. Sets from before a checkpoint are
- *  never believed, so nothing that they signed is verified or kept. */
+/** E25, CL9: follows validator sets from a trusted one to the current one, by the proofs of each epoch's end. Each set is certified by
+ *  the previous one, so none can be skipped. Retired validators may have lost their keys (a long-range attack), and a node can hide that
+ *  they have left. So a set is trusted for `BOUNDARY_AGE_MS_MAX` after it was last known to be active: from genesis, a checkpoint, or a
+ *  header that it certified while trusted. Sets before a checkpoint are never trusted, so nothing that they signed is verified or kept. */
 
 import { nextSetOf, provenHeaderOf } from "../crypto/boundary.ts";
 import { hashHeader } from "../crypto/hashes.ts";
@@ -22,8 +20,9 @@ export interface Checkpoint {
   readonly timeMs?: number | undefined;
 }
 
-/** malformedBoundary: no proof of how an epoch ended. checkpointNeeded: all that the client trusts is more than ten days old. otherCheckpoint: that epoch had
- *  other validators, on the chain that this node shows. retiredSet: signed by validators from before the checkpoint, or whose epoch ended more than ten days ago. */
+/** malformedBoundary: the proof of an epoch's end is missing or malformed. checkpointNeeded: all that the client trusts is more than ten
+ *  days old. otherCheckpoint: on this node's chain, the checkpoint's epoch had other validators. retiredSet: signed by validators from
+ *  before the checkpoint, or whose epoch ended more than ten days ago. */
 export type BoundaryError = CertificateError | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint" | "retiredSet";
 
 export type TrustAnswer =
@@ -32,15 +31,17 @@ export type TrustAnswer =
   | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
 
 export interface ValidatorSets {
-  /** Asks the node for what it does not know yet. */
+  /** The set of an epoch. Fetches the missing epoch boundaries from the node. */
   at(epoch: Epoch): Promise<TrustAnswer>;
-  /** Who can certify this header. E6: nobody, where it comes after the end of its epoch. A valid `certificate` over it renews the trust in that set. */
+  /** The set that can certify this header. E6: there is none for a header after the end of its epoch. A valid `certificate` over the
+   *  header renews the trust in that set. */
   of(header: BlockHeader, certificate?: Certificate): Promise<TrustAnswer>;
-  /** E6, E7: is this the block with which its epoch ended, by the proof of that end? Its certificate may be over a tail block, which no node shows as a block. */
+  /** E6, E7: whether the proof of an epoch's end names this block as its last. That proof's certificate may be over a tail block, which
+   *  no node serves as a block. */
   hasEndedWith(header: BlockHeader): Promise<boolean>;
-  /** The chain is known to have members, and not all sets are believed. */
+  /** True if the chain is known to have members and the checkpoint is not "genesis". */
   canExpire(): boolean;
-  /** The same sets, asking another node: what one node has proven holds for all (CL10). */
+  /** The same sets, fetched through another node. What one node has proven holds for all (CL10). */
   through(ask: AskBoundaries): ValidatorSets;
 }
 
@@ -49,9 +50,10 @@ type Refusal = Exclude<TrustAnswer, { readonly ok: true }>;
 
 export interface ValidatorSetsOptions {
   readonly genesis: ChainTrust;
-  /** The time of a genesis that has members. Left out: its set is taken to stay, until a checkpoint or the end of an epoch shows otherwise. */
+  /** The genesis time, if the genesis has members. Otherwise its set is assumed to be permanent, until a checkpoint or the end of an
+   *  epoch shows otherwise. */
   readonly membersSinceMs?: number | undefined;
-  /** "genesis": all sets are believed, however old. */
+  /** "genesis" trusts all sets, however old. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
   readonly ask: AskBoundaries;
   readonly nowMs: () => number;
@@ -66,7 +68,7 @@ export function createValidatorSets(options: ValidatorSetsOptions): ValidatorSet
   return setsThrough(options.ask, createKnownSets(options), options.nowMs);
 }
 
-/** What is verified, whichever node showed it. */
+/** The verified validator sets, from any node. */
 interface KnownSets {
   /** The epoch of the checkpoint, or of genesis. */
   readonly first: number;
@@ -74,10 +76,10 @@ interface KnownSets {
   newestEpoch(): Epoch | undefined;
   trustIn(epoch: Epoch): ChainTrust | undefined;
   closingOf(epoch: Epoch): BlockHeader | undefined;
-  /** Takes the end of the newest epoch; at first, the one that names the set of the checkpoint. */
+  /** Applies the proof of the newest epoch's end. The first call takes the proof that names the checkpoint's set. */
   follow(bytes: Uint8Array): BoundaryError | undefined;
   renew(header: BlockHeader, isCertified: () => boolean): void;
-  /** Why no set is believed. */
+  /** Why no set is trusted, if none is. */
   flaw(): BoundaryError | undefined;
   isRetired(epoch: Epoch): boolean;
   canExpire(): boolean;
@@ -89,14 +91,14 @@ function createKnownSets({ genesis, membersSinceMs, checkpoint, nowMs }: Validat
   const first = trusted?.epoch ?? genesisEpoch;
   const isAboveGenesis = Number.isSafeInteger(first) && first > genesisEpoch;
   const isOfGenesis = first === genesisEpoch && (trusted === undefined || trusted.validatorSetHash === genesis.validators.hash);
-  /** Both by epoch, from the first on. */
+  /** Both lists are indexed by epoch, starting at the first. */
   const sets: ChainTrust[] = isOfGenesis ? [genesis] : [];
   const closings: BlockHeader[] = [];
-  /** When a believed set was last known to be active. */
+  /** When a trusted set was last known to be active. */
   let activeMs = Math.min(nowMs(), (trusted === undefined ? membersSinceMs : trusted.timeMs) ?? nowMs());
 
   const canChange = (): boolean => membersSinceMs !== undefined || trusted?.timeMs !== undefined || isAboveGenesis || closings.length > 0;
-  /** By the clock of now: a client may run for longer than a set is believed. What is no number is old. */
+  /** Uses the current time, since a client may outlive its trust in a set. NaN counts as old. */
   const isOld = (timeMs: number): boolean => checkpoint !== "genesis" && !(nowMs() - timeMs <= BOUNDARY_AGE_MS_MAX);
   const isExpired = (): boolean => canChange() && isOld(activeMs);
 
@@ -108,14 +110,14 @@ function createKnownSets({ genesis, membersSinceMs, checkpoint, nowMs }: Validat
     const newest = sets.at(-1);
     if (closing.epoch !== first + sets.length - 1) return "malformedBoundary";
     if (newest === undefined) {
-      // The hash decides alone: whoever has the keys of the set before chooses the rest of this proof, its time too.
+      // Only the hash counts. Whoever holds the previous set's keys can choose the rest of this proof, including its time.
       if (validators.hash !== trusted?.validatorSetHash) return "otherCheckpoint";
     } else {
       if (isExpired()) return "checkpointNeeded";
       const flaw = findCertificateError(certificate, provenHeaderOf(decoded.value), newest);
       if (flaw !== undefined) return flaw;
       closings.push(closing);
-      // An old end shows that the set had left, whatever a checkpoint without a time said of it.
+      // An old epoch end shows that the set had retired, even if a checkpoint without a time vouched for it.
       activeMs = isOld(closing.timeMs) ? closing.timeMs : Math.max(activeMs, Math.min(nowMs(), closing.timeMs));
     }
     sets.push({ ...genesis, validators });
@@ -148,7 +150,7 @@ function setsThrough(ask: AskBoundaries, known: KnownSets, nowMs: () => number):
   async function followTo(epoch: Epoch): Promise<Refusal | undefined> {
     for (let from = known.newestEpoch(); known.flaw() === undefined && (from === undefined || from < epoch); from = known.newestEpoch()) {
       const answer = await ask(from ?? Epoch.of(known.first - 1));
-      // Another call has come further meanwhile.
+      // A concurrent call has advanced in the meantime.
       if (known.newestEpoch() !== from) continue;
       if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
       if (answer.value.length === 0) return refuse("wrongEpoch");

@@ -22,14 +22,14 @@ export function App({ feed, panels }: { readonly feed: Feed; readonly panels: re
   return (
     <>
       <button type="button" class="skip" onClick={toContent}>
-        To the content
+        Skip to content
       </button>
       <header class="top">
         <a class="brand" href="#/">
           <Icon name="final" /> Sealstone
         </a>
         <ChainName feed={feed} />
-        <nav aria-label="Parts of this page">
+        <nav aria-label="Sections">
           {parts.map((part) => (
             <a key={part.name} href={`#/${part.pages[0]}`} aria-current={part === open ? "page" : undefined}>
               {part.name}
@@ -55,10 +55,10 @@ function useActivePanels(feed: Feed, panels: readonly Panel[]): readonly Panel[]
   return panels.filter((panel) => active.has(panel));
 }
 
-/** No link: what stands behind `#` names the part of the page that is open. */
+/** A button rather than a link, because the URL fragment holds the route. */
 const toContent = (): void => document.querySelector<HTMLElement>("#main")?.focus();
 
-/** For whoever looks at the page's tab alone. */
+/** Shows the chain's state in the tab's title. */
 function useTitle(feed: Feed): void {
   const { verdict } = useStore(feed.state);
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** Requests to the address that served the page. They give the JSON of a success, and otherwise undefined. */
+/** Requests to the origin that served the page. They return the JSON of a successful response, and otherwise undefined. */
 
 import { request } from "../http.ts";
 

@@ -1,15 +1,15 @@
-/** How much work this page is worth now. Of the pages that one browser shows of this address, the one that was opened or touched last moves with every block.
- *  The others are calm: they show the same every two seconds. So is a page whose reader has asked for less motion. */
+/** Throttles the page. Of one browser's tabs on this origin, the one opened or used last is "lively" and updates with every block. The
+ *  others are "calm" and update every two seconds, as does a page whose user prefers reduced motion. */
 
 import { createStore, type Store } from "./store.ts";
 
 export type Attention = "lively" | "calm" | "hidden";
 
 const lessMotion = matchMedia("(prefers-reduced-motion: reduce)");
-/** A page tells the others when it took the lead, or `FREE` when it gives it up. */
+/** A tab broadcasts the time at which it became the lively one, or `FREE` when it stops being that. */
 const others = new BroadcastChannel("attention");
 const FREE = 0;
-/** Undefined: another page leads. */
+/** Undefined while another tab is the lively one. */
 let leadsSinceMs: number | undefined;
 
 const attentionNow = (): Attention => (document.hidden ? "hidden" : leadsSinceMs === undefined || lessMotion.matches ? "calm" : "lively");
@@ -24,7 +24,7 @@ function lead(sinceMs: number | undefined): void {
 
 function take(): void {
   if (document.hidden || leadsSinceMs !== undefined) return;
-  // The fraction parts pages that take it in the same millisecond.
+  // The random fraction breaks ties within one millisecond.
   lead(Date.now() + Math.random());
   others.postMessage(leadsSinceMs);
 }
@@ -45,10 +45,10 @@ document.addEventListener("visibilitychange", () => (document.hidden ? giveUp() 
 lessMotion.addEventListener("change", () => lead(leadsSinceMs));
 take();
 
-/** In ms; where `hidden` is left out, nothing is done while nobody sees the page. */
+/** Intervals in ms. Without `hidden`, nothing runs while the page is hidden. */
 export type Pace = Readonly<Record<"lively" | "calm", number>> & { readonly hidden?: number };
 
-/** Calls `work` once, when the pause has passed that fits the page's attention by then. Returns what calls it off. */
+/** Calls `work` once, after the interval for the page's attention at that time. Returns a function that cancels it. */
 export function after(pace: Pace, work: () => void): () => void {
   const fromMs = performance.now();
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -70,5 +70,5 @@ export function after(pace: Pace, work: () => void): () => void {
   return end;
 }
 
-/** For what is asked again and again while it is seen. */
+/** The pace for polling that stops while the page is hidden. */
 export const whileSeen = (everyMs: number): Pace => ({ lively: everyMs, calm: Math.max(2_000, everyMs) });

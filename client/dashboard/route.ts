@@ -1,4 +1,4 @@
-/** Which part of the page is shown: the part of the address behind `#`, which stays in the browser. */
+/** The route, which is kept in the URL fragment and never sent to the server. */
 
 import { createStore, type Store } from "./store.ts";
 

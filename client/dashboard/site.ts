@@ -1,15 +1,15 @@
-/** Where this page is from: which nodes it may ask, and whether there is a testnet that it can break. */
+/** Describes the server of this page: which nodes the page may query, and whether it can control a testnet. */
 
 import { listOf, objectOf, textOf } from "../json.ts";
 import { ask } from "./ask.ts";
 
 export interface Site {
-  /** What stands in front of `/v1`, by validator where there are several. */
+  /** The URL prefixes before `/v1`, by validator index if there are several. */
   readonly nodes: readonly string[];
   readonly testnet: "live" | "run" | undefined;
-  /** Whoever has it may break the testnet. */
+  /** The token that authorizes fault injection. */
   readonly token: string | undefined;
-  /** What its Byzantine validators can do. */
+  /** The strategies that the testnet's Byzantine validators support. */
   readonly strategies: readonly string[];
 }
 
@@ -17,7 +17,7 @@ const NODES_MAX = 1_024;
 const STRATEGIES_MAX = 256;
 const TOKEN = "sealstone-token";
 
-/** The token comes in the part of the address that is sent to nobody. It is taken out of there, so that a copied address gives nothing away. */
+/** The token arrives in the URL fragment, which browsers do not send. It is removed from there, so that a copied URL does not leak it. */
 function takeToken(): string | undefined {
   const [, given] = /^#token=([0-9a-f]{64})$/.exec(location.hash) ?? [];
   if (given !== undefined) {

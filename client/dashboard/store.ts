@@ -1,11 +1,11 @@
-/** A value that parts of the page follow. */
+/** An observable value for components. */
 
 import { useEffect, useState } from "preact/hooks";
 
 export interface Store<Value> {
   readonly value: Value;
   set(value: Value): void;
-  /** Returns what ends it. */
+  /** Returns a function that unsubscribes. */
   follow(onChange: () => void): () => void;
 }
 
@@ -32,7 +32,7 @@ export function useStore<Value>(store: Store<Value>): Value {
   const { value } = store;
   useEffect(() => {
     const onChange = (): void => renew((count) => count + 1);
-    // Effects run a frame after the page was built.
+    // Effects run a frame after rendering, so the value may have changed already.
     if (store.value !== value) onChange();
     return store.follow(onChange);
   }, [store]);

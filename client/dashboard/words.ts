@@ -1,4 +1,4 @@
-/** Numbers, times and names as the page writes them. */
+/** Formats numbers, times and names for display. */
 
 const NUMBER = new Intl.NumberFormat("en");
 const CLOCK = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
@@ -13,7 +13,7 @@ export function msText(ms: number | undefined | null): string {
   return ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1).replace(".0", "")} s`;
 }
 
-/** How long ago, or how long. */
+/** Formats a duration. */
 export function spanText(ms: number): string {
   const seconds = ms / 1_000;
   if (seconds < 10) return `${Math.max(0, seconds).toFixed(1)} s`;
@@ -39,7 +39,7 @@ export function amountText(amount: bigint, decimals: number): string {
   return decimals === 0 ? `${sign}${whole}` : `${sign}${whole}.${padded.slice(-decimals)}`;
 }
 
-/** Enough of a hash to tell it from others by eye. */
+/** Shortens a hash for display. */
 export const shortHash = (hash: string): string => (hash.length <= 16 ? hash : `${hash.slice(0, 8)}…${hash.slice(-6)}`);
 
 export const countOf = (count: number, one: string, many = `${one}s`): string => `${numberText(count)} ${count === 1 ? one : many}`;

@@ -13,7 +13,7 @@ import { TABLE_DEPTHS } from "../limits.ts";
 import { ACCOUNT, ACCOUNT_FLAG_ISSUER, RECORD_BYTES } from "../tables/record_layout.ts";
 import { depthOf, listRoot, recordRoot } from "./state_root.ts";
 
-/** One balance sheet. Amounts in the asset's smallest unit. */
+/** An account's balances in one asset, in the asset's smallest unit. */
 export interface AccountRecord {
   readonly account: AccountId;
   readonly asset: number;
@@ -29,7 +29,7 @@ export interface AccountRecord {
 export interface ProvenRecord {
   readonly slot: number;
   readonly record: Uint8Array;
-  /** From the record upwards; above the smallest full tree siblings are empty subtrees and left out. */
+  /** The Merkle path from the record upwards. Above the smallest full tree, the siblings are empty subtrees and are left out. */
   readonly siblings: readonly Uint8Array[];
 }
 
@@ -82,8 +82,8 @@ export const accountProofCodec: Codec<AccountProof> = defineCodec({
   },
 });
 
-/** Checks a proof's bytes against a certified state root. `record` undefined: proved that the account is not open. Never throws
- *  on any proof; `root` and `account` are 64 lower-case hex characters. */
+/** Verifies an encoded proof against a certified state root. An undefined `record` proves that the account is not open. It never throws,
+ *  whatever the proof. `root` and `account` are 64 lower-case hex characters. */
 export function verifyAccountProof(options: {
   readonly root: StateRoot;
   readonly account: AccountId;
@@ -95,7 +95,7 @@ export function verifyAccountProof(options: {
   const proof = decoded.value;
   const root = fromHex(options.root);
   if (!proof.records.every((leaf) => bytesEqual(stateRootFrom(leaf, proof), root))) return { ok: false, reason: "wrongRoot" };
-  // What a closed account left names itself as the next one, and stands for no key.
+  // The record of a closed account links to itself and represents no key.
   if (proof.records.some(({ slot, record }) => slot !== 0 && field(record, ACCOUNT.next) === slot))
     return { ok: false, reason: "notAdjacent" };
   const [first, second] = proof.records as [ProvenRecord, ProvenRecord | undefined];
@@ -127,7 +127,7 @@ export function decodeAccountRecord(record: Uint8Array): AccountRecord {
   };
 }
 
-/** The head of the chain stands before every key, also before the key that its zero bytes spell. */
+/** The head of the chain sorts before every key, including the all-zero key. */
 function compareToKey(leaf: ProvenRecord, key: { readonly account: AccountId; readonly asset: number }): number {
   if (leaf.slot === 0) return -1;
   const order = compareBytes(leaf.record.subarray(0, 32), fromHex(key.account));

@@ -9,7 +9,7 @@ import { type AccountRecord, accountProofCodec, decodeAccountRecord, type Proven
 import { rootOfMetaSide } from "./state_root.ts";
 
 export interface AccountAnswer {
-  /** Undefined: not open, as the proof shows. */
+  /** Undefined if the account is not open, which the proof then shows. */
   readonly record: AccountRecord | undefined;
   /** Nonce window of the account as a sender: the lowest usable nonce and the used ones above it. Not part of the proof;
    *  undefined unless the account is open in the fee asset. */

@@ -23,7 +23,7 @@ export interface FrozenAccounts {
   service(name: string): unknown;
   /** Undefined: the chain had had no upgrade plan. */
   readonly modules: FrozenModules | undefined;
-  /** For `verifyAccountProof` against `root`; `record` undefined: not open, as the proof shows. */
+  /** A proof for `verifyAccountProof` against `root`. `record` is undefined if the account is not open. */
   prove(query: { readonly account: AccountId; readonly asset: number }): {
     readonly record: AccountRecord | undefined;
     readonly proof: Uint8Array;
@@ -33,7 +33,7 @@ export interface FrozenAccounts {
 /** Call between blocks: the state's root is `root`. */
 export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccounts {
   const { accounts } = state;
-  // A simulation leaves records as they were, and their leaves to be hashed again.
+  // A dry run restores the records but leaves them dirty, so they are hashed again first.
   state.root();
   const table = accounts.table.freeze();
   const { hashPair } = state;
@@ -77,7 +77,7 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
   };
 }
 
-/** By the bytes of the account id, then by the number of the asset. */
+/** Orders by account id, then by asset. */
 function compareKeys(left: Uint32Array, right: Uint32Array): number {
   const [leftView, rightView] = [new DataView(left.buffer, left.byteOffset), new DataView(right.buffer, right.byteOffset)];
   for (let word = 0; word < ID_WORDS; word++) {

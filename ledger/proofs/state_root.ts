@@ -14,7 +14,7 @@ export interface FieldRoots {
   readonly assets: Uint8Array;
   readonly meta: Uint8Array;
   readonly builders: Uint8Array;
-  /** X8: of a chain without markets, this and the next are 32 zero bytes, as an SSZ container pads its fields. */
+  /** X8: on a chain without markets, this field and the next are 32 zero bytes, as SSZ pads a container. */
   readonly markets: Uint8Array;
   readonly history: Uint8Array;
 }

@@ -80,7 +80,7 @@ export class HashBatch {
     }
   }
 
-  /** The whole heap over these records, in place: where most of them changed, gathering them would cost more than hashing the others. */
+  /** Hashes a whole heap in place. When most records have changed, that is cheaper than gathering the changed ones. */
   hashHeap(records: Uint32Array, nodes: Uint32Array): void {
     const halves = this.#middleBytes.subarray(0, records.byteLength / 2);
     this.#hasher.hashPairs(new Uint8Array(records.buffer), halves);
@@ -100,13 +100,14 @@ export class HashBatch {
   }
 
   #hash(pairs: number): void {
-    // Near the root of a tree, and all the way where one record has changed, a view costs as much as the hash.
+    // A single pair uses prepared views, since creating a view costs as much as the hash. That case arises near the root, and at every
+    // level if one record changed.
     if (pairs === 1) this.#hasher.hashPairs(this.#onePair, this.#oneParent);
     else this.#hasher.hashPairs(this.#inputBytes.subarray(0, pairs * 64), this.#outputBytes.subarray(0, pairs * 32));
   }
 }
 
-/** Copies `count` words, a multiple of NODE_WORDS. Written out, it takes half the time of a loop over words. */
+/** Copies `count` words, a multiple of NODE_WORDS. Unrolled, it takes half the time of a loop over words. */
 export function copyNodes(target: Uint32Array, at: number, source: Uint32Array, from: number, count: number): void {
   for (let to = at, word = from, end = at + count; to < end; to += 8, word += 8) {
     target[to] = source[word] as number;

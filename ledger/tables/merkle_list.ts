@@ -37,7 +37,7 @@ export function rootOfPairs(pairs: Uint8Array, { depth, hasher }: { readonly dep
 const BOTH = new Uint8Array(2 * HASH_BYTES);
 const PARENT = new Uint8Array(HASH_BYTES);
 
-/** For so many leaves and for their parents, each with room for a node that pads. */
+/** Buffers for this many leaves and for their parents, each with space for a padding node. */
 function levelsFor(leaves: number): readonly [Uint8Array, Uint8Array] {
   return [new Uint8Array((leaves + 1) * HASH_BYTES), new Uint8Array((Math.ceil(leaves / 2) + 1) * HASH_BYTES)];
 }
@@ -66,7 +66,7 @@ export function outcomeOf(code: number, operationCodes: readonly number[]): Uint
 
 /** X59: List[Bytes32, 2^HISTORY_DEPTH] with one entry for each height, genesis included. */
 export class HistoryList {
-  /** By depth: root of the full subtree that is complete and waits for its right neighbour, where the count has that bit. */
+  /** By depth, the root of the complete subtree that awaits its right sibling. It is valid where the count has that bit set. */
   readonly #edge: Uint8Array[];
   readonly #hashPair: HashPair;
   #count: number;
@@ -89,7 +89,7 @@ export class HistoryList {
     return this.#count;
   }
 
-  /** The hash of two roots is the next height's entry. */
+  /** Appends the hash of two roots as the next height's entry. */
   appendPair(left: Uint8Array, right: Uint8Array): void {
     this.#append(this.#hashPair(left, right));
   }

@@ -1,5 +1,6 @@
-/** What a page of a table was at earlier roots. Before a record changes, it is noted with the nodes above it, in some 450 bytes. Only after many such notes
- *  is the page copied: 96 KiB for each page that a block touches would have the runtime collect its whole heap every second. */
+/** A page's content at earlier roots. Before a record changes, it is saved with its ancestor nodes as a note of about 450 bytes. The page
+ *  is copied only after many notes, because copying 96 KiB for each page that a block touches would cause a full garbage collection every
+ *  second. */
 
 import { copyNodes, NODE_WORDS } from "./hash_batch.ts";
 import { RECORD_WORDS } from "./record_layout.ts";
@@ -10,19 +11,20 @@ export interface PageContent {
   readonly nodes: Uint32Array;
 }
 
-/** They take a tenth to a fifth of the room of their page. Pages differ in it, or those that are written in turn would all be copied at once. */
+/** The notes take a tenth to a fifth of a page's size. The limit varies by page, so that pages which are written in turn are not all
+ *  copied at once. */
 const [NOTES_MIN, NOTES_MAX] = [24, 40];
 const NO_NOTES = new Uint32Array(0);
 
 export class PagePast {
-  /** Of the notes so far. Those from here on lead back to the page as it is now. */
+  /** The number of notes so far. Undoing all later notes gives the page as it is now. */
   count = 0;
-  /** The page itself, and after the last note a copy. */
+  /** The live page, or a copy of it once the limit of notes is reached. */
   #content: PageContent;
   readonly #firstLeaf: number;
   readonly #noteWords: number;
   readonly #countMax: number;
-  /** Each: the leaf, its record, and the nodes from that leaf up to the root. */
+  /** Each note holds a leaf number, its record, and the nodes from that leaf up to the root. */
   #notes = NO_NOTES;
 
   constructor(page: PageContent, { depth, number }: { readonly depth: number; readonly number: number }) {
@@ -32,7 +34,8 @@ export class PagePast {
     this.#noteWords = 1 + RECORD_WORDS + (depth + 1) * NODE_WORDS;
   }
 
-  /** Call before the first change of a record since the last root. False: the page was copied instead, and no later change matters. */
+  /** Call before the first change of a record since the last root. Returns false if the page was copied instead, after which later
+   *  changes need no note. */
   note(leaf: number): boolean {
     const { words, nodes } = this.#content;
     if (this.count === this.#countMax) {
@@ -57,7 +60,7 @@ export class PagePast {
     return this.#content.words.slice(at, at + RECORD_WORDS);
   }
 
-  /** The same for as many records, from the first on, as fill `words`. */
+  /** Fills `words` with the page's first records as they were when there were `count` notes. */
   copyRecords(words: Uint32Array, count: number): void {
     const records = words.length / RECORD_WORDS;
     words.set(this.#content.words.subarray(0, words.length));
@@ -67,7 +70,7 @@ export class PagePast {
     }
   }
 
-  /** The same for a node of the heap. */
+  /** A node of the heap as it was when there were `count` notes. */
   node(node: number, count: number): Uint32Array {
     const levels = Math.clz32(node) - Math.clz32(this.#firstLeaf);
     for (let at = count * this.#noteWords; at < this.count * this.#noteWords; at += this.#noteWords) {

@@ -1,5 +1,5 @@
-/** What the state tree needs of SHA-256: many pairs of 32-byte nodes to their parents in one call. Which library does it is the
- *  composition root's choice (L13): all give the same bytes. Pure. */
+/** The state tree's interface to SHA-256: it hashes many pairs of 32-byte nodes in one call. The composition root chooses the library
+ *  (L13); all give the same bytes. Pure. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes } from "../../types/bytes.ts";
@@ -13,7 +13,7 @@ export interface PairHasher {
 /** Deepest tree of the ledger: log2 of the largest table's limit. */
 export const TREE_DEPTH_MAX = 28;
 
-/** log2 of the heights that the history of a chain with markets has room for (X59). */
+/** log2 of the number of heights that the history of a chain with markets can hold (X59). */
 export const HISTORY_DEPTH = 40;
 
 /** Roots of all-zero subtrees by depth, as SSZ pads its lists; depth 0 is 32 zero bytes. */

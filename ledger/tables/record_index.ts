@@ -17,7 +17,7 @@ export class RecordIndex {
   readonly #keyWords: number;
   /** Two multipliers for each key word: low half, high half. */
   readonly #multipliers: Float64Array;
-  /** Slot (0: empty) and hash side by side: a look-up waits for memory once. */
+  /** Each cell holds a slot (0 if empty) next to its hash, so that a lookup costs one cache miss. */
   #cells = new Int32Array(CELLS_MIN * CELL_WORDS);
   #count = 0;
 

@@ -16,14 +16,15 @@ export const PAGE_RECORDS = 2 ** PAGE_DEPTH;
 const PAGE_SHIFT = PAGE_DEPTH + 1;
 /** The heap above the pages is heap 0 of its own; its nodes take the whole item. */
 const TOP_SHIFT = 31;
-/** The same figures for what runs at each access to a record. V8 folds a module's own constants into the code, and loads those that are exported or imported. */
+/** Local copies of the constants for the hot path. V8 folds a module's private constants into the code, but loads exported and imported
+ *  ones. */
 const SLOT_BITS = PAGE_DEPTH;
 const SLOT_MASK = PAGE_RECORDS - 1;
 const SLOT_WORDS = RECORD_WORDS;
 const FIRST_LEAF = PAGE_RECORDS;
-/** With so many changed records a page is hashed as a whole. */
+/** A page with this many changed records is hashed as a whole. */
 const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
-/** What is kept of a record before its first change: the last words, in which an account has its asset and its balances. */
+/** How many trailing words of a record are saved before its first change. In an account they hold the asset and the balances. */
 export const BEFORE_WORDS = 24;
 
 interface Page extends NodeHeap {
@@ -33,7 +34,7 @@ interface Page extends NodeHeap {
   dirtyCount: number;
 }
 
-/** A table as it was: what is written to the table later does not change it. */
+/** An immutable view of a table, which later writes do not affect. */
 export interface FrozenTable {
   readonly count: number;
   /** The words of a record. */
@@ -102,7 +103,7 @@ export class RecordTable {
     return slot;
   }
 
-  /** Takes back the newest `append`. */
+  /** Undoes the newest `append`. */
   removeNewest(): void {
     const slot = this.count - 1;
     assert(slot > 0, "the reserved slot stays");
@@ -113,7 +114,7 @@ export class RecordTable {
 
   /** Brings the tree up to date and returns the table's root; clears `dirty`. */
   root(): Uint8Array {
-    // Most blocks leave most tables alone, and an idle chain all of them. Every change of a record or of their number makes one dirty.
+    // Most blocks change few tables, so the root is cached. Every change of a record or of the count marks a record dirty.
     if (this.#root !== undefined && this.dirty.count === 0) return this.#root;
     const dense = this.#hashDensePages();
     let level = this.#hashDirtyRecords();
@@ -168,7 +169,7 @@ export class RecordTable {
     return new Uint8Array(this.words(slot).buffer, at, RECORD_BYTES).slice();
   }
 
-  /** The pages as of the last `root()`, the last one cut behind its last record. Each is copied when it is read. */
+  /** The pages as of the last `root()`, the last one truncated after its last record. Each is copied when it is read. */
   chunks(): DeferredChunk[] {
     const pasts = this.#pasts().slice(0, Math.ceil(this.count / PAGE_RECORDS));
     return pasts.map((past, index) => {
@@ -231,7 +232,7 @@ export class RecordTable {
     this.#topDepth++;
   }
 
-  /** Hashes full pages of which much has changed, and takes their slots out of `dirty`. Returns their numbers. */
+  /** Hashes the full pages with many changes, removes their slots from `dirty`, and returns their page numbers. */
   #hashDensePages(): readonly number[] {
     const { dirty } = this;
     const dense: number[] = [];
@@ -251,7 +252,8 @@ export class RecordTable {
     return dense;
   }
 
-  /** Leaves of the page heaps; a slot that was taken back becomes an empty leaf again. Returns the dirty parents. */
+  /** Hashes the dirty records into the leaves of the page heaps, and returns the dirty parents. A slot whose `append` was undone becomes
+   *  an empty leaf. */
   #hashDirtyRecords(): NodeList {
     const { dirty } = this;
     this.#batch.hashRecords(
@@ -293,7 +295,7 @@ export class RecordTable {
   }
 }
 
-/** `nodeAt`: of the page of `slot`. */
+/** `nodeAt` reads a node of the page that holds `slot`. */
 function siblingsIn(
   nodeAt: (node: number) => Uint8Array,
   { slot, count, top, topDepth }: { readonly slot: number; readonly count: number; readonly top: Uint32Array; readonly topDepth: number },

@@ -1,4 +1,4 @@
-/** How a snapshot's manifest names a table (L12): by its number of records and the roots of its pages. */
+/** How a snapshot's manifest describes a table (L12): by its number of records and the roots of its pages. */
 
 import { ssz } from "../../types/codec.ts";
 import { depthOf, type HashPair, listRoot } from "../proofs/state_root.ts";

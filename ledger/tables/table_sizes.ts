@@ -3,6 +3,6 @@
 export interface TableSize {
   readonly table: string;
   readonly count: number;
-  /** With so many, operations that need one more fail. */
+  /** At this count, operations that need another record fail. */
   readonly countMax: number;
 }

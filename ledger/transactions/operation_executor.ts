@@ -158,7 +158,7 @@ export class OperationExecutor {
     return this.#storage.closeAccount(at, operation === this.#reader.operationCount - 1);
   }
 
-  /** MK14. */
+  /** MK14: runs the modules' `admit` hooks on the operation at word `at`. */
   #admit(at: number): number {
     return this.#runtime.hasAdmit ? this.#long.admitSlot(at, this.#transaction) : 0;
   }

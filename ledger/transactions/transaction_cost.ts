@@ -48,7 +48,7 @@ export function amountAt(view: DataView, at: number): bigint {
   return view.getBigUint64(at + AMOUNT_IN_OPERATION, true) + (view.getBigUint64(at + AMOUNT_IN_OPERATION + 8, true) << 64n);
 }
 
-/** More than anybody owns in an account that is closed. */
+/** An upper bound on the balance of an account that is being closed. */
 const ALL = 1n << 127n;
 
 function spentAt(view: DataView, at: number, { parameters, dispatch }: CostTerms): bigint {
@@ -58,7 +58,7 @@ function spentAt(view: DataView, at: number, { parameters, dispatch }: CostTerms
     case OPERATION_KINDS.transfer:
     case OPERATION_KINDS.pend:
       return isFeeAsset ? amountAt(view, at) : 0n;
-    // L23: twice where an account can leave nonces behind.
+    // L23: the deposit is doubled for an account that can send, whose nonce window outlives it.
     case OPERATION_KINDS.openAccount:
       return isFeeAsset ? 2n * accountDeposit : accountDeposit;
     case OPERATION_KINDS.registerAsset:

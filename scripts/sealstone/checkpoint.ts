@@ -20,12 +20,12 @@ const membersSchema = select(membersRoute.response, ["epoch", "validatorSetHash"
 export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
-    .description('the newest final block of a node that you trust, for "checkpoint" in the configuration of a new one')
+    .description('print the newest final block of a node that you trust, for "checkpoint" in the configuration of a new one')
     .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
     .addOption(nodeOption())
     .action(async (options: NodeChoice & { readonly client?: true }) => {
       const status = await fetchAs(options, "status", statusSchema);
-      if (status.finalHeight === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can begin with genesis");
+      if (status.finalHeight === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can start from genesis");
       const checkpoint = options.client === true ? clientCheckpoint(options, status.finalHeight) : nodeCheckpoint(options, status);
       printResult({ checkpoint: await checkpoint });
     });

@@ -117,9 +117,9 @@ function readManifest(file: string): Json {
   try {
     manifest = JSON.parse(readFileSync(file, "utf8"));
   } catch (cause) {
-    throw new CommandFailure("usage", `${file} cannot be read (${messageOf(cause)}); mend it or name another directory`, { cause });
+    throw new CommandFailure("usage", `${file} cannot be read (${messageOf(cause)}); fix it or name another directory`, { cause });
   }
-  if (!isRecord(manifest)) throw new CommandFailure("usage", `${file} is not a JSON object; mend it or name another directory`);
+  if (!isRecord(manifest)) throw new CommandFailure("usage", `${file} is not a JSON object; fix it or name another directory`);
   if ((manifest.type ?? "module") === "module") return manifest;
   throw new CommandFailure("usage", `${file} is not for ES modules; run "npm pkg set type=module", or name another directory`);
 }

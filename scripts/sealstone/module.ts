@@ -25,7 +25,7 @@ export function addModule(program: Command, ending: Ending): void {
     .description("list the chain's modules; send their operations, read their tables and events, run their queries")
     .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
     .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")
-    .option("--chain <id>", "refuse any other chain; without it, proofs rest on the node's word for the chain id")
+    .option("--chain <id>", "refuse any other chain; without it, the node is trusted for the chain id")
     .option(
       "--checkpoint <epoch:hash[:timeMs]>",
       'with --chain, on a chain with members that is older than ten days: a set that you trust, or "genesis"',

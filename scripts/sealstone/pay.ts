@@ -52,7 +52,7 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--seed-file <file>", "the paying account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
     .option("--open", "open the payee's account in this asset first, if it has none; you pay its deposit")
     .option("--chain <id>", "refuse to pay on any other chain")
-    .option("--sealed", "nobody can read the payment before its place in the order is final")
+    .option("--sealed", "nobody can read the payment before its position is final")
     .option(
       "--checkpoint <epoch:hash[:timeMs]>",
       'with --sealed, on a chain with members that is older than ten days: a set that you trust, or "genesis"',

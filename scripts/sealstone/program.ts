@@ -68,6 +68,6 @@ function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   if (examples === undefined) return;
   command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
-  if (lacksJson) command.option("--json", "changes nothing: the answer is always JSON");
+  if (lacksJson) command.option("--json", "changes nothing: the output is always JSON");
   for (const each of command.commands) addWhatAllHave(each, byName);
 }

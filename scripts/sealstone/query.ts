@@ -22,12 +22,12 @@ const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; re
 export function addQuery(program: Command): void {
   program
     .command("query")
-    .description("ask a node, and print its answer as JSON")
+    .description("query a node and print its response as JSON")
     .addArgument(new Argument("<subject>", "what to ask about").choices([...Object.keys(SUBJECTS), "account", "history"]))
     .argument("[name]", "which one: a height, a hash or an id")
-    .option("--asset <number>", "of an account; the chain's fee asset when left out")
-    .option("--count <transactions>", "of a history: how many; 50 when left out")
-    .option("--before <place>", "of a history: go on behind this place, the `next` of an earlier answer")
+    .option("--asset <number>", "for an account: the asset; the chain's fee asset when left out")
+    .option("--count <transactions>", "for a history: how many entries; 50 when left out")
+    .option("--before <place>", "for a history: continue after this position, the `next` of an earlier response")
     .addOption(nodeOption())
     .action(async (subject: string, name: string | undefined, options: QueryOptions) => {
       if (subject === "account") return printResult(await provenAccount(name, options));

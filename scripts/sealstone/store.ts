@@ -11,14 +11,14 @@ import { StoreError } from "../../storage/errors.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 
 const AFTER_RESTORE =
-  "see that no other process has the key. Chain with members: start the node (with --resume-signing if it has a counterFile), and run " +
+  "make sure that no other process has the key. Chain with members: start the node (with --resume-signing if it has a counterFile), and run " +
   "`sealstone validator rotate` when it has caught up. Other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
-  const store = program.command("store").description("look into a node's data directory, check it, copy it, and bring a copy back");
+  const store = program.command("store").description("inspect, check, back up or restore a node's data directory");
   store
     .command("info <directory>")
-    .description("what it holds; also while its node runs")
+    .description("show what it holds; works while its node runs")
     .action((directory: string) => explainingErrors(directory, () => printResult(inspectStore(directory, { checksAll: false }))));
   store
     .command("check <directory>")
@@ -36,8 +36,8 @@ export function addStore(program: Command): void {
     );
   store
     .command("restore <backup> <to>")
-    .description("make a store of a copy; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
-    .option("--accept-damage", "also where the copy is incomplete, or old blocks of it are damaged: requests for those will fail")
+    .description("restore a backup; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
+    .option("--accept-damage", "restore even if the backup is incomplete or old blocks are damaged: requests for those will fail")
     .action((backup: string, to: string, { acceptDamage }: { readonly acceptDamage?: boolean }) =>
       explainingErrors(backup, async () => {
         await restoreStore(backup, to, { acceptsDamage: acceptDamage === true, databases: await databasesOfModules() }).catch(

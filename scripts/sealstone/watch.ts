@@ -23,8 +23,8 @@ export function addWatch(program: Command): void {
   program
     .command("watch")
     .description("follow the chain: a line for each final block")
-    .option("--from <height>", "begin there; at the newest block when left out")
-    .option("--count <blocks>", "end after so many")
+    .option("--from <height>", "the first height; the newest block when left out")
+    .option("--count <blocks>", "stop after this many blocks")
     .option("--json", "each block as one line of JSON")
     .addOption(nodeOption())
     .action(watch);

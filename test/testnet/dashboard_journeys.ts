@@ -39,12 +39,12 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
   await page.getByRole("link", { name: /^got / }).first().click();
   await page.locator(".place .seal.proven").waitFor();
   await page.locator(".content .seal.proven").waitFor();
-  t.match(await page.locator(".result").textContent(), /^ok the word of this node: this chain certifies balances, not results/);
+  t.match(await page.locator(".result").textContent(), /^ok unverified: this chain certifies balances, not results/);
   t.match(await page.locator(".journey").textContent(), /submitted.*certified.*final.*executed/, "with the time at which any node took it");
   await keepPictures(page, "transaction");
   await lieAbout(page, /\/details$/, ['"amount":"', '"amount":"1']);
   await page.reload();
-  t.match(await page.locator(".content [role=alert]").textContent(), /The node lies/, "about the amount");
+  t.match(await page.locator(".content [role=alert]").textContent(), /Invalid data from this node/, "about the amount");
   await page.unrouteAll({ behavior: "wait" });
 
   await breakAndHeal(t, page);
@@ -95,16 +95,16 @@ async function checkReceipt(t: Test, page: Page): Promise<void> {
     .first()
     .click();
   await page.locator(".result .seal.proven").waitFor();
-  t.match(await page.locator(".journey").textContent(), /submitted.*ordered for good.*opened.*executed/);
+  t.match(await page.locator(".journey").textContent(), /submitted.*order final.*opened.*executed/);
   await checkLayout(t, page);
   await page.getByRole("link", { name: /^Block / }).click();
   await page.locator(".title .seal.proven").waitFor();
   await lieAbout(page, /\/details$/, ['"code":0', '"code":9']);
   await page.goBack();
-  t.match(await page.locator(".result [role=alert]").textContent(), /The node lies/);
+  t.match(await page.locator(".result [role=alert]").textContent(), /Invalid data from this node/);
   await lieAbout(page, /\/blocks\/\d+$/, ['"timeMs":1', '"timeMs":2']);
   await page.goForward();
-  t.match(await page.locator(".title [role=alert]").textContent(), /The node lies/);
+  t.match(await page.locator(".title [role=alert]").textContent(), /Invalid data from this node/);
 }
 
 /** Of an account that has traded; the node tells other prices of its trades. */
@@ -117,7 +117,7 @@ async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
   await page.getByText("a seed has 64 hex digits").waitFor();
   await page.getByLabel("Seed of your account").fill(seed);
   await page.keyboard.press("Enter");
-  t.match(await page.locator(".fills [role=alert]").first().textContent(), /The node lies/);
+  t.match(await page.locator(".fills [role=alert]").first().textContent(), /Invalid data from this node/);
   await page.getByText("Deposit or withdraw").click();
   await page.getByLabel("Grains").fill("5");
   await page.getByRole("button", { name: "Withdraw" }).click();
@@ -192,7 +192,7 @@ async function catchLiar(
   await page.goto(`${dashboard.address}#/account/${account}`);
   const alarm = page.getByRole("alert");
   await alarm.waitFor();
-  t.match(await alarm.textContent(), /The node lies/);
+  t.match(await alarm.textContent(), /Invalid data from this node/);
   t.equal(await page.locator(".balance .large").textContent(), "–", "what is false is not shown");
   await keepPictures(page, "lie");
 }

@@ -1,4 +1,4 @@
-/** What can be done to one validator, to all of them, and to the load; each with its command. */
+/** Buttons that act on one validator, on all of them or on the load. Each sends a testnet command. */
 
 import { useState } from "preact/hooks";
 import type { TestnetStatus } from "../feed/testnet.ts";
@@ -74,7 +74,7 @@ export function ValidatorActs({
         )}
         {strategies.length > 0 && (
           <span class="choice">
-            <select aria-label="What it does as a traitor" value={strategy} onChange={(event) => setStrategy(event.currentTarget.value)}>
+            <select aria-label="Byzantine strategy" value={strategy} onChange={(event) => setStrategy(event.currentTarget.value)}>
               {strategies.map((name) => (
                 <option key={name} value={name}>
                   {name.replaceAll("_", " ")}

@@ -1,4 +1,4 @@
-/** Breaks a testnet by hand, and shows at once what that does. */
+/** The chaos console: injects faults into a testnet and shows their effect. */
 
 import { useState } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
@@ -23,7 +23,7 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
         <div>
           <section class="panel" aria-label="Break it">
             {testnet === undefined ? (
-              <p role="status">Asking the testnet…</p>
+              <p role="status">Loading…</p>
             ) : (
               <>
                 <Islands status={testnet} {...{ chosen, choose, run }} />
@@ -48,7 +48,7 @@ function NoControl({ isLive }: { readonly isLive: boolean }) {
     <section class="panel">
       <h1>Break it</h1>
       {isLive ? (
-        <p>This page may only watch. Open the address that the testnet has printed: it carries the token that lets you break things.</p>
+        <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you break things.</p>
       ) : (
         <>
           <p>

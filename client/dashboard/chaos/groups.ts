@@ -1,8 +1,8 @@
-/** Which validators hear each other: read from the partition that is in force, and written as the command that makes another one. */
+/** Converts between a testnet's partition fault and groups of validators that can reach each other. */
 
 export type Groups = readonly (readonly number[])[];
 
-/** Whoever the partition does not name is in the first group. */
+/** Validators that the partition does not name are in the first group. */
 export function groupsIn(faults: readonly { readonly fault: string }[], validators: number): Groups {
   const all = Array.from({ length: validators }, (_, index) => index);
   const text = faults.map(({ fault }) => /^partition ([\d,/]+)$/.exec(fault)?.[1]).find((groups) => groups !== undefined);
@@ -12,7 +12,7 @@ export function groupsIn(faults: readonly { readonly fault: string }[], validato
   return [[...first, ...all.filter((index) => !named.has(index))].sort(byNumber), ...others];
 }
 
-/** `to` beyond the last group: a new one. */
+/** A `to` beyond the last group creates a new group. */
 export function movedTo(groups: Groups, validator: number, to: number): Groups {
   const rest = groups.map((group) => group.filter((each) => each !== validator));
   const moved = [...rest, ...(to >= rest.length ? [[]] : [])].map((group, index) =>
@@ -21,7 +21,7 @@ export function movedTo(groups: Groups, validator: number, to: number): Groups {
   return moved.filter((group) => group.length > 0);
 }
 
-/** All in one group: the partition is over. */
+/** A single group gives the command that heals the partition. */
 export const partitionCommand = (groups: Groups): string => `partition ${groups.map((group) => group.join()).join("/")}`;
 
 const byNumber = (left: number, right: number): number => left - right;

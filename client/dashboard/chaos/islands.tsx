@@ -1,4 +1,5 @@
-/** Validators on islands: those on different ones do not hear each other. Dragging a validator over the water, or an arrow key on it, makes a partition. */
+/** Draws the groups of a partition as islands. Dragging a validator to another island, or pressing an arrow key on it, changes the
+ *  partition. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { TestnetStatus } from "../feed/testnet.ts";
@@ -15,11 +16,11 @@ interface Drag {
   readonly validator: number;
   readonly from: { readonly x: number; readonly y: number };
   readonly by: { readonly x: number; readonly y: number };
-  /** The island below it. */
+  /** The island under the dragged validator. */
   readonly over: number | undefined;
 }
 
-/** A hand trembles by so many pixels. */
+/** A smaller movement, in pixels, is a click and not a drag. */
 const MOVED_MIN = 5;
 const RUNNING = ["up", "byzantine"];
 
@@ -28,7 +29,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
   const [drag, setDrag] = useState<Drag | undefined>(undefined);
   const inForce = groupsIn(status.faults, status.states.length);
   const groups = wanted ?? inForce;
-  // What a terminal says counts as much as this page.
+  // The testnet's actual partition replaces the requested one, since a terminal may have changed it.
   useEffect(() => want(undefined), [partitionCommand(inForce)]);
 
   // The validators of a testnet have equal weights.
@@ -103,12 +104,12 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
           </fieldset>
         ))}
       </div>
-      <p class="soft">Validators on different islands do not hear each other. Drag one, or press ← or → on it.</p>
+      <p class="soft">Validators on different islands cannot reach each other. Drag one, or press ← or → on it.</p>
     </>
   );
 }
 
-/** On another island a validator is another element, so the one that a key has moved gets the focus back. */
+/** A validator that moves to another island becomes a new DOM element, so this restores its keyboard focus. */
 function useKeptFocus(partition: string): { current: number | undefined } {
   const keyed = useRef<number | undefined>(undefined);
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** What the testnet was told from this page, as it would be typed in a terminal, and what it answered. */
+/** The commands that this page sent to the testnet, as they would be typed in a terminal, with their results. */
 
 import type { CommandResult, TestnetControl } from "../feed/testnet.ts";
 import { createStore, useStore } from "../store.ts";
@@ -8,12 +8,12 @@ interface Told {
   readonly id: number;
   readonly atMs: number;
   readonly command: string;
-  /** Undefined: it is still at it. */
+  /** Undefined while the command runs. */
   readonly result: CommandResult | undefined;
 }
 
 const TOLD_MAX = 50;
-/** Kept while another part of the page is open. */
+/** Module state, so that it survives navigation to another panel. */
 const reported = createStore<readonly Told[]>([]);
 let count = 0;
 
@@ -24,7 +24,7 @@ export async function tell(control: TestnetControl, command: string): Promise<vo
   reported.set(reported.value.map((each) => (each.id === id ? { ...each, result } : each)));
 }
 
-/** `name`: of the testnet; the one without another name needs none. */
+/** `name` is the testnet's name. The default name needs no flag. */
 export const inTerminal = (command: string, name: string | undefined): string =>
   `npm run testnet -- ${command}${name === undefined || name === "local" ? "" : ` --name ${name}`}`;
 

@@ -1,4 +1,4 @@
-/** One account: what the validators certified that it holds, what it is as a builder, and what it did. */
+/** The page of an account: its certified balance, its builder registration and its history. */
 
 import { useState } from "preact/hooks";
 import type { AccountId } from "../../../types/ids.ts";
@@ -44,7 +44,7 @@ export function AccountPage({ node, account }: AccountProps) {
 const accountUrl = (node: string, account: string, asset: number): string =>
   `${node}/v1/accounts/${encodeURIComponent(account)}?asset=${asset}`;
 
-/** Large is only what was checked. */
+/** Only a verified balance is shown in large type. */
 function Balance({ node, account, asset, assets }: AccountProps & { readonly asset: number; readonly assets: Assets }) {
   const reported = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
   const question = { type: "balance", account: account as AccountId, asset } as const;
@@ -55,15 +55,15 @@ function Balance({ node, account, asset, assets }: AccountProps & { readonly ass
     <div class="balance">
       <span class="soft">
         Asset {asset}
-        {asset === assets.feeAsset && ", which fees are paid in"}
+        {asset === assets.feeAsset && ", the fee asset"}
       </span>
       <p class="large">{checked?.ok === true ? text(checked.value) : "–"}</p>
-      <Seal checked={checked} what={`What the account held after block ${checked?.ok === true ? checked.header.executedHeight : ""}`} />
+      <Seal checked={checked} what={`The account's balance after block ${checked?.ok === true ? checked.header.executedHeight : ""}`} />
       {checked?.ok === true && <small> after block {numberText(checked.header.executedHeight)}</small>}
       {reported &&
         (checked?.ok !== true || (checked.value !== reported.available && reported.executedHeight >= checked.header.executedHeight)) && (
           <p class="soft">
-            After block {numberText(reported.executedHeight)} it is {text(reported.available)}, says this node.
+            After block {numberText(reported.executedHeight)} it is {text(reported.available)} according to this node.
           </p>
         )}
     </div>
@@ -72,7 +72,7 @@ function Balance({ node, account, asset, assets }: AccountProps & { readonly ass
 
 function Builder({ node, account, shown, assets }: AccountProps & { readonly shown: ShownAccount; readonly assets: Assets }) {
   const from = Math.max(1, shown.executedHeight - BLOCKS_SEARCHED + 1);
-  // Of the moment in which the page was opened.
+  // The range of blocks is fixed when the page opens.
   const [url] = useState(`${node}/v1/blocks?from=${from}&count=${BLOCKS_SEARCHED}`);
   const blocks = (useAnswer(url, blockRowsOf) ?? []).filter(({ builder }) => builder === account);
   const { builder } = shown;
@@ -84,12 +84,12 @@ function Builder({ node, account, shown, assets }: AccountProps & { readonly sho
         facts={[
           ["Bond", amount(builder?.bond ?? 0n)],
           [
-            "Its fees go to",
+            "Fee recipient",
             <a key="fees" href={`#/account/${builder?.feeRecipient}`}>
               {shortHash(builder?.feeRecipient ?? "")}
             </a>,
           ],
-          ["State", builder?.unbondingHeight === undefined ? "may build" : `leaves since block ${numberText(builder.unbondingHeight)}`],
+          ["State", builder?.unbondingHeight === undefined ? "may build" : `unbonding since block ${numberText(builder.unbondingHeight)}`],
           [
             `Of the last ${BLOCKS_SEARCHED} blocks`,
             `built ${blocks.length}, paid ${amount(blocks.reduce((sum, { paid }) => sum + paid, 0n))}`,

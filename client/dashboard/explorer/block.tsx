@@ -1,4 +1,4 @@
-/** One block: who made it, what is in it, and whether the validators really signed that. */
+/** The page of a block: its proposer, its transactions and the verification of its certificate. */
 
 import { useState } from "preact/hooks";
 import type { Height } from "../../../types/ids.ts";
@@ -22,8 +22,8 @@ export function BlockPage({ node, name }: { readonly node: string; readonly name
     <section class="panel">
       <header class="title">
         <h1>Block {numberText(height)}</h1>
-        <Seal checked={asShown(proof, (proven) => isShown(proven, block))} what={`Block ${height}, its place and its transactions`} />
-        <nav aria-label="Blocks beside this one">
+        <Seal checked={asShown(proof, (proven) => isShown(proven, block))} what={`Block ${height}, its position and its transactions`} />
+        <nav aria-label="Adjacent blocks">
           {height > 1 && <a href={`#/block/${height - 1}`}>← {numberText(height - 1)}</a>}
           <a href={`#/block/${height + 1}`}>{numberText(height + 1)} →</a>
         </nav>
@@ -33,7 +33,7 @@ export function BlockPage({ node, name }: { readonly node: string; readonly name
           ["Time", dateText(timeMs)],
           ["Proposed by", `v${proposer}, in view ${numberText(view)}`],
           ["Built by", builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>],
-          ...(builder === undefined ? [] : [["Paid for it", numberText(paid)] as const]),
+          ...(builder === undefined ? [] : [["Paid to the proposer", numberText(paid)] as const]),
           ["Transactions", `${numberText(transactionCount)}, ${numberText(sealedCount)} of them sealed`],
           ["Hash", <code key="hash">{hash}</code>],
           [
@@ -72,7 +72,7 @@ function Results({ block: { results } }: { readonly block: ShownBlock }) {
             <tr>
               <th scope="col">Transaction</th>
               <th scope="col">Lane</th>
-              <th scope="col">Result, as this node says</th>
+              <th scope="col">Result (unverified)</th>
             </tr>
           </thead>
           <tbody>

@@ -1,4 +1,4 @@
-/** Looks things up by height, hash or account, and shows what is new. */
+/** The explorer: search by height, hash or account, and the latest blocks. */
 
 import { useState } from "preact/hooks";
 import { ask } from "../ask.ts";

@@ -1,4 +1,4 @@
-/** Names and values, as all pages of the explorer list them. */
+/** The list of names and values that all explorer pages use. */
 
 import type { ComponentChildren } from "preact";
 
@@ -17,11 +17,11 @@ export function Facts({ facts }: { readonly facts: readonly Fact[] }) {
   );
 }
 
-/** In place of what the node does not have, or has not told yet. */
+/** A placeholder while a response is loading, or if the node has no such item. */
 export function Nothing({ answer, what }: { readonly answer: null | undefined; readonly what: string }) {
   return (
     <section class="panel">
-      <p role="status">{answer === null ? `This node has no ${what}.` : "Asking the node…"}</p>
+      <p role="status">{answer === null ? `This node has no ${what}.` : "Loading…"}</p>
     </section>
   );
 }

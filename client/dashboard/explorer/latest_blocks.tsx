@@ -1,4 +1,4 @@
-/** The newest blocks, as they come. */
+/** A live list of the newest blocks. */
 
 import { useRef } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
@@ -14,7 +14,7 @@ export function LatestBlocks({ feed, node }: { readonly feed: Feed; readonly nod
   const { finalHeight } = useStore(feed.state);
   const from = Math.max(1, SHOWN * Math.floor(finalHeight / SHOWN) - SHOWN + 1);
   const blocks = useAnswer(finalHeight === 0 ? undefined : `${node}/v1/blocks?from=${from}&count=${2 * SHOWN}`, blockRowsOf, EVERY_MS);
-  // A list stays while the next one is on its way.
+  // The previous list stays visible while the next one loads.
   const shown = useRef<readonly BlockRow[]>([]);
   shown.current = blocks ?? shown.current;
   return (

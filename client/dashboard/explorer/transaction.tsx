@@ -1,4 +1,4 @@
-/** One transaction: what became of it, how it got there and how long each step took, and what it says. */
+/** The page of a transaction: its result, the duration of each step, and its content. */
 
 import { useEffect, useState } from "preact/hooks";
 import type { TransactionHash } from "../../../types/ids.ts";
@@ -51,7 +51,7 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
                   {details.index + 1}{" "}
                   <Seal
                     checked={asShown(proof, ({ value }) => value.height === details.height && value.index === details.index)}
-                    what="Its place in the chain"
+                    what="Its position in the chain"
                   />
                 </span>,
               ],
@@ -68,10 +68,10 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
 const statusOf = select(transactionRoute.response, ["status", "height?", "expiryHeight?", { "dropped?": ["advice"] }]).read;
 
 function describe(response: NonNullable<ReturnType<typeof statusOf>>): string {
-  if ("height" in response) return `Its place in block ${response.height} is final; its block waits to be opened and executed.`;
+  if ("height" in response) return `Its position in block ${response.height} is final; its block waits to be opened and executed.`;
   if (response.status === "pending") {
     const { expiryHeight } = response;
-    return `It waits in the pool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
+    return `It is in the mempool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
   }
   return response.dropped === undefined ? "This node does not know it." : `It was dropped: ${response.dropped.advice}.`;
 }
@@ -80,7 +80,7 @@ const hasActiveModules = (json: unknown): boolean => (modulesRoute.response.read
 
 type FinalProps = TransactionProps & { readonly details: Details };
 
-/** X59: only some chains have results in their state. */
+/** X59: only some chains commit to results in their state. */
 function Result({ feed, node, hash, details }: FinalProps) {
   const { hasMarkets } = useStore(feed.state);
   const hasModules = useAnswer(hasMarkets ? undefined : `${node}/v1/modules`, hasActiveModules);
@@ -99,7 +99,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
       {isProvable ? (
         <Seal checked={checked} what="Its result" />
       ) : (
-        <span class="seal open">the word of this node: this chain certifies balances, not results</span>
+        <span class="seal open">unverified: this chain certifies balances, not results</span>
       )}
     </span>
   );
@@ -108,7 +108,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
 const textOfAll = (operations: readonly (Operation | undefined)[]): string =>
   JSON.stringify(operations.map((each) => [each?.kind, each?.asset, each?.account, `${each?.amount}`, each?.terms]));
 
-/** The hash of an open transaction names all that it says. */
+/** The hash of an open transaction commits to its whole content. */
 function Content({ node, hash, details: { sender, operations = [], operationCount, lane } }: FinalProps) {
   const question = { type: "content", hash: hash as TransactionHash } as const;
   const checked = asShown(
@@ -119,16 +119,16 @@ function Content({ node, hash, details: { sender, operations = [], operationCoun
       value.slotCount === operationCount &&
       textOfAll(value.operations.slice(0, operations.length).map(operationOf)) === textOfAll(operations),
   );
-  if (sender === undefined) return <>nobody can tell who sent it</>;
+  if (sender === undefined) return <>the sender is unknown</>;
   return (
     <span class="content">
-      sent by <a href={`#/account/${sender}`}>{shortHash(sender)}</a>{" "}
-      <Seal checked={checked} what="Its sender and what its operations say" />
+      sent by <a href={`#/account/${sender}`}>{shortHash(sender)}</a> <Seal checked={checked} what="Its sender and operations" />
     </span>
   );
 }
 
-/** Only the node that took it from its sender knows when that was, and a leader sends itself no list. So of these two steps, the earliest of all nodes. */
+/** Takes the first two steps from whichever node saw them earliest. Only the node that received the transaction knows when it was
+ *  submitted, and a leader sends no list to itself. */
 function useFirstSteps(nodes: readonly string[], path: string | undefined): Details["times"] {
   const [first, setFirst] = useState<Details["times"]>({});
   useEffect(() => {
@@ -146,24 +146,24 @@ function useFirstSteps(nodes: readonly string[], path: string | undefined): Deta
 
 type Step = keyof Details["times"];
 
-/** Each with the time that passed since the step before. */
+/** Lists the steps, each with the time since the previous one. */
 function Journey({ times, isSealed }: { readonly times: Details["times"]; readonly isSealed: boolean }) {
   const words: Readonly<Record<Step, string>> = {
     accepted: "submitted",
     listed: "listed",
     proposed: "proposed",
     certified: "certified",
-    final: isSealed ? "ordered for good" : "final",
+    final: isSealed ? "order final" : "final",
     opened: "opened",
     executed: "executed",
   };
   const steps = STEPS.flatMap((step) => {
     const atMs = times[step];
-    // A list that this node sent afterwards brought it into no block.
+    // A list that this node sent later played no part in the transaction's inclusion.
     return atMs === undefined || (step === "listed" && atMs > (times.proposed ?? atMs)) ? [] : [{ step, atMs }];
   });
   const [first, last] = [steps[0], steps.at(-1)];
-  if (first === undefined || last === undefined) return <p class="soft">This node was not there, or has forgotten when what happened.</p>;
+  if (first === undefined || last === undefined) return <p class="soft">This node has no timings for this transaction.</p>;
   return (
     <>
       <ol class="journey">
@@ -185,7 +185,7 @@ function Journey({ times, isSealed }: { readonly times: Details["times"]; readon
 
 function Operations({ details: { operations, operationCount }, node }: { readonly details: Details; readonly node: string }) {
   const assets = useAnswer(`${node}/v1/genesis`, assetsOf);
-  if (operations === undefined) return <p>Nobody can read what it says.</p>;
+  if (operations === undefined) return <p>Its content cannot be read.</p>;
   return (
     <div class="wide">
       <table>

@@ -1,10 +1,10 @@
-/** An answer of a node for a part of the page: asked for when it is first shown, and again and again where that is wished. */
+/** A hook that fetches a node's response when a component is first shown, and optionally polls it. */
 
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../ask.ts";
 import { after, whileSeen } from "../attention.ts";
 
-/** Undefined: still asking. null: the node has no such thing, or does not answer. */
+/** Returns undefined while loading, and null if the node has no such item or does not respond. */
 export function useAnswer<Value>(
   url: string | undefined,
   read: (json: unknown) => Value | undefined,

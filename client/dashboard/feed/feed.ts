@@ -1,5 +1,5 @@
-/** Keeps the page up to date: asks one node for its latest views twice a second, and all of them each second how they stand; a calm page less often. What is
- *  told is put together into one state that all parts of the page show. */
+/** Keeps the page up to date. It polls one node for its latest views twice a second and all nodes for their status once a second (less
+ *  often on a calm page), and merges the responses into one state. */
 
 import { listOf } from "../../json.ts";
 import { ask } from "../ask.ts";
@@ -13,10 +13,10 @@ import { createViewWindow, latestViewsOf, type SeenView, type ViewWindow } from 
 
 export interface NodeRow {
   readonly name: string;
-  /** In front of `/v1`. */
+  /** The URL prefix before `/v1`. */
   readonly path: string;
   readonly status: NodeStatus | undefined;
-  /** Of one core, lately. */
+  /** Recent CPU use, as a share of one core. */
   readonly cpuShare: number | undefined;
 }
 
@@ -25,12 +25,12 @@ export interface FeedState {
   readonly verdict: Verdict;
   readonly finalHeight: number;
   readonly lastFinalMs: number | undefined;
-  /** As one node saw them. */
+  /** The views as one node observed them. */
   readonly views: readonly SeenView[];
   readonly weights: readonly number[];
   readonly viewpoint: number;
   readonly nodes: readonly NodeRow[];
-  /** Of open transactions, in the last ten seconds. */
+  /** Time to finality of open transactions, over the last ten seconds. */
   readonly finality: { readonly medianMs: number | undefined; readonly slowMs: number | undefined };
   readonly testnet: TestnetStatus | undefined;
   readonly hasMarkets: boolean;
@@ -40,23 +40,23 @@ export interface FeedState {
 export interface Feed {
   readonly site: Site;
   readonly state: Store<FeedState>;
-  /** Undefined: nothing here can be broken. */
+  /** Undefined if this page cannot inject faults. */
   readonly control: TestnetControl | undefined;
-  /** From now on the views are those that this node saw. */
+  /** Switches the source of the views to this node. */
   watch(node: number): void;
 }
 
-/** What charts show. */
+/** The time span of the charts. */
 export const SPAN_MS = 120_000;
-/** A page that nobody sees still tells the answer in its tab. */
+/** A hidden page still polls, to keep the tab's title up to date. */
 const VIEWS_PACE = { lively: 500, calm: 2_000, hidden: 5_000 };
 export const STATUS_PACE = { lively: 1_000, calm: 2_000, hidden: 5_000 };
 const VIEWS_ASKED = 512;
-/** Enough for the first answer, which does not wait for the past. */
+/** Enough views for the first verdict, so that it need not wait for older ones. */
 const VIEWS_FIRST = 16;
-/** So many blocks behind the others, a node is no good witness. */
+/** A node that lags by more blocks is not used as the source of views. */
 const BEHIND_MAX = 40;
-/** Finality and the use of the processor are those of so long a time. */
+/** The window over which finality and CPU use are measured. */
 const LOOKS_MS = 10_000;
 
 export function startFeed(site: Site): Feed {
@@ -117,7 +117,7 @@ export function startFeed(site: Site): Feed {
     show();
   }
 
-  /** A testnet tells of all its nodes at once: each request costs a browser several milliseconds. */
+  /** A testnet returns all nodes' statuses in one response, since each request costs a browser several milliseconds. */
   async function askStatuses(): Promise<void> {
     const reported =
       site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
@@ -130,18 +130,18 @@ export function startFeed(site: Site): Feed {
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
-    // The next testnet at this address: with all that is known of the last one, its nodes would seem to lie.
+    // A new testnet runs at this address. Against the state of the old one, its nodes' data would look invalid.
     if (site.testnet !== undefined && status.chainId !== (own[0] ?? status).chainId) return location.reload();
     hasMarkets ||= status.hasMarkets;
-    // It has restarted, and counts anew.
+    // The node has restarted, so its counters were reset.
     if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
     own.push(status);
     while (own.length > 2 && status.uptimeMs - (own[0] ?? status).uptimeMs > LOOKS_MS) own.shift();
-    // How old the first height is that this page hears of, only the views tell.
+    // The age of the first height that the page sees is known only from the views.
     noteHeight(status.finalHeight, highest.height === 0 ? undefined : Date.now());
   }
 
-  /** The first node that answers and is level with the others, as long as nobody has chosen one. */
+  /** Unless the user has chosen a node, takes the first one that responds and has caught up. */
   function chooseViewpoint(): void {
     const isGood = (index: number): boolean =>
       answers[index] === true && (looks[index]?.at(-1)?.finalHeight ?? highest.height) > highest.height - BEHIND_MAX;
@@ -210,7 +210,7 @@ const spanOf = (looks: readonly NodeStatus[], status: NodeStatus): { readonly fr
   to: status.finality,
 });
 
-/** One after the other, for as long as the page is open. What fails says so by its value. */
+/** Repeats `work` without overlap while the page is open. `work` must not reject. */
 function repeat(work: () => Promise<void>, pace: Pace): void {
   void work().finally(() => after(pace, () => repeat(work, pace)));
 }

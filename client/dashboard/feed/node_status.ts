@@ -45,7 +45,7 @@ export function nodeStatusOf(json: unknown) {
   };
 }
 
-/** A quantile of what several nodes measured between two of their responses. Undefined: they measured nothing. */
+/** A quantile of what several nodes measured between two of their responses. Undefined without samples. */
 export function quantileMs(
   spans: readonly { readonly from: Durations | undefined; readonly to: Durations }[],
   share: number,

@@ -1,4 +1,4 @@
-/** The last minutes second by second, for charts: how long blocks took to become final, and what they held. */
+/** Per-second series for the charts: the time to finality of blocks, and their transaction counts. */
 
 import type { SeenView } from "./views.ts";
 
@@ -14,7 +14,7 @@ export interface Seconds {
 
 export interface FinalBlock {
   readonly atMs: number;
-  /** From the first view on that tried: a lost one counts. */
+  /** Counts from the first view that tried to fill this height, so failed views are included. */
   readonly tookMs: number;
   readonly transactionCount: number;
   readonly sealedCount: number;
@@ -24,7 +24,7 @@ export function finalBlocksOf(views: readonly SeenView[]): readonly FinalBlock[]
   const blocks: FinalBlock[] = [];
   let beganMs: number | undefined;
   for (const { startMs, proposedMs = 0, finalMs, executed } of views) {
-    // A leader that has nothing to propose waits; that is no delay.
+    // The time that an idle leader waits before proposing does not count.
     beganMs ??= executed === undefined ? startMs : startMs + proposedMs;
     if (executed === undefined) continue;
     const { transactionCount, sealedCount } = executed;
@@ -35,7 +35,7 @@ export function finalBlocksOf(views: readonly SeenView[]): readonly FinalBlock[]
   return blocks;
 }
 
-/** `count` whole seconds, the last one ends before `nowMs`. */
+/** Returns `count` whole seconds, of which the last ends before `nowMs`. */
 export function secondsOf(blocks: readonly FinalBlock[], { count, nowMs }: { readonly count: number; readonly nowMs: number }): Seconds {
   const first = Math.floor(nowMs / 1_000) - count;
   const bySecond: FinalBlock[][] = Array.from({ length: count }, () => []);
@@ -53,7 +53,7 @@ export function secondsOf(blocks: readonly FinalBlock[], { count, nowMs }: { rea
   };
 }
 
-/** An idle chain has a block each second, and so now and then a second without one, which is no gap. */
+/** An idle chain makes about one block a second, so a single second without a block is not drawn as a gap. */
 const bridged = (values: readonly (number | null)[]): readonly (number | null)[] =>
   values.map((value, index) => value ?? (values[index + 1] === null ? null : (values[index - 1] ?? null)));
 

@@ -1,4 +1,4 @@
-/** The testnet behind this page: how it stands, and what it can be told. Commands are the words of `npm run testnet -- …`. */
+/** The client of the testnet's control API: status and commands. Commands are those of `npm run testnet -- …`. */
 
 import { integerOf, listOf, objectOf, textOf } from "../../json.ts";
 import { numberOf } from "../ask.ts";
@@ -20,14 +20,14 @@ export interface CommandResult {
 }
 
 export interface TestnetControl {
-  /** Undefined: no answer. */
+  /** Undefined if the testnet does not respond. */
   status(): Promise<TestnetStatus | undefined>;
   tell(command: string): Promise<CommandResult>;
 }
 
 const VALIDATORS_MAX = 1_024;
 const FAULTS_MAX = 4_096;
-/** A validator that restarts has a minute. */
+/** Allows for a validator's restart, which may take a minute. */
 const DEADLINE_MS = 80_000;
 
 export function createControl(token: string): TestnetControl {
@@ -54,9 +54,9 @@ export function createControl(token: string): TestnetControl {
         const json = objectOf(await send(command));
         const done = textOf(json?.done);
         if (done !== undefined) return { isDone: true, text: done };
-        return { isDone: false, text: textOf(objectOf(json?.error)?.message) ?? "the testnet gives no answer" };
+        return { isDone: false, text: textOf(objectOf(json?.error)?.message) ?? "the testnet does not respond" };
       } catch {
-        return { isDone: false, text: "the testnet gives no answer: it may have ended" };
+        return { isDone: false, text: "the testnet does not respond: it may have ended" };
       }
     },
   };
@@ -78,17 +78,17 @@ export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
   };
 }
 
-/** A fault, or a validator that is not up, while it lasted. */
+/** The period during which a fault was active or a validator was not up. */
 export interface Band {
   readonly label: string;
   readonly fromMs: number;
-  /** Undefined: it goes on. */
+  /** Undefined while it lasts. */
   readonly toMs: number | undefined;
 }
 
 const BANDS_MAX = 200;
 
-/** What began and ended between two looks at the testnet. */
+/** Opens and closes bands according to the testnet's newest status. */
 export function bandsAfter(bands: readonly Band[], { faults, states }: TestnetStatus, nowMs: number): readonly Band[] {
   const now = new Map(faults.map(({ fault, forMs }) => [fault, nowMs - forMs]));
   for (const [validator, state] of states.entries()) if (state !== "up" && state !== "byzantine") now.set(`v${validator} ${state}`, nowMs);

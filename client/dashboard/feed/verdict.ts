@@ -1,19 +1,20 @@
-/** Is it final, and if not, why? Made of what all nodes say that answer, and of what a testnet knows of its own faults. */
+/** Decides whether the chain is finalizing, and if not, why. It uses the statuses of all responding nodes and the testnet's knowledge of
+ *  its faults. */
 
 import type { SeenView } from "./views.ts";
 
 export interface Witness {
   readonly name: string;
-  /** Undefined: it does not answer. */
+  /** Undefined if the node does not respond. */
   readonly said: { readonly finalHeight: number; readonly whyNotFinal: string | undefined } | undefined;
 }
 
 export interface VerdictInput {
   readonly witnesses: readonly Witness[];
-  /** When a new final height was seen last, whoever told it; undefined: never. */
+  /** When any node last reported a new final height. Undefined if none has. */
   readonly lastFinalMs: number | undefined;
   readonly nowMs: number;
-  /** What a testnet says of itself; it knows who was killed. */
+  /** The testnet's own explanation; it knows which validators were killed. */
   readonly reportedWhy: string | undefined;
   readonly views: readonly SeenView[];
   readonly weights: readonly number[];
@@ -25,9 +26,9 @@ export interface Verdict {
   readonly sentence: string;
 }
 
-/** An idle chain has a block each second, and a lost leader costs a few hundred milliseconds. */
+/** An idle chain makes a block each second, and a failed leader costs a few hundred milliseconds. */
 const QUIET_MS_MAX = 4_000;
-/** Whoever has not voted in so many views is not there. */
+/** A validator that has not voted in this many views counts as absent. */
 const VIEWS_CHECKED = 12;
 
 export function verdictOf(input: VerdictInput): Verdict {
@@ -35,7 +36,7 @@ export function verdictOf(input: VerdictInput): Verdict {
   const answering = witnesses.filter(({ said }) => said !== undefined);
   if (answering.length === 0 && witnesses.length > 0) {
     const who = witnesses.length === 1 ? "The node does" : `None of the ${witnesses.length} nodes does`;
-    return { state: "unknown", word: "No answer", sentence: reportedWhy ?? `${who} not answer. This page goes on asking.` };
+    return { state: "unknown", word: "No answer", sentence: reportedWhy ?? `${who} not answer. This page keeps trying.` };
   }
   const height = Math.max(0, ...answering.map(({ said }) => said?.finalHeight ?? 0));
   if (height === 0 || witnesses.length === 0) {
@@ -46,13 +47,13 @@ export function verdictOf(input: VerdictInput): Verdict {
     };
   }
   if (lastFinalMs === undefined || nowMs - lastFinalMs > QUIET_MS_MAX) {
-    const why = reportedWhy ?? commonReason(answering) ?? "no node says what it waits for";
+    const why = reportedWhy ?? commonReason(answering) ?? "no node reports a reason";
     return { state: "stopped", word: "Not final", sentence: sentenceCase(why) };
   }
   return { state: "final", word: "Final", sentence: describeVoters(input) };
 }
 
-/** What most of them say. */
+/** The reason that the most nodes report. */
 function commonReason(witnesses: readonly Witness[]): string | undefined {
   const counts = new Map<string, number>();
   for (const { name, said } of witnesses) {
@@ -62,7 +63,7 @@ function commonReason(witnesses: readonly Witness[]): string | undefined {
   return [...counts].sort(([, left], [, right]) => right - left)[0]?.[0];
 }
 
-/** Who votes, and what the chain can still lose. */
+/** Describes which validators vote, and whether the chain tolerates another failure. */
 function describeVoters({ views, weights }: VerdictInput): string {
   const silent = silentIn(views, weights.length);
   if (weights.length === 0 || views.length < VIEWS_CHECKED) return "New blocks become final.";
@@ -75,9 +76,9 @@ function describeVoters({ views, weights }: VerdictInput): string {
   return isNarrow ? `${whose}, but none of them may fail.` : `${whose}.`;
 }
 
-/** Validators of which nothing came lately. */
+/** The validators that sent neither a vote nor a timeout in recent views. */
 export function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
-  // The newest ones are still being voted on.
+  // Skips the newest views, which are still being voted on.
   const judged = views.slice(-VIEWS_CHECKED - 2, -2);
   return Array.from({ length: validators }, (_, index) => index).filter((index) =>
     judged.every(({ votesMs, gaveUp }) => votesMs[index] === undefined && !gaveUp.includes(index)),

@@ -44,7 +44,7 @@ function seenViewOf(reported: Infer<typeof latest>["views"][number], node: { rea
   };
 }
 
-/** How long a validator took to vote, from the moment on that the proposal was here. Undefined: no vote came. */
+/** The time from the proposal's arrival to a validator's vote. Undefined if no vote arrived. */
 export function voteDelayMs({ votesMs, proposedMs }: SeenView, validator: number): number | undefined {
   const atMs = votesMs[validator];
   return atMs === undefined ? undefined : Math.max(0, atMs - (proposedMs ?? 0));
@@ -58,7 +58,7 @@ export interface ViewWindow {
   take(views: readonly SeenView[], nowMs: number): void;
 }
 
-/** Votes may come some views later. */
+/** A vote may arrive up to this many views late. */
 const UNSETTLED = 12;
 
 export function createViewWindow(spanMs: number): ViewWindow {
@@ -72,17 +72,17 @@ export function createViewWindow(spanMs: number): ViewWindow {
     },
     take(latest, nowMs) {
       const first = latest[0]?.view ?? Number.POSITIVE_INFINITY;
-      // A chain that begins anew at the same address begins with low views again.
+      // A new chain at the same address starts with low views again.
       const known = views.filter(({ view, startMs }) => view < first && startMs > nowMs - spanMs);
       views = [...known, ...latest];
     },
   };
 }
 
-/** lost: a later view has a final block, or this one was given up. open: nobody knows yet. */
+/** lost: the view timed out, or a later view has a final block. open: not decided yet. */
 export type Outcome = "final" | "lost" | "open";
 
-/** Of each view, in the same order. */
+/** The outcome of each view, in the same order. */
 export function outcomesOf(views: readonly SeenView[]): readonly Outcome[] {
   const last = views.findLastIndex(({ executed }) => executed !== undefined);
   return views.map(({ executed, certifiedMs, gaveUp }, index) => {

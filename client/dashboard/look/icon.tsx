@@ -1,4 +1,4 @@
-/** Signs that stand beside words, never in their place. */
+/** Icons. They accompany text and never replace it. */
 
 const PATHS = {
   final: "M16 2 28 9v14l-12 7L4 23V9zM10 16.500l4.300 4.300L22.500 12",

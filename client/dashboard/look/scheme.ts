@@ -1,10 +1,10 @@
-/** The colours of the page's style sheet, for what is drawn and not styled. They change when the system turns dark or light. */
+/** The style sheet's colours, for drawing on a canvas. They follow the system's dark or light scheme. */
 
 import { useEffect, useState } from "preact/hooks";
 
 export const colour = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
-/** Changes with the scheme. */
+/** Renders the component again when the colour scheme changes. */
 export function useScheme(): "dark" | "light" {
   const query = matchMedia("(prefers-color-scheme: dark)");
   const [isDark, setDark] = useState(query.matches);

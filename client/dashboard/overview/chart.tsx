@@ -8,7 +8,7 @@ import { paintBands, type TimeAxis } from "./paint_bands.ts";
 
 export interface Line {
   readonly name: string;
-  /** Of the style sheet. */
+  /** A colour of the style sheet. */
   readonly colour: string;
   readonly values: readonly (number | null)[];
   readonly isArea?: boolean;
@@ -105,7 +105,7 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
   };
 }
 
-/** Marks that stand still while the lines move. */
+/** Axis ticks that stay in place while the lines scroll. */
 const thirds = (_plot: uPlot, _axis: number, from: number, to: number): number[] =>
   [2, 1, 0].map((part) => to - (part * (to - from + 1)) / 3);
 

@@ -7,7 +7,7 @@ import { useStore } from "../store.ts";
 import { msText, numberText } from "../words.ts";
 import { Chart } from "./chart.tsx";
 
-/** What is known so far fills the picture. */
+/** Chooses the time span so that the data known so far fills the chart. */
 const spanMsOf = (knownMs: number): number => [SPAN_MS / 4, SPAN_MS / 2].find((spanMs) => spanMs > knownMs) ?? SPAN_MS;
 
 export function Charts({ feed }: { readonly feed: Feed }) {

@@ -1,4 +1,4 @@
-/** Has the newest final block checked now and then, so that the large word above is not the word of one node. */
+/** Periodically verifies the newest final block, so that the headline does not rest on trust in one node. */
 
 import { useEffect, useState } from "preact/hooks";
 import { after } from "../attention.ts";
@@ -9,7 +9,7 @@ import { Seal } from "../proof/seal.tsx";
 import { numberText } from "../words.ts";
 
 const PACE = { lively: 5_000, calm: 20_000 };
-/** The page is there first. */
+/** Delays the first check until the page has rendered. */
 const FIRST = { lively: 1_000, calm: 1_000 };
 
 export function HeadProof({ feed }: { readonly feed: Feed }) {

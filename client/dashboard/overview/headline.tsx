@@ -1,4 +1,4 @@
-/** The answer in large letters: is it final, how high, how long ago; and if not, why. */
+/** The headline: whether the chain is finalizing, its height and the age of its last block, or why it has stopped. */
 
 import { useEffect, useRef } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
@@ -56,7 +56,7 @@ function Figure({ name, value, more }: { readonly name: string; readonly value: 
   );
 }
 
-/** Changes with each block, which is too often to build the page anew. */
+/** Updates the DOM directly, since rendering again for each block would cost too much. */
 function Height({ feed }: { readonly feed: Feed }) {
   const height = useRef<HTMLSpanElement>(null);
   const age = useRef<HTMLSpanElement>(null);

@@ -1,4 +1,4 @@
-/** Each node and what it uses; of validators that cannot be asked, what the others see of them. */
+/** The table of nodes and their resource use. A validator that cannot be queried is shown as its peers see it. */
 
 import { attention } from "../attention.ts";
 import { type Feed, type FeedState, STATUS_PACE } from "../feed/feed.ts";
@@ -16,7 +16,7 @@ interface Seen {
     | undefined;
 }
 
-/** What a node has said may be older by this than the pause between two questions: so long the chain goes on meanwhile, and a few blocks. */
+/** A node's status may be this much older than the polling interval. Blocks finalized in that time, and a few more, do not count as lag. */
 const ANSWER_AGE_MS = 1_000;
 const BEHIND_MIN = 4;
 

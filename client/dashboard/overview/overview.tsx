@@ -1,4 +1,4 @@
-/** The first page: the answer, and below it what it is made of. */
+/** The overview page: the headline, and the data behind it. */
 
 import type { Feed } from "../feed/feed.ts";
 import { Charts } from "./charts.tsx";

@@ -4,11 +4,11 @@ import type uPlot from "uplot";
 import type { Band } from "../feed/testnet.ts";
 import { colour } from "../look/scheme.ts";
 
-/** Which time a chart shows, and where. */
+/** The time range of a chart and its position on the canvas. */
 export interface TimeAxis {
   readonly fromMs: number;
   readonly toMs: number;
-  /** On the chart's scale x. */
+  /** Maps a time to the chart's x coordinate. */
   readonly xOf: (timeMs: number) => number;
 }
 
@@ -16,7 +16,7 @@ export function paintBands(plot: uPlot, bands: readonly Band[], { fromMs, toMs, 
   const { ctx, bbox } = plot;
   const placeOf = (timeMs: number): number => plot.valToPos(xOf(Math.min(toMs, Math.max(fromMs, timeMs))), "x", true);
   const seen = bands.filter((band) => (band.toMs ?? toMs) > fromMs && band.fromMs < toMs);
-  /** How far each line of names is written: a name that would cover another is left out. */
+  /** The right end of each row of labels. A label that would overlap another is left out. */
   const written = [0, 0, 0];
   ctx.save();
   ctx.font = `${11 * devicePixelRatio}px system-ui, sans-serif`;

@@ -12,7 +12,7 @@ export interface VotesLook {
 }
 
 export interface Palette {
-  /** One for each of the spans that `DELAYS_MS` separate. */
+  /** One colour for each interval of `DELAYS_MS`. */
   readonly delays: readonly string[];
   readonly ground: string;
   readonly bar: string;
@@ -29,7 +29,7 @@ const COLUMN_MAX = 18;
 const GAP = 1;
 export const BARS_HEIGHT = 64;
 const BARS_GAP = 8;
-/** Of the highest bar, in ms. */
+/** The possible values of a full-height bar, in ms. */
 const SCALES_MS = [50, 100, 250, 500, 1_000, 2_500, 5_000, 15_000, 60_000] as const;
 
 export const pictureHeight = ({ validators, rowHeight }: Pick<VotesLook, "validators" | "rowHeight">): number =>
@@ -37,27 +37,27 @@ export const pictureHeight = ({ validators, rowHeight }: Pick<VotesLook, "valida
 
 export const columnsIn = (width: number): number => Math.floor(width / COLUMN);
 
-/** The few views of a young or idle chain take more room each. */
+/** Columns are wider when a young or idle chain has few views. */
 export const columnWidth = (width: number, count: number): number => Math.min(COLUMN_MAX, width / Math.max(1, count));
 
 export interface Column {
   readonly view: SeenView;
   readonly outcome: Outcome;
-  /** A fault of the testnet was in force. */
+  /** A testnet fault was active. */
   readonly isFaulted: boolean;
 }
 
 const tookMsOf = ({ view }: Column): number | undefined =>
   view.executed === undefined ? undefined : Math.max(0, (view.finalMs ?? view.executed.atMs) - (view.proposedMs ?? 0));
 
-/** The lowest scale on which nine of ten bars end below the top. */
+/** The smallest scale that fits nine of ten bars. */
 export function scaleOf(columns: readonly Column[]): number {
   const times = columns.flatMap((column) => tookMsOf(column) ?? []).sort((left, right) => left - right);
   const high = times[Math.floor(0.9 * times.length)] ?? 0;
   return SCALES_MS.find((scale) => scale > high) ?? 60_000;
 }
 
-/** The newest column stands at the right. */
+/** The newest column is on the right. */
 export function paintVotes(
   context: CanvasRenderingContext2D,
   columns: readonly Column[],

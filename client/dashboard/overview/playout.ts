@@ -1,4 +1,5 @@
-/** Answers come twice a second and bring several blocks each. They are shown a moment later, each at its own time, so that everything moves evenly. */
+/** A playout buffer. Responses arrive twice a second with several blocks each, and each block is shown after a fixed delay, so that the
+ *  display moves evenly. */
 
 import { attention } from "../attention.ts";
 import type { Feed } from "../feed/feed.ts";
@@ -6,26 +7,26 @@ import type { SeenView } from "../feed/views.ts";
 
 const DELAY_MS = 700;
 
-/** How many of the views are to be seen by now. */
+/** The number of views that are due to be shown. */
 export function countShown(views: readonly SeenView[], nowMs: number): number {
   return views.findLastIndex(({ startMs }) => startMs <= nowMs - DELAY_MS) + 1;
 }
 
-/** The highest of them that is final; undefined: none is. */
+/** The highest final height among the views shown. Undefined if none is final. */
 export function heightShown(views: readonly SeenView[], nowMs: number): number | undefined {
   const shown = views.slice(Math.max(0, countShown(views, nowMs) - 64), countShown(views, nowMs));
   return shown.findLast(({ executed }) => executed !== undefined)?.height;
 }
 
-/** Blocks that follow each other sooner share a picture. */
+/** Blocks that are closer together are drawn in one frame. */
 const FRAME_MS_MIN = 25;
 
 const drawers = new Set<() => void>();
 let timer: ReturnType<typeof setTimeout> | undefined;
 let unfollow = (): void => undefined;
 
-/** Calls `draw` with each answer, and on a lively page whenever another view is to be seen, until the function that it returns is called. All draw at the same
- *  moment: what a browser does for a picture costs more than what is drawn in it. */
+/** Calls `draw` for each response, and on a lively page whenever another view is due. Returns a function that stops it. All callers draw
+ *  in the same frame, because a frame costs the browser more than the drawing. */
 export function eachFrame(feed: Feed, draw: () => void): () => void {
   const drawAll = (): void => {
     clearTimeout(timer);

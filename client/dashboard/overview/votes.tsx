@@ -1,5 +1,5 @@
-/** Validators by view: who led, whose votes came when, and which views were lost, in a picture that moves with the chain. Arrow keys go through the views,
- *  and a sentence says what became of each. */
+/** A live chart of validators by view: the leader, the arrival of votes, and failed views. Arrow keys select a view, and a caption
+ *  describes it. */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Feed, FeedState } from "../feed/feed.ts";
@@ -107,14 +107,14 @@ interface PictureProps {
   readonly feed: Feed;
   readonly rowHeight: number;
   readonly validators: number;
-  /** The highest bar stands for so many ms. */
+  /** Reports the value of a full-height bar, in ms. */
   readonly onScale: (ms: number) => void;
 }
 
-/** The columns that fit, as they are to be seen now. */
+/** The columns that are due to be shown and fit the width. */
 function columnsAt({ views, bands }: FeedState, width: number, nowMs: number): readonly Column[] {
   const end = countShown(views, nowMs);
-  // What comes next decides about the last ones.
+  // The outcome of the last views shown depends on later ones.
   const some = views.slice(Math.max(0, end - columnsIn(width)), end + 16);
   const outcomes = outcomesOf(some);
   return some.slice(0, Math.min(end, columnsIn(width))).map((view, index) => ({
@@ -133,7 +133,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
   const palette = useMemo(readPalette, [scheme]);
   const height = pictureHeight({ validators, rowHeight });
 
-  // Before the browser shows the canvas, which is black until it is painted.
+  // Paints before the browser shows the canvas, which is black until then.
   useLayoutEffect(() => {
     // Opaque, so that the browser blends nothing.
     const context = canvas.current?.getContext("2d", { alpha: false });
@@ -190,7 +190,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
         <canvas ref={canvas} style={{ width: `${width}px`, height: `${height}px` }} />
       </div>
       <p class="told">
-        {reported === undefined ? "Point at a view, or go there with the arrow keys, to read what became of it." : upper(reported.why)}
+        {reported === undefined ? "Point at a view, or go there with the arrow keys, to see its outcome." : upper(reported.why)}
         {reported?.executed !== undefined && reported.height !== undefined && (
           <a href={`#/block/${reported.height}`}>Block {reported.height}</a>
         )}

@@ -1,7 +1,8 @@
-/** What `types/collections/bounded_map.ts` and its callers use of the package `lru-cache`, built in its place, which would be a thirtieth of the page. */
+/** A minimal replacement for the `lru-cache` package, which would be a thirtieth of the page. It has only what
+ *  `types/collections/bounded_map.ts` and its callers use. */
 
 export class LRUCache<Key, Value> {
-  /** The one that was set or read longest ago comes first. */
+  /** The least recently used entry comes first. */
   readonly #entries = new Map<Key, Value>();
   readonly #countMax: number;
 

@@ -37,7 +37,7 @@ export const prove = <Type extends Question["type"]>(path: string, question: Que
   runTask<Checked<Type>>(path, question);
 
 const AGAIN_MS = 1_000;
-/** Why there is no proof now, and may be one soon. */
+/** Reasons for a missing proof that are transient. */
 const PASSING: ReadonlySet<string> = new Set(["unanswered", "notCertified", "notFinal", "stale"]);
 
 /** `useVerdict` for the questions that every chain answers. */

@@ -19,7 +19,7 @@ export interface Values {
   readonly place: { readonly height: Height; readonly index: number };
   readonly balance: bigint | undefined;
   readonly receipt: { readonly height: Height } & NonNullable<ProvenOutcome["codes"]>;
-  /** Operations as a node tells them. */
+  /** The operations as the node reports them. */
   readonly content: { readonly sender: AccountId; readonly slotCount: number; readonly operations: readonly unknown[] };
 }
 

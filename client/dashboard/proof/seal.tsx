@@ -1,45 +1,46 @@
-/** The sign beside what was checked: verified, not proven yet, or false. False is what the validators cannot have signed, and turns red. */
+/** The badge that shows a verification result: verified, not proven yet, or invalid. Data that the validators cannot have signed is
+ *  invalid, and shown in red. */
 
 import { Icon } from "../look/icon.tsx";
 import type { Verdict } from "./questions.ts";
 
 type Reason = Extract<Verdict<unknown>, { readonly ok: false }>["reason"];
 
-/** What honest nodes say, too. */
+/** Results that an honest node can cause too. */
 const NOT_YET = {
   unanswered: "not checked: the node does not answer",
   notCertified: "not proven yet: the next blocks bring the proof",
   notFinal: "not final yet",
-  stale: "not proven: all that the node shows is old",
+  stale: "not proven: the node's data is stale",
   checkpointNeeded: "not proven: the validators have changed since",
-  noProof: "the word of this node: it has no proof",
+  noProof: "unverified: it has no proof",
   otherOwner: "not proven to be yours: the trade is of another subaccount, or of one that was closed",
-  retiredSet: "not proven: its validators have left long ago",
-  inBundle: "the word of this node: no header names what is in a bundle",
+  retiredSet: "not proven: its validator set retired too long ago",
+  inBundle: "unverified: no header commits to a bundle's transactions",
 } satisfies Partial<Record<Reason, string>>;
 
 const FALSE: Readonly<Record<Exclude<Reason, keyof typeof NOT_YET>, string>> = {
   otherChain: "this node shows another chain",
   otherBody: "these are not the transactions of the block",
-  notCommit: "its certificate does not say that the block is final",
-  otherBlock: "its certificate is over another block",
-  wrongEpoch: "its certificate is of other validators",
+  notCommit: "its certificate is not a commit certificate",
+  otherBlock: "its certificate is for another block",
+  wrongEpoch: "its certificate is from another validator set",
   noQuorum: "too few validators have signed",
-  badSignature: "the validators' signature does not hold",
+  badSignature: "the validators' signature is invalid",
   malformedHeader: "the header cannot be read",
   malformedCertificate: "the certificate cannot be read",
   malformedProof: "the proof cannot be read",
   wrongRoot: "the record is not in the state that the validators certified",
-  wrongKey: "the record is of another account",
+  wrongKey: "the record belongs to another account",
   notAdjacent: "the proof does not show that there is no account",
-  malformedBoundary: "it cannot show how the validators have changed",
-  otherCheckpoint: "its validators are others than those that are known",
-  wrongSubaccount: "the proof is of another subaccount",
-  otherEvent: "what is proven is not what the node told",
-  incomplete: "the proof leaves something out",
+  malformedBoundary: "it cannot prove the changes of the validator set",
+  otherCheckpoint: "its validator set differs from the trusted one",
+  wrongSubaccount: "the proof is for another subaccount",
+  otherEvent: "the proven data differs from what the node reported",
+  incomplete: "the proof is incomplete",
 };
 
-/** What was proven has to be what stands on the page. */
+/** Fails a successful verification if the proven value differs from the displayed one. */
 export function asShown<Value>(
   checked: Verdict<Value> | undefined,
   isShown: (proven: Extract<Verdict<Value>, { readonly ok: true }>) => boolean,
@@ -51,10 +52,7 @@ export function Seal({ checked, what }: { readonly checked: Verdict<unknown> | u
   if (checked === undefined) return <span class="seal open">checking…</span>;
   if (checked.ok) {
     return (
-      <span
-        class="seal proven"
-        title={`${what}: more than two thirds of the validators have signed it, as this browser has checked itself`}
-      >
+      <span class="seal proven" title={`${what}: more than two thirds of the validators have signed it; this browser has verified that`}>
         <Icon name="proven" /> verified in your browser
       </span>
     );
@@ -63,7 +61,7 @@ export function Seal({ checked, what }: { readonly checked: Verdict<unknown> | u
   if (later !== undefined) return <span class="seal open">{later}</span>;
   return (
     <strong class="seal false" role="alert">
-      <Icon name="false" /> The node lies: {FALSE[checked.reason as keyof typeof FALSE]}
+      <Icon name="false" /> Invalid data from this node: {FALSE[checked.reason as keyof typeof FALSE]}
     </strong>
   );
 }

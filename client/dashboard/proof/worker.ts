@@ -44,7 +44,7 @@ async function open(path: string): Promise<Node | undefined> {
   if (!genesis.ok) return undefined;
   chainId ??= genesis.value.chainId;
   const known: Rpc = { ...rpc, genesis: async () => genesis };
-  // A node of another chain shares nothing, so that it is told apart by its genesis.
+  // A node of another chain gets no shared knowledge, so that its genesis is reported as a mismatch.
   const shared = genesis.value.chainId === chainId ? knowledge : createChainKnowledge();
   const call = createRouteCaller({ baseUrl: path, deadlineMs: DEADLINE_MS });
   return { rpc: known, call, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
@@ -95,7 +95,8 @@ async function check(question: Question, { light, call }: Node): Promise<Checked
   }
 }
 
-/** The bytes of an operation are proven; the declarations by which they are decoded are the node's word. Undefined on a chain without upgrade plans. */
+/** The bytes of an operation are proven, but the declarations that decode them are taken from the node on trust. Undefined on a chain
+ *  without upgrade plans. */
 async function declarationsOf(call: CallRoute): Promise<readonly ModuleApi[] | undefined> {
   const list = await call(modulesRoute, {});
   if (!list.ok || (list.value.modules.length === 0 && list.value.nextSequence === 1)) return undefined;

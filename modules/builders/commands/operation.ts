@@ -26,7 +26,7 @@ import { builders } from "../api.ts";
 import { BUILDER_CODE_DESCRIPTIONS, type BuilderCodeName } from "../codes.ts";
 
 export type BuilderCommand =
-  /** `recipient` undefined: the builder's own account. */
+  /** Without `recipient`, fees go to the builder's own account. */
   | {
       readonly name: "register";
       readonly bond: bigint;
@@ -46,12 +46,12 @@ export interface BuilderOperation {
   readonly follow: FollowOptions;
 }
 
-/** Time enough for a busy chain; a transaction that is not ordered by then never is. */
+/** Long enough for a busy chain. A transaction that is not ordered by then expires. */
 const EXPIRY_HEIGHTS = 512;
 /** The state of a node that lags more than this is too old to check a command against. */
 const LAG_HEIGHTS_MAX = 16;
 
-/** What to print, and the exit code. Throws CommandFailure where nothing was sent, or where its end is not known. */
+/** Returns the output and the exit code. Throws CommandFailure if nothing was sent or the outcome is unknown. */
 export async function runBuilderOperation(
   given: BuilderOperation,
 ): Promise<{ readonly output: Readonly<Record<string, unknown>>; readonly exitCode: number }> {
@@ -78,13 +78,13 @@ export async function runBuilderOperation(
   return code === 0 ? { output, exitCode: EXIT_CODES.ok } : { output: { ...output, failure }, exitCode: EXIT_CODES.usage };
 }
 
-/** How an account that is not open gets money. */
+/** Explains how to open and fund an account. */
 export function openingAdvice(feeAsset: number): string {
-  return `anybody whose account has money opens it: one transaction with the operations openAccount (this account, asset ${feeAsset}) and transfer (the bond and some for fees), in this order; a transfer to an account that is not open fails`;
+  return `any funded account can open it: one transaction with the operations openAccount (this account, asset ${feeAsset}) and transfer (the bond and some for fees), in this order; a transfer to an account that is not open fails`;
 }
 
 interface SenderState {
-  /** The first unused one of the account. */
+  /** The account's first unused nonce. */
   readonly nonce: number;
   /** Last executed height of the node that answered. */
   readonly height: Height;
@@ -115,9 +115,9 @@ async function readSender({ rpc, genesis, account, baseUrl }: BuilderOperation):
 
 /** A node that is behind has outdated balances and nonces. */
 function requireCaughtUp({ executedHeight, isCatchingUp, isValidator, peers }: NodeStatus, baseUrl: string): void {
-  const advice = "wait until it is level, or give --rpc URL of another node of the chain";
+  const advice = "wait until it has caught up, or give --rpc URL of another node of the chain";
   const isAlone = isValidator === false && peers?.count === 0;
-  if (isAlone) throw new CommandFailure("environment", `${baseUrl} is at height ${executedHeight} and linked with nobody; ${advice}`);
+  if (isAlone) throw new CommandFailure("environment", `${baseUrl} is at height ${executedHeight} and has no peers; ${advice}`);
   const highest = peers?.finalHeightMax ?? 0;
   if (isCatchingUp !== true && highest <= executedHeight + LAG_HEIGHTS_MAX) return;
   const where = highest > executedHeight ? `at height ${executedHeight} of ${highest} or more` : `at height ${executedHeight}`;
@@ -132,14 +132,14 @@ function requireFeasible({ command, genesis }: BuilderOperation, { available, bu
     const held = builder === undefined || builder === "none" ? 0n : builder.bond;
     if (builder !== undefined && held + command.bond < builderBondMin) {
       const sum = held === 0n ? `--bond ${command.bond} is` : `--bond ${command.bond} on top of ${held} is`;
-      throw usageFailure(`${sum} below this chain's least bond, ${builderBondMin}: it needs ${builderBondMin - held}${unsent}`);
+      throw usageFailure(`${sum} below this chain's minimum bond, ${builderBondMin}: it needs ${builderBondMin - held}${unsent}`);
     }
     const needed = command.bond + feeOf(genesis);
     if (available >= needed) return;
-    throw usageFailure(`the account has ${available}; bond and fee are ${needed}: pay it what is missing${unsent}`);
+    throw usageFailure(`the account has ${available}; bond and fee are ${needed}: transfer the difference to it${unsent}`);
   }
   if (builder === undefined) return;
-  if (builder === "none") throw usageFailure(`the account is no builder at height ${height}: register it first${unsent}`);
+  if (builder === "none") throw usageFailure(`the account is not a builder at height ${height}: register it first${unsent}`);
   const { unbondingHeight } = builder;
   if (command.name === "unbond") {
     if (unbondingHeight === undefined) return;
@@ -190,7 +190,7 @@ function failureOf({ code, operationCodes }: Pick<ExecutedStatus, "code" | "oper
 }
 
 function failed(baseUrl: string, failure: RpcFailure): CommandFailure {
-  return new CommandFailure("environment", `${baseUrl} does not answer as a node does (${failure.type}); check --rpc, or try another node`);
+  return new CommandFailure("environment", `${baseUrl} does not respond like a node (${failure.type}); check --rpc, or try another node`);
 }
 
 function messageFor(result: Exclude<FollowResult, { readonly type: "executed" }>): string {
@@ -198,7 +198,7 @@ function messageFor(result: Exclude<FollowResult, { readonly type: "executed" }>
     case "dropped":
       return `was dropped (${result.refusal.code}): ${result.refusal.advice}`;
     case "deadline":
-      return "is not final yet; ask for it by its hash before you send another one";
+      return "is not final yet; look it up by its hash before you send another one";
     case "aborted":
       return "was given up";
     case "failed":

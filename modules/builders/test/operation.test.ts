@@ -95,8 +95,8 @@ t.test("register: registers with bond, recipient and endpoint; again, it adds to
 
 t.test("register: below the least bond, beyond the account's funds: refused before a fee is paid", async (t) => {
   const world = createWorld();
-  t.match(await world.refusal(register(BOND_MIN - 1n)), /--bond 49 is below this chain's least bond, 50: it needs 50; nothing was sent/);
-  t.match(await world.refusal(register(FUNDS)), /the account has 10000; bond and fee are 10007: pay it what is missing/);
+  t.match(await world.refusal(register(BOND_MIN - 1n)), /--bond 49 is below this chain's minimum bond, 50: it needs 50; nothing was sent/);
+  t.match(await world.refusal(register(FUNDS)), /the account has 10000; bond and fee are 10007: transfer the difference to it/);
   t.equal(world.builderOf(alice), undefined);
 });
 
@@ -130,7 +130,7 @@ t.test("register: a node that is behind, or linked with nobody, knows nothing of
   const rows: readonly (readonly [Partial<NodeStatus>, RegExp])[] = [
     [{ isCatchingUp: true }, /still catching up with the chain, at height 1; wait until/],
     [{ peers: { count: 1, finalHeightMax: Height.of(500) } }, /still catching up with the chain, at height 1 of 500 or more/],
-    [{ isValidator: false, peers: { count: 0, finalHeightMax: Height.ZERO } }, /at height 1 and linked with nobody/],
+    [{ isValidator: false, peers: { count: 0, finalHeightMax: Height.ZERO } }, /at height 1 and has no peers/],
   ];
   for (const [status, expected] of rows) {
     const world = createWorld({ status });
@@ -142,8 +142,8 @@ t.test("register: a node that is behind, or linked with nobody, knows nothing of
 
 t.test("unbond, withdraw: refused where they must fail, with the height from which withdraw works", async (t) => {
   const world = createWorld();
-  t.match(await world.refusal({ name: "unbond" }), /no builder at height 1: register it first/);
-  t.match(await world.refusal({ name: "withdraw" }), /no builder at height 1: register it first/);
+  t.match(await world.refusal({ name: "unbond" }), /not a builder at height 1: register it first/);
+  t.match(await world.refusal({ name: "withdraw" }), /not a builder at height 1: register it first/);
   await world.run(register(BOND_MIN));
   t.match(await world.refusal({ name: "withdraw" }), /has not unbonded: unbond first/);
   t.match(await world.run({ name: "unbond" }), { exitCode: EXIT_CODES.ok, output: { command: "unbond" } });

@@ -25,8 +25,8 @@ export function adviceOn(codeName: string): string {
 }
 
 const WHY_UNSENT: Readonly<Record<string, string>> = {
-  generating: "the validators are still making their sealing key; try again in a moment",
-  emptyBook: "nobody waits on the other side of the book; give a --price to wait there yourself",
+  generating: "the validators are still generating their sealing key; try again in a moment",
+  emptyBook: "the other side of the book is empty; give a --price to place a resting order",
 };
 
 /** The failure for a transaction without a result. */

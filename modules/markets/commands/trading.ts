@@ -57,18 +57,18 @@ const WORD_MAX = 2 ** 32 - 1;
 
 export function addMarkets(program: Command, ending: Ending): void {
   const reading = (name: string, about: string): Command =>
-    program.command(name).description(about).option("--json", "one object for programs").addOption(nodeOption());
+    program.command(name).description(about).option("--json", "print one JSON object").addOption(nodeOption());
   const trading = (name: string, about: string): Command =>
     reading(name, about)
       .option("--seed-file <file>", "your account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
-      .option("--subaccount <number>", "the pot of money to trade with; 0 when left out");
+      .option("--subaccount <number>", "the subaccount to trade with; 0 when left out");
 
   reading("markets", "list the markets with their terms and best prices").action(async (options: Common) => {
     print(options, answered(await rpcOf(options).markets(), options), describeMarkets);
   });
   reading("book", "show a market's order book")
     .argument("<market>", "its number")
-    .option("--depth <prices>", "prices of each side; 10 when left out")
+    .option("--depth <prices>", "price levels per side; 10 when left out")
     .action(async (market: string, options: Common & { readonly depth?: string }) => {
       const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
       print(options, answered(await rpcOf(options).book({ market: marketOf(market, "the market"), depth }), options), describeBook);
@@ -93,13 +93,13 @@ export function addMarkets(program: Command, ending: Ending): void {
   ] as const) {
     trading(name, about)
       .requiredOption("--asset <number>", "which asset")
-      .requiredOption("--grains <amount>", "how much, in the grains that `sealstone markets` tells")
+      .requiredOption("--grains <amount>", "how much, in grains; `sealstone markets` shows their size")
       .action(async (options: Trading & { readonly asset: string; readonly grains: string }) => {
         const subaccount = subaccountOf(options);
         const asset = integerOf(options.asset, { name: "--asset", min: 0, max: WORD_MAX, fallback: 0 });
         const moved = make({ subaccount, asset, grains: numberOf(options.grains, "--grains") });
         const isNew = name === "deposit" && !(await hasSubaccount(options, subaccount));
-        // A subaccount costs money, so none is opened for a deposit that fails.
+        // Opening a subaccount costs money, so it is linked with the deposit and fails with it.
         const operations = isNew ? linked([openSubaccount({ subaccount }), moved]) : [moved];
         await send(options, ending, { by: (trader) => trader.send(operations) });
       });
@@ -108,10 +108,10 @@ export function addMarkets(program: Command, ending: Ending): void {
     .argument("<side>", "buy or sell")
     .requiredOption("--market <number>", "which market")
     .requiredOption("--size <lots>", "how much")
-    .option("--price <ticks>", "the worst price that you take; left out: at once, up to 1 % beyond the best price")
+    .option("--price <ticks>", "the limit price; without it the order trades at once, up to 1 % beyond the best price")
     .option("--mode <mode>", `${MODES.join(", ")}; limit when left out`)
-    .option("--id <number>", "your name for it; the time in ms when left out")
-    .option("--open", "do not seal it: quicker, and everybody can react to it")
+    .option("--id <number>", "your id for the order; the time in ms when left out")
+    .option("--open", "do not seal it: faster, but others can front-run it")
     .action(place(ending));
   trading("cancel", "cancel an order, or all")
     .argument("[id]", "the order's id; all orders when left out")
@@ -199,7 +199,7 @@ async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = (_: Val
   return answer.ok && isDone(answer) ? answer.value : undefined;
 }
 
-/** X10: the subaccount that an agent trades for. Undefined if the account is no agent, or the node does not say. */
+/** X10: the subaccount that an agent trades for. Undefined if the account is not an agent, or the node does not report it. */
 async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
   const answer = await fetchJson(options, `accounts/${account}/agent`).catch(() => undefined);
   return agentRoute.response.read(answer)?.serves;

@@ -32,7 +32,8 @@ export function whoGoes(operation: MemberOperation, own: string, { members }: Me
 
 const KEYLESS_ACCOUNTS = [FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
 
-/** The chain does not ask the new owner, so a mistyped one loses the member and its bond for good. `isOpen`: it has an account in the fee asset. */
+/** The chain does not ask the new owner to accept, so a typo would lose the member and its bond forever. `isOpen`: the new owner has an
+ *  account in the fee asset. */
 export function whyNoOwner(heir: AccountId, { isOpen }: { readonly isOpen: boolean }): string | undefined {
   if (KEYLESS_ACCOUNTS.includes(heir)) return `${heir} is an account of the chain itself, and nobody has its key`;
   return isOpen
@@ -44,7 +45,7 @@ const openingOf = (account: AccountId): string => `\`sealstone pay --open --to $
 
 interface Sender {
   readonly owner: AccountId;
-  /** Of the fee asset; undefined without an account there. */
+  /** The balance in the fee asset. Undefined if the account is not open in it. */
   readonly available: bigint | undefined;
   /** The issuer of the fee asset pays by issuing. */
   readonly isIssuer: boolean;
@@ -52,7 +53,7 @@ interface Sender {
   readonly isRegistration: boolean;
 }
 
-/** A node refuses a sender without money as one that may get some yet, so the command would wait for its whole deadline. */
+/** A node treats missing funds as a temporary failure, so the command would retry until its deadline. */
 export function whyNoSender(given: Sender, { members }: Members): string | undefined {
   const { owner, available, fee } = given;
   if (!given.isRegistration && !members.some((each) => each.owner === owner)) {
@@ -63,17 +64,17 @@ export function whyNoSender(given: Sender, { members }: Members): string | undef
   }
   if (available === undefined) return `the owner has no account in the fee asset; somebody who has one opens it: ${openingOf(owner)}`;
   return available < fee && !given.isIssuer
-    ? `the owner's account ${owner} has ${available} of the fee asset, and a request costs ${fee}; pay it something first`
+    ? `the owner's account ${owner} has ${available} of the fee asset, and a request costs ${fee}; fund it first`
     : undefined;
 }
 
-/** The chain's own answer, `bondTooLow`, advises to add to the bond. */
+/** The chain's own error, `bondTooLow`, would wrongly advise adding to the bond. */
 export function whyNoUnbond({ amount, bond, bondMin }: Readonly<Record<"amount" | "bond" | "bondMin", bigint>>): string | undefined {
   if (amount === bond || amount <= bond - bondMin) return undefined;
-  return `the bond is ${bond}, and the least is ${bondMin}: unbond all of it${bond > bondMin ? `, or at most ${bond - bondMin}` : ""}`;
+  return `the bond is ${bond}, and the minimum is ${bondMin}: unbond all of it${bond > bondMin ? `, or at most ${bond - bondMin}` : ""}`;
 }
 
-/** The chain takes any text, and the others would dial it in vain. None at all is allowed: then the member dials them. */
+/** The chain accepts any text, also an address that peers cannot dial. An empty address is allowed: the member then dials its peers. */
 export function whyNoAddress(word: string): string | undefined {
   if (word === "") return undefined;
   if (word.length > ADDRESS_BYTES_MAX || !/^[!-~]+$/.test(word) || !configSchema.shape.announce.safeParse([word]).success)
@@ -92,17 +93,17 @@ export function whyNeeded(going: string, { seats, members }: Members): string | 
   const weightOf = (some: typeof seats): number => some.reduce((sum, { weight }) => sum + weight, 0);
   if (isQuorum(weightOf(staying) - weightOf(down), weightOf(staying))) return undefined;
   const names = down.map(({ member }) => member.slice(0, 8)).join(", ");
-  return `without this member the chain would stand still: of the ${staying.length} who stay, ${names} lose their turns; bring them back or take their seats away first`;
+  return `without this member the chain would stand still: of the ${staying.length} who stay, ${names} miss their turns as proposer; bring them back or expel them first`;
 }
 
 /** Undefined if the node's keys and store become active with the next epoch. */
 export function whyRotationIsVain({ seats, own }: Members): string | undefined {
   if (seats.some(({ key, store }) => key === own?.key && store === own.store))
     return (
-      "the seat names this store already, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
+      "the validator already names this store, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
       "give it a store of its own: `sealstone store restore`, or an empty data directory; then rotate again"
     );
   return seats.length < ACTIVE_VALIDATORS_MIN
-    ? `a set of ${seats.length} cannot do without any of its seats: this waits until there are ${ACTIVE_VALIDATORS_MIN}`
+    ? `a set of ${seats.length} cannot lose a validator: this waits until there are ${ACTIVE_VALIDATORS_MIN}`
     : undefined;
 }

@@ -60,21 +60,21 @@ const OPTIONS = {
   owner: {
     type: "string",
     value: "FILE",
-    about: "seed or key file of the account that speaks for the validator and pays; left out: that of the validator's own key",
+    about: "seed or key file of the account that owns the validator and pays; by default that of the validator's own key",
   },
   node: { type: "string", value: "URL", about: "another node to ask; left out: the one that runs with this configuration" },
-  expel: { type: "boolean", about: "approve: for taking the member's seat away" },
+  expel: { type: "boolean", about: "approve: vote to remove the member from the validator set" },
 } as const satisfies OptionTable;
 
 const HELP = helpOf(OPTIONS, {
   usage: "sealstone validator status|register|rotate|leave|approve|address|owner|bond|unbond --config FILE [options]",
-  about: "A seat among the validators. docs/operate/members.md shows how to add a member, replace a machine and change a key.",
+  about: "Changes the validator set. docs/operate/members.md shows how to add a member, replace a machine and change a key.",
   examples: [
-    "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # ask for a seat, with the address where others reach it",
-    "sealstone validator approve 3f…c2 --config v0/config.json                      # as the owner of a seat: let that member in",
+    "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # apply to join, with the address where peers reach it",
+    "sealstone validator approve 3f…c2 --config v0/config.json                      # as an active validator's owner: vote to admit that member",
     "sealstone validator rotate --config v2/config.json                             # after a lost disk: this node's store signs from the next epoch",
     "sealstone validator leave --owner owner.seed --node http://10.0.0.1:8080       # from the machine that has the owner's key",
-    "sealstone validator bond 5000 --config v4/config.json                          # where seats go by bonds; in the smallest unit of the fee asset",
+    "sealstone validator bond 5000 --config v4/config.json                          # if validators are chosen by bond; in the smallest unit of the fee asset",
   ],
 });
 
@@ -239,7 +239,7 @@ async function send(
 
   const status = async () => answered(await rpc.status(), given);
   const { finalHeight, isCatchingUp } = await poll(status, { isDone: (now) => now.isCatchingUp !== true, ...CATCH_UP_POLLING });
-  // The height of such a node would give a request that has expired, and its members are out of date.
+  // A node that is catching up has an outdated member list, and its height would give a request that has already expired.
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
   const account = await accountOf(owner.id);

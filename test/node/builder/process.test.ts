@@ -84,7 +84,7 @@ t.test("builder: registers, builds blocks, includes a bundle, shows who was paid
       t.equal(ready.builder, account);
       t.match(await jsonAt(`${ready.rpc}/v1/builder`), { account, registered: null, bids: 0, lastBid: null });
       const mean = await runBuilderScript(["register", "--config", file("builder.json"), "--bond", "10", "--rpc", url]);
-      t.match(mean, { code: 1, errors: /--bond 10 is below this chain's least bond, 1000/ });
+      t.match(mean, { code: 1, errors: /--bond 10 is below this chain's minimum bond, 1000/ });
       const nowhere = ["--bond", "50000", "--recipient", "77".repeat(32), "--rpc", url];
       const lostFees = await runBuilderScript(["register", "--config", file("builder.json"), ...nowhere]);
       t.match(lostFees, { code: 1, errors: /is not open in the chain's fee asset 1/ });
