@@ -41,7 +41,7 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "history",
-    about: "opening a store of ten thousand and of a million heights; its room while an hour of full load is pruned",
+    about: "opening a store of ten thousand and of a million heights; its disk use while an hour of full load is pruned",
     relativeTo: "hash64Us",
     run: async () => (await import("./history_bench.ts")).benchHistory({ heights: 1_000_000, loadSeconds: 3_600 }),
   },

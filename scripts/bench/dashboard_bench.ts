@@ -80,7 +80,7 @@ async function openPage(browser: BrowserContext, origin: string): Promise<Page> 
 /** How many cores all processes of the browser keep busy during the next phase. */
 async function coresOf(context: BrowserContext): Promise<number> {
   const session = await context.browser()?.newBrowserCDPSession();
-  if (session === undefined) throw new Error("the browser does not tell of its processes");
+  if (session === undefined) throw new Error("the browser does not report its processes");
   const look = async () => (await session.send("SystemInfo.getProcessInfo")).processInfo;
   const before = new Map((await look()).map(({ id, cpuTime }) => [id, cpuTime]));
   await pause(PHASE_MS);

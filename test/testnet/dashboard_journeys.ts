@@ -163,7 +163,7 @@ async function breakAndHeal(t: Test, page: Page): Promise<void> {
   await page.locator(".headline.stopped").waitFor();
   t.match(
     await page.locator(".headline .sentence").textContent(),
-    /^A quorum is 3 of 4 validators, but the faults leave nobody who hears more than 2/,
+    /^A quorum is 3 of 4 validators, but the faults leave nobody connected to more than 2/,
   );
   await keepPictures(page, "chaos");
   await page.getByRole("button", { name: /^Heal/ }).press("Enter");

@@ -1,4 +1,4 @@
-/** What the hooks of one validator share: the strategies in force, and what they do with its messages. */
+/** The state that one validator's hooks share: the active Byzantine strategies, and the functions through which they send. */
 
 import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../../simulator/trace/facts.ts";
@@ -7,11 +7,11 @@ import type { ValidatorIndex } from "../../types/ids.ts";
 export interface Conduct {
   /** Undefined while the validator is honest. */
   strategies: ByzantineMachine | undefined;
-  /** Votes and proposals that the strategies keep back: signed for nobody. */
+  /** Votes and proposals that the strategies withhold from all peers. */
   readonly keptBack: WeakSet<object>;
-  /** As the strategies send; does nothing before there is a network. */
+  /** Sends on behalf of the strategies. Does nothing until the network is open. */
   transmit: (to: ValidatorIndex, message: WireMessage, delayMs: number) => void;
-  /** To all other validators, through the hook before sending. */
+  /** Sends to all other validators, through the strategies' send hook. */
   broadcast: (message: WireMessage) => void;
 }
 

@@ -1,4 +1,4 @@
-/** The hooks around a validator's machine: before signing, on persisting, and when a view is entered. Without strategies all passes unchanged. */
+/** The hooks around a validator's machine: before signing, on persisting, and on entering a view. Without strategies they change nothing. */
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { Signer } from "../../node/driver/signer.ts";
@@ -25,7 +25,7 @@ export function withMachineHooks(machine: Machine, conduct: Conduct, own: Own): 
   };
 }
 
-/** What the machine wants signed goes by the validator's own signer, and all else past it. */
+/** The machine's own requests go through the validator's signer. All other signatures bypass it. */
 function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own): Signer {
   const { keptBack } = conduct;
   return {
@@ -45,9 +45,9 @@ function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own)
       if (own === undefined) keptBack.add(proposal);
       return proposal;
     },
-    enterEpoch(validatorIndex) {
-      signer.enterEpoch(validatorIndex);
-      standpoint.enterEpoch(validatorIndex);
+    enterEpoch(identity) {
+      signer.enterEpoch(identity);
+      standpoint.enterEpoch(identity);
     },
     stop: () => signer.stop(),
   };
@@ -67,7 +67,7 @@ function hookStore(store: Store, conduct: Conduct): Store {
 
 const NOTHING = { durable: undefined, effects: [] } as const;
 
-/** The machine does not count a signature that was kept back. */
+/** Keeps the machine from counting a withheld signature. */
 function hookReplica(replica: Replica, conduct: Conduct): Replica {
   return withInstead(replica, {
     step(input, moment) {

@@ -20,17 +20,17 @@ import { byLinks, createStandpoint, type Standpoint } from "./standpoint.ts";
 
 export interface Misbehaviour {
   wrapMachine(machine: Machine): Machine;
-  /** The network opens when the strategies in force are there. */
+  /** The network opens only once the initial strategies are loaded. */
   wrapNetwork(open: OpenNetwork): OpenNetwork;
 }
 
-/** Joins the others of a conspiracy: returns what tells them, and `onReported` hears them. */
+/** Connects to the other colluding validators. Returns a function that sends to them; `onReported` receives from them. */
 export type Conspire = (onReported: (reported: unknown) => void) => Promise<(value: object) => void>;
 
 export interface MisbehaviourOptions {
   readonly feed: FaultFeed;
   readonly conspire: Conspire;
-  /** What the strategies do, for the log. */
+  /** Logs what the strategies do. */
   readonly tell: (detail: string) => void;
 }
 
@@ -51,7 +51,7 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
       const standpoint = createStandpoint(machine, self);
       const keys = ownKeysOf(machine.identity, standpoint);
       view = () => machine.replica.status.view;
-      // After a full disk a node begins anew in the same process.
+      // After a full disk, a node restarts within the same process.
       strategies = createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell });
       isReady = strategies.set(inForce);
       return withMachineHooks(machine, conduct, { keys, standpoint });
@@ -68,7 +68,7 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
 
 interface Parts {
   readonly machine: Machine;
-  /** As faults and links name it. */
+  /** The validator's number in faults and links. */
   readonly self: ValidatorIndex;
   readonly standpoint: Standpoint;
   readonly keys: OwnKeys;
@@ -78,12 +78,12 @@ interface Parts {
 }
 
 interface Strategies {
-  /** Those of `conduct` are from now on what is in force. */
+  /** Makes the strategies of `conduct` match these faults. */
   set(faults: readonly FaultInForce[]): Promise<void>;
 }
 
 function createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell }: Parts): Strategies {
-  /** By their links. More validators may join the conspiracy while a strategy runs. */
+  /** Link numbers. More validators may start colluding while a strategy runs. */
   let conspirators: readonly ValidatorIndex[] = [];
   let notifyOthers: ((entry: SharedEntry) => void) | undefined;
   let joined: Promise<void> | undefined;
@@ -133,7 +133,7 @@ function createStrategies({ machine, self, standpoint, keys, conduct, conspire, 
       }
       const { createByzantineValidator } = await import("../../simulator/byzantine/byzantine_validator.ts");
       await joined;
-      // Something else may be wanted by now.
+      // The requested strategies may have changed while these were loading.
       if (wanted !== ids) return;
       const strategies = createByzantineValidator(partsOf({ seed: first.id, roles: own.map(({ action }) => action) }));
       conduct.strategies = byLinks(strategies, standpoint);

@@ -1,4 +1,4 @@
-/** Strategies as people type them: `equivocating_leader`, `equivocatingLeader`, or as much of it as says which one is meant. */
+/** Parses strategy names as users type them: `equivocating_leader`, `equivocatingLeader`, or an unambiguous part. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest.ts";
@@ -6,10 +6,10 @@ import { STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest
 /** Ends all strategies of a validator. */
 export const HONEST = "honest";
 
-/** As the files of `simulator/byzantine/` are named. */
+/** The spelling of the file names in `simulator/byzantine/`. */
 export const typedName = (name: StrategyName): string => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** A list with commas; empty for "honest". Throws CommandFailure "usage" that names what comes near. */
+/** Parses a comma-separated list; "honest" gives an empty one. Throws CommandFailure "usage" with suggestions. */
 export function strategiesOf(text: string): readonly StrategyName[] {
   if (text.toLowerCase() === HONEST) return [];
   return [...new Set(text.split(",").map(strategyOf))];
@@ -32,7 +32,7 @@ const bare = (text: string): string => text.toLowerCase().replaceAll(/[^a-z]/g, 
 
 const namesOf = (names: readonly StrategyName[]): string => names.map(typedName).join(", ");
 
-/** Those that share most words with what was typed; "equivocate" and "equivocating" are one word here, since they begin alike. */
+/** The strategies that share the most words with the input. Words match by their beginning, as "equivocate" and "equivocating" do. */
 function nearest(words: readonly string[]): readonly StrategyName[] {
   const sharedBy = (name: StrategyName): number => {
     const parts = typedName(name).split("_");

@@ -20,11 +20,11 @@ import type { Conduct } from "./conduct.ts";
 export interface NetworkHookParts {
   readonly conduct: Conduct;
   readonly view: () => number;
-  /** What a strategy wanted and could not have. */
+  /** Reports an action of a strategy that could not be performed. */
   readonly onFailure: (detail: string) => void;
 }
 
-/** Stands in place of `open`, which it uses. */
+/** Wraps `open` with the strategies' hooks. */
 export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): OpenNetwork {
   return async (options) => {
     const { self, validators, numbers, handlers } = options;
@@ -34,7 +34,7 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
     const frames = new WeakMap<Message, Uint8Array>();
     const encodeFrame = (message: Message): Uint8Array => {
       const frame = frames.get(message) ?? encodeMessage(message);
-      // Strategies send one message to each recipient by itself, and often.
+      // Caches the frame, since strategies send one message to each recipient separately, and often.
       if (parts.conduct.strategies !== undefined) frames.set(message, frame);
       return frame;
     };
@@ -52,10 +52,10 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
   };
 }
 
-/** The links of all other validators, as they are now. What goes to a number that nobody has is dropped below. */
+/** The current link numbers of all other validators. The network drops messages to an unassigned number. */
 type Others = () => readonly ValidatorIndex[];
 
-/** Asks the strategies in force, if there are any. */
+/** Passes messages through the active strategies, if there are any. */
 interface Passage {
   outgoing(message: WireMessage, to: ValidatorIndex): readonly Outgoing[];
   incoming(message: WireMessage, from: ValidatorIndex | undefined): readonly WireMessage[];
@@ -69,12 +69,12 @@ function createPassage({ conduct, view }: NetworkHookParts): Passage {
   };
 }
 
-/** The status that a strategy wants to be believed. Real nodes tell one status to all, when it is time. */
+/** The false status that a strategy wants to announce. A real node periodically sends one status to all peers. */
 interface Claims {
   claim(status: PeerStatus): void;
-  /** Once. */
+  /** Returns the pending status and clears it. */
   take(): PeerStatus | undefined;
-  /** For whom the next status is meant: each in turn. */
+  /** The peer for which the next status is made, in rotation. */
   next(): ValidatorIndex | undefined;
 }
 
@@ -140,7 +140,7 @@ function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: A
   };
 }
 
-/** Who asked waits until its deadline. */
+/** Leaves the requester waiting until its deadline. */
 const never = (): Promise<never> => new Promise(() => undefined);
 
 const isFrame = (message: WireMessage): message is Message =>
@@ -167,7 +167,7 @@ function createTransmitter(
       case "request": {
         const peer = network.peers.find(({ validator }) => validator === to)?.peer;
         const bounds = { deadlineMs: UNHEARD_MS, signal: new AbortController().signal };
-        // What is answered interests no strategy.
+        // No strategy reads the response.
         if (peer !== undefined) network.request(peer, message.request, bounds).catch(() => undefined);
         return;
       }

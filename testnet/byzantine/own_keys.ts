@@ -1,4 +1,4 @@
-/** Signs with a validator's own keys whatever it is given: no guard stands before it. */
+/** Signs anything with a validator's own keys, without the signer's double-sign protection. */
 
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -9,7 +9,7 @@ import type { Standpoint } from "./standpoint.ts";
 
 export type OwnKeys = Pick<ByzantineContext, "signVote" | "signProposal">;
 
-/** For the epoch and the seat that `standpoint` has at the time. */
+/** Signs with the epoch and validator index that `standpoint` has at the time. */
 export function ownKeysOf({ keys, bls }: Machine["identity"], standpoint: Pick<Standpoint, "domain" | "self">): OwnKeys {
   return {
     signVote: (ballot) => ({

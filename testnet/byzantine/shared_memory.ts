@@ -1,23 +1,23 @@
-/** The memory that Byzantine validators of one run share, where each is a process of its own: what one puts on a shelf, the others put on theirs a moment
- *  later. */
+/** Replicates the memory that a run's Byzantine validators share across their processes. An entry that one of them adds reaches the
+ *  others a moment later. */
 
 import type { Shelf } from "../../simulator/byzantine/memory.ts";
 
 export interface SharedEntry {
   readonly shelf: string;
   readonly key: string;
-  /** As JSON can say it. */
+  /** The value in its JSON form. */
   readonly value: unknown;
 }
 
 export interface SharedMemory {
-  /** For the strategies. */
+  /** The map that the strategies use. */
   readonly memory: Map<string, unknown>;
-  /** Another one has put this there. */
+  /** Applies an entry from another validator. */
   hear(entry: SharedEntry): void;
 }
 
-/** Entries for shelves that no strategy here has made yet; the oldest are forgotten. */
+/** The limit on entries for shelves that no local strategy has created yet. The oldest are dropped. */
 const EARLY_MAX = 256;
 
 export function createSharedMemory(notify: (entry: SharedEntry) => void): SharedMemory {

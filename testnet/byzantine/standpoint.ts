@@ -1,5 +1,5 @@
-/** Where a Byzantine validator stands in the present epoch. Strategies think in seats, links have numbers of their own (E12): a strategy knows the holders of
- *  its epoch's seats by the numbers of these, and all other validators by the numbers after them. */
+/** Maps between link numbers (E12) and the numbers that strategies use. A strategy knows the current epoch's validators by their
+ *  validator indices, and all other validators by the numbers after those. */
 
 import type { SignerIdentity } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
@@ -9,20 +9,20 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 
 export interface Standpoint {
   readonly domain: SigningDomain;
-  /** Seats. */
+  /** The size of the current validator set. */
   readonly count: number;
-  /** As strategies know this validator. */
+  /** This validator's number for the strategies. */
   readonly self: ValidatorIndex;
   numberOf(link: ValidatorIndex): ValidatorIndex;
   linkOf(number: ValidatorIndex): ValidatorIndex | undefined;
-  /** E8: when the signer does. */
-  enterEpoch(validatorIndex: SignerIdentity): void;
+  /** E8: call when the signer enters an epoch. */
+  enterEpoch(identity: SignerIdentity): void;
 }
 
-/** `ownLink`: its place in genesis, which stays the number of its link. */
+/** `ownLink` is the validator's index in genesis, which remains its link number. */
 export function createStandpoint(machine: Pick<Machine, "domain" | "validators" | "epochs">, ownLink: ValidatorIndex): Standpoint {
   let { domain } = machine;
-  /** Links, by the numbers under which strategies know them; it grows by those who turn up without a seat. */
+  /** Link numbers, indexed by strategy number. Peers outside the validator set are appended as they appear. */
   let order: (ValidatorIndex | undefined)[] = machine.validators.set.validators.map((_, place) => ValidatorIndex.of(place));
   let count = order.length;
 
@@ -43,11 +43,11 @@ export function createStandpoint(machine: Pick<Machine, "domain" | "validators" 
     },
     numberOf,
     linkOf: (number) => order[number],
-    enterEpoch(validatorIndex) {
-      ({ domain } = validatorIndex);
+    enterEpoch(identity) {
+      ({ domain } = identity);
       const links = machine.epochs?.links;
       const set = links?.sets.find(({ epoch }) => epoch === domain.epoch);
-      // Who catches up may have passed this epoch already, and enters the later one next.
+      // A node that is catching up may have passed this epoch already, and enters the later one next.
       if (set === undefined) return;
       order = set.validators.map(({ ed25519PublicKey }) => links?.numberOf(ed25519PublicKey));
       count = order.length;
@@ -55,7 +55,7 @@ export function createStandpoint(machine: Pick<Machine, "domain" | "validators" 
   };
 }
 
-/** The same strategies for whoever knows validators by their links. */
+/** Adapts the strategies for callers that name validators by link number. */
 export function byLinks(strategies: ByzantineMachine, standpoint: Standpoint): ByzantineMachine {
   return {
     ...strategies,

@@ -1,4 +1,5 @@
-/** A builder whose bids name one more transaction, which nobody holds: whoever takes such a bid cannot make its block. The rest of the builder is as shipped. */
+/** A builder whose bids name an extra transaction that nobody has, so a proposer that accepts the bid cannot build its block. The rest of
+ *  the builder is unchanged. */
 
 import { randomBytes } from "node:crypto";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -10,7 +11,7 @@ import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { withInstead } from "../faults/instead.ts";
 
-/** As long as a small transfer, with its one operation. */
+/** The size of a transfer with one operation. */
 const UNHELD_BYTES = 200;
 
 export function withUnheldBids(parts: Partial<ReplaceableParts>): Partial<ReplaceableParts> {

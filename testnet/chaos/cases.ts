@@ -1,4 +1,4 @@
-/** What the command line asks for, as scenarios to run one after the other. */
+/** Turns the command line into the scenarios to run, in order. */
 
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -18,7 +18,7 @@ import { clusterMismatch, soakScenario } from "./soak/soak_scenario.ts";
 
 interface CaseWords {
   readonly name: string;
-  /** What it proves. */
+  /** What the scenario demonstrates. */
   readonly purpose: string;
   readonly replayCommand: string;
 }
@@ -34,7 +34,7 @@ export type Case = ScenarioCase | ProcessScenarioCase;
 const MINUTE_MS = 60_000;
 const SEEDS = 2 ** 32;
 
-/** Throws CommandFailure "usage" where one cannot be read, or not be run by the driver. */
+/** Throws CommandFailure "usage" if a scenario cannot be read, or the driver cannot run it. */
 export function readCases(options: ChaosRunOptions): readonly Case[] {
   if (options.soak !== undefined) return [soakCase(options, options.soak)];
   const cases = options.scenarios.map((name) => scriptedCase(name, options) ?? readCase(name, options));
@@ -56,7 +56,7 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
   return read.scenario;
 }
 
-/** Undefined: no drill of processes has this name. */
+/** Undefined if no process scenario has this name. */
 function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCase | undefined {
   const story = PROCESS_SCENARIOS.find((each) => each.name === name);
   if (story === undefined) return undefined;
@@ -114,7 +114,7 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
   throw new CommandFailure("usage", [...texts, "Nothing was started. --driver simulated runs all scenarios."].join("\n"));
 }
 
-/** Simulated runs are the same each time; real ones have the same faults at the same times. */
+/** The command that repeats a run. Simulated runs repeat exactly; real ones get the same faults at the same times. */
 function commandOf(words: readonly string[], seed: number | undefined, options: ChaosRunOptions): string {
   const { driver, runtime } = options;
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];

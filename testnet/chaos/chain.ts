@@ -1,4 +1,4 @@
-/** The chain of a scenario: what its validators weigh, and the parameters and accounts that its clients count on. */
+/** The chain of a scenario: the validators' weights, and the parameters and accounts that its clients need. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";

@@ -1,5 +1,5 @@
-/** The clients of a scenario on real validators: the simulator's own (`simulator/workload/`). They submit over the RPC and follow each transaction until it
- *  has its outcome, which they read in what the validators write down. Their time counts from the first final block. */
+/** Runs the simulator's clients (`simulator/workload/`) against real validators. They submit over the RPC and read each transaction's
+ *  outcome from the facts that validators record. Their clock starts at the first final block. */
 
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
@@ -26,11 +26,11 @@ import type { MemberNodes } from "./member_nodes.ts";
 import { createBundleTraffic } from "./searchers.ts";
 
 export interface Clients {
-  /** From now on time counts. */
+  /** Starts the clients' clock. */
   start(): void;
-  /** All faults are over: whoever waits asks again. */
+  /** Call when all faults have ended. Clients that still wait then retry. */
   noteHeal(): void;
-  /** Nothing new will come, and every transaction has its outcome. */
+  /** True once nothing more will be submitted and every transaction has its outcome. */
   readonly isSettled: boolean;
   /** Transactions without an outcome. */
   readonly openCount: number;
@@ -43,18 +43,18 @@ export interface ClientsOptions {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
   readonly modules: readonly SimulatedModule[];
-  /** Where clients tell what they have sealed. */
+  /** Where clients record the plaintext of what they sealed. */
   readonly truths: SealedTruths;
   /** Validators that serve now. */
   readonly serving: () => readonly ServingValidator[];
   readonly servingBuilders: () => readonly ServingBuilder[];
-  /** Of the facts in `CLIENT_FACTS`. */
+  /** Reads the facts in `CLIENT_FACTS`. */
   readonly reader: FactReader;
   /** Needed where the validator set changes. */
   readonly members?: MemberNodes | undefined;
   /** Gets what `reader` reads, as soon as the clients do. */
   readonly onFact?: (fact: Fact) => void;
-  /** What was submitted and answered. */
+  /** Records submissions and their responses. */
   readonly tell: (fact: Fact) => void;
 }
 
@@ -62,7 +62,7 @@ export const CLIENT_FACTS = ["saved", "dropped", "keyLive"] as const;
 
 const TICK_MS = 10;
 const REQUEST_DEADLINE_MS = 10_000;
-/** What a client knows of a validator that is gone. */
+/** The refusal that a client sees from an unreachable validator. */
 const UNREACHABLE: Refusal = { code: "unreachable", canRetry: true, advice: "ask another validator" };
 
 export async function createClients(options: ClientsOptions): Promise<Clients> {
@@ -91,11 +91,11 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     const refusal = target === undefined ? UNREACHABLE : await post(target.rpc, bytes);
     const answered: Fact = { type: "answered", atUs: nowUs(), validator, client, hash, refusal };
     tell(answered);
-    // Whoever waits for an answer there asks somebody else.
+    // Clients that wait on an unreachable validator turn to another.
     hear(refusal === UNREACHABLE ? { type: "stopped", atUs: nowUs(), validator, why: "crash" } : answered);
   }
 
-  /** Undefined: accepted. */
+  /** Resolves to undefined if the transaction was accepted. */
   async function post(base: string, bytes: Uint8Array): Promise<Refusal | undefined> {
     try {
       const { status, text } = await rpc.post(base, "/v1/transactions", bytes, REQUEST_DEADLINE_MS);
@@ -141,7 +141,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   };
 }
 
-/** Undefined: no validator can read it. */
+/** Undefined if the transaction does not parse. */
 function hashOf(bytes: Uint8Array, { scenario, modules }: ClientsOptions): TransactionHash | undefined {
   if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
   const isRead =

@@ -1,4 +1,4 @@
-/** `npm run chaos`: reads all scenarios first, names what cannot be done, runs them one after the other, and sums up. */
+/** `npm run chaos`: reads all scenarios first, reports what cannot be run, runs them in order, and prints a summary. */
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
@@ -16,10 +16,11 @@ import { renderChaosPage } from "./report/page.ts";
 import type { RunRecord } from "./report/record.ts";
 import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
 
-/** Nobody reads a line a second for half an hour. */
+/** A soak run is long, so it prints progress less often. */
 const SOAK_LINE_EVERY_MS = 10_000;
 
-/** Resolves to the exit code. Throws CommandFailure "usage" before anything starts when a scenario cannot be read, or not be run by the driver. */
+/** Resolves to the exit code. Throws CommandFailure "usage" before anything starts if a scenario cannot be read, or the driver cannot run
+ *  it. */
 export async function runChaos(options: ChaosRunOptions, endings: Endings): Promise<number> {
   const { driver, junitFile, reportFile } = options;
   const output = createOutput({
@@ -52,7 +53,7 @@ export async function runChaos(options: ChaosRunOptions, endings: Endings): Prom
   return exitCodeOf(results);
 }
 
-/** All scenarios with what each proves. */
+/** Lists all scenarios with their purposes. */
 export function listScenarios(json: boolean, modules: readonly SimulatedModule[]): void {
   const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
   const scenarios = listLibrary(modules).map(({ name, purpose }) => {

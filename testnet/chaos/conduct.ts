@@ -1,4 +1,5 @@
-/** Judges what the validators of a drill sign, store and show, by the simulator's checkers: at the end of the run, and now and then during a long one. */
+/** Runs the simulator's checkers on what the validators of a chaos run sign, store and report: at the end, and periodically during a long
+ *  run. */
 
 import { createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -24,47 +25,48 @@ import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
 export interface Conduct {
-  /** Before a fault begins, and before it is ended. */
+  /** Call before a fault begins and before it ends. */
   reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
-  /** What clients did. */
+  /** Records a fact of the clients. */
   tell(fact: Fact): void;
-  /** No fault is in force any more. */
+  /** Call when all faults have ended. */
   reportHeal(): void;
-  /** Judges some of what has piled up, once that is much, and goes on with it when called again. Returns soon: faults are due meanwhile. */
+  /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
+   *  schedule. */
   catchUp(): void;
-  /** Judges all that is left, up to this time. */
+  /** Checks all remaining facts up to this time. */
   conclude(untilUs: number): ConductVerdict;
 }
 
 export interface ConductVerdict {
-  /** How many the validators have told. */
+  /** The number of facts that the validators recorded. */
   readonly facts: number;
   /** Final blocks that builders built. */
   readonly builtBlocks: number;
-  /** False: they told more than could be judged, and the verdict is about the time before. */
+  /** False if the validators recorded more than could be checked. The verdict then covers only the time before. */
   readonly isWhole: boolean;
   readonly findings: readonly Finding[];
-  /** Who has contradicted itself, by its own signatures. */
+  /** The validators whose own signatures prove equivocation. */
   readonly guilty: readonly Offence[];
 }
 
-/** A fact is written as soon as it has its time; who is paused between the two is rare, and late. */
+/** A fact is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
 const WRITTEN_US = 1_000_000;
 
-/** Nobody may take such a run for one that has passed. */
+/** A partly checked run must not count as passed. */
 const NOT_ALL_CHECKED: Finding = {
   ...{ invariant: "allJudged", kind: "liveness", validators: [] },
   detail:
-    "Validators told more than could be read in time: the verdict is about the time before. A smaller load or a shorter run can be judged.",
+    "Validators recorded more than could be read in time, so the verdict covers only the time before. Use a smaller load or a shorter run.",
 };
 
-/** The checkers have the testnet's thread for so long at a time. */
+/** The checkers block the testnet's thread for at most this long at a time. */
 const SLICE_MS = 60;
 
-/** A link is cut when both ends know of it. Until then it may carry something. */
+/** A link is cut only once both ends were notified. Until then it may still deliver messages. */
 const ALL_TOLD_US = 1_000_000;
 
-/** `directories`: of the facts of validators, and then of builders. `truths`: what clients have sealed. */
+/** `directories` hold the facts of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
 export async function createConduct(options: {
   readonly genesis: Genesis;
   readonly scenario: Scenario;
@@ -96,7 +98,7 @@ export async function createConduct(options: {
   let facts = 0;
   let isCatchingUp = false;
 
-  /** False: there was no time for all. */
+  /** Returns false if the deadline came first. */
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
     if (!reader.isWhole) return true;
     for (const fact of reader.read(untilUs)) {
@@ -122,7 +124,7 @@ export async function createConduct(options: {
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
     },
     conclude(untilUs) {
-      // Reading takes long after long runs, and what is under way now gets no answer meanwhile.
+      // Reading is slow after a long run, and whatever is in flight now gets no response in that time.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(untilUs);
       if (reader.isWhole) judge.finish(endUs);

@@ -1,13 +1,14 @@
-/** Brings the faults of a plan about: each at its time, or when a validator has met what it waits for; and ends them, at the heal at the latest. */
+/** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it, at the heal at the latest. */
 
 import type { LiveCommand } from "../control/commands.ts";
 import type { PlannedFault } from "./plan.ts";
 import { sleepUntil } from "./waiting.ts";
 
 export interface FaultSchedule {
-  /** A validator has met what this fault waits for. Returns when its first command is under way; false: time does not count yet. */
+  /** Call when a validator reaches this fault's trigger. Returns once the fault's first command is sent, or false if the clock has not
+   *  started. */
   reached(fault: number): boolean;
-  /** From now on time counts. Resolves when all faults are over. */
+  /** Starts the clock. Resolves when all faults have ended. */
   run(): Promise<void>;
 }
 
@@ -15,21 +16,21 @@ export interface ScheduleParts {
   readonly faults: readonly PlannedFault[];
   readonly healMs: number;
   readonly perform: (command: LiveCommand) => Promise<unknown>;
-  /** begin: before anything is done. ending: before it is undone. over: after that. missed: it never began, as its trigger did not come, or another
-   *  fault has its validator's process. */
+  /** begin: before the fault is applied. ending: before it is undone. over: after that. missed: it never began, because its trigger did
+   *  not occur or another fault held its validator's process. */
   readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "missed") => void;
   /** A command was refused, or failed. */
   readonly onFailure: (error: unknown) => void;
   readonly signal: AbortSignal;
-  /** Aborted: the heal comes now. */
+  /** Aborting this signal heals at once. */
   readonly healNow?: AbortSignal | undefined;
 }
 
 export function createFaultSchedule(parts: ScheduleParts): FaultSchedule {
   const { faults, onEdge, signal, healNow } = parts;
-  /** A process that still starts can be told nothing else. */
+  /** The last action on each process. A process that is still starting takes no other command. */
   const lastActs = new Map<number, Promise<void>>();
-  /** Validators whose process a fault has. */
+  /** Validators whose process is held by a fault. */
   const taken = new Set<number>();
   const triggered = new Map(faults.filter(({ when }) => when.on !== "time").map((fault) => [fault.index, fault]));
   const underWay: Promise<void>[] = [];

@@ -1,21 +1,21 @@
-/** A drill while it runs: how long it goes on, what is final, which faults are in force, and who is not with the others. */
+/** The live display of a chaos run: its progress, the final height, the active faults, and the validators that lag or are down. */
 
 import { nameOf } from "../../simulator/report/words.ts";
 import type { LiveStatus } from "../control/status.ts";
 
 export interface LiveView {
   readonly elapsedMs: number;
-  /** Of all faults together; undefined: nobody knows yet. */
+  /** The length of the fault phase. Undefined if it is not known yet. */
   readonly wholeMs: number | undefined;
   readonly status: LiveStatus;
-  /** Those in force, in a few words each. */
+  /** Short labels of the active faults. */
   readonly faults: readonly string[];
 }
 
-/** One block of difference says nothing: validators are asked one after the other. */
+/** Validators are polled one after another, so a difference of one block is not lag. */
 const BEHIND_MIN = 2;
 
-/** Two lines. */
+/** Renders two lines. */
 export function renderLiveView({ elapsedMs, wholeMs, status, faults }: LiveView): string {
   const { finalHeight, quietMs, finalityMs, validators } = status;
   const latency = finalityMs === null ? "" : `, latency ${finalityMs} ms`;
@@ -27,7 +27,7 @@ export function renderLiveView({ elapsedMs, wholeMs, status, faults }: LiveView)
   const inForce = wholeMs !== undefined && elapsedMs > wholeMs ? "all faults over" : faults.length === 0 ? "no fault" : faults.join(", ");
   return [
     `${time}  height ${finalHeight}, last block ${(quietMs / 1_000).toFixed(1)} s ago${latency}`,
-    `  ${inForce}  |  ${apart.length === 0 ? "all level" : apart.join(", ")}`,
+    `  ${inForce}  |  ${apart.length === 0 ? "all caught up" : apart.join(", ")}`,
   ].join("\n");
 }
 

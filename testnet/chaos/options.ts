@@ -1,4 +1,4 @@
-/** Command line of `npm run chaos`. Every mistake is named with what is allowed. */
+/** The command line of `npm run chaos`. Every error message says what is allowed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
@@ -12,12 +12,12 @@ export type DriverName = (typeof DRIVERS)[number];
 export interface ChaosOptions extends ModuleOptions {
   /** Names or files. */
   readonly scenarios: readonly string[];
-  /** Undefined: each scenario has a cluster of its own, once. */
+  /** Undefined if each scenario runs once, on its own cluster. */
   readonly soak: { readonly minutes: number; readonly validators: number } | undefined;
   readonly driver: DriverName;
-  /** Of an older release. */
+  /** The checkout of an older release. */
   readonly checkout: string | undefined;
-  /** In place of the scenario's own. */
+  /** Overrides the scenario's seed. */
   readonly seed: number | undefined;
   readonly runtime: RuntimeChoice;
   readonly junitFile: string | undefined;
@@ -35,7 +35,7 @@ export type ParsedChaosOptions =
 
 const SEED_MAX = 2 ** 32 - 1;
 const SOAK_MINUTES_MAX = 60;
-/** More real processes than this keep one machine busy with themselves. */
+/** More real processes than this overload one machine. */
 const SOAK_VALIDATORS_MAX = 16;
 
 export const CHAOS_OPTIONS = {
@@ -49,7 +49,7 @@ export const CHAOS_OPTIONS = {
   soak: {
     type: "boolean",
     about:
-      "one cluster for --minutes, and one fault after the other, drawn from the seed; with --scenario: theirs, over and over. Ctrl-C ends the faults, and the run is judged",
+      "one cluster for --minutes, and one fault after the other, drawn from the seed; with --scenario: theirs, over and over. Ctrl-C ends the faults, and the run is checked",
   },
   minutes: { type: "string", value: "T", about: "of a soak (30)" },
   validators: { type: "string", value: "N", about: "of a soak with drawn faults (4)" },
@@ -70,7 +70,7 @@ export const CHAOS_OPTIONS = {
 
 export const CHAOS_USAGE = helpOf(CHAOS_OPTIONS, {
   usage: "npm run chaos -- --scenario NAME|FILE [options]        (with Deno: deno task chaos …)",
-  about: "Breaks a cluster by a scenario, heals it, and judges whether it did what it must.",
+  about: "Breaks a cluster by a scenario, heals it, and checks its invariants.",
   examples: [
     "npm run chaos -- --scenario all_killed",
     "npm run chaos -- --scenario halves --report run.html",

@@ -1,4 +1,4 @@
-/** While no quorum can come together, nothing new may become final. */
+/** Checks that nothing new becomes final while no quorum can form. */
 
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
@@ -13,8 +13,8 @@ export interface PartitionCheck {
   readonly findings: readonly Finding[];
 }
 
-/** `graceMs`: for so long, what was under way may still become final. The time begins anew when a process starts or goes on, and when it first answers:
- *  it may show what was final before. */
+/** Blocks in flight may still become final for `graceMs`. That period restarts when a process starts or resumes, and when it first
+ *  responds, since it may then report blocks that were final earlier. */
 export function createPartitionCheck(graceMs: number): PartitionCheck {
   let cut: { sinceMs: number; readonly states: string; height: number; readonly answered: Set<number> } | undefined;
   let found: Finding | undefined;

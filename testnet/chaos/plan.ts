@@ -22,27 +22,27 @@ export interface ProcessPlan {
   readonly applicationFile: string | undefined;
   readonly drill: ChaosRun;
   readonly faults: readonly PlannedFault[];
-  /** Then all faults are over. */
+  /** The time by which all faults have ended. */
   readonly healMs: number;
-  /** What was under way when the last quorum was lost may still become final for so long. */
+  /** Blocks that were in flight when the quorum was lost may still become final for this long. */
   readonly graceMs: number;
-  /** For so long enough validators that hear each other may need for a block: a lost view, a heartbeat and the repetition of what was lost, each at its slowest. */
+  /** The longest time that a connected quorum may need for a block: a failed view, a heartbeat and a retransmission, each at its slowest. */
   readonly stillMsMax: number;
-  /** After the heal, everything must be in order within this time. */
+  /** After the heal, the cluster must have recovered within this time. */
   readonly settleMsMax: number;
 }
 
 export interface PlannedFault extends FaultActs {
-  /** In the scenario. */
+  /** The fault's index in the scenario. */
   readonly index: number;
   readonly fault: Fault;
-  /** As people read it. */
+  /** A description for display. */
   readonly label: string;
   /** Times count from the first final block. */
   readonly when: Trigger;
-  /** Over at the heal at the latest. */
+  /** The fault ends at the heal at the latest. */
   readonly lastsMs: number;
-  /** The validator whose process it has for itself; undefined: nobody's. */
+  /** The validator whose process this fault holds exclusively, if any. */
   readonly process: number | undefined;
 }
 
@@ -84,7 +84,7 @@ export function planProcesses(scenario: Scenario, modules: readonly (GenesisHook
   return { ok: true, plan };
 }
 
-/** The fault, or why there cannot be one. */
+/** Plans a fault, or returns why that is impossible. */
 function plannedFault(fault: Fault, index: number): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
@@ -98,7 +98,7 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
 
 const lastsMs = ({ action, forMs }: Fault): number => forMs ?? kindOf(action.type)?.lastsMs ?? Number.POSITIVE_INFINITY;
 
-/** A process can only be killed, paused or late once at a time. */
+/** Finds faults that would kill, pause or delay the same process at the same time. */
 function overlaps({ faults, phases }: Scenario): readonly string[] {
   const spans = faults.flatMap((fault, index) => {
     const { when, action } = fault;

@@ -7,7 +7,7 @@ export interface PresentSet {
   observe(fact: Fact): void;
   /** By node; 0 for a node outside the set. */
   readonly weights: readonly number[];
-  /** Does one of these nodes know that this is the set? Nodes that do not cannot be expected to go on in it (E10). */
+  /** Whether one of these nodes knows this set. Nodes that do not cannot be expected to make progress in it (E10). */
   isKnownAmong(nodes: readonly number[]): boolean;
   /** The set has made a block final, or is the first. */
   readonly hasFinalized: boolean;
@@ -15,7 +15,7 @@ export interface PresentSet {
 
 export interface SetChange {
   readonly epoch: number;
-  /** Of the closing block. */
+  /** The height of the closing block. */
   readonly height: number;
   /** Nodes, by validator index. */
   readonly validators: readonly number[];

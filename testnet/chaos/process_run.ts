@@ -1,5 +1,5 @@
-/** One scenario on real processes. Time counts from the first final block; at the end of the fault phase all is healed, and the run is judged: is there
- *  anything final soon, do all validators show the same, and has every transaction its answer? */
+/** Runs one scenario on real processes. The clock starts at the first final block. After the fault phase everything is healed, and the
+ *  run checks that finality resumes soon, that all validators agree, and that every transaction has an outcome. */
 
 import { join } from "node:path";
 import { chainIdOf } from "../../crypto/hashes.ts";
@@ -40,30 +40,30 @@ export interface ProcessRunOptions {
   readonly modules: readonly SimulatedModule[];
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally;
-  /** What happens in place of the plan's faults. */
+  /** A script that runs in place of the plan's faults. */
   readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
   readonly runtime: RuntimeChoice;
   readonly output: Output;
   readonly onLook?: LiveOptions["onLook"];
   /** Aborted when the user asks the run to end. */
   readonly signal: AbortSignal;
-  /** Aborted when the faults are to end now, and the run is to be judged. */
+  /** Aborted to end the faults now and check the run. */
   readonly healNow?: AbortSignal | undefined;
 }
 
 export interface ProcessRunResult {
   readonly findings: readonly Finding[];
-  /** The longest time from the end of the last fault in force to the next final block; undefined when nothing was final again. */
+  /** The longest time from the end of the last active fault to the next final block. Undefined if finality never resumed. */
   readonly recoveryMs: number | undefined;
   readonly finalHeight: number;
   readonly transactionsFinal: number;
 }
 
 const LOOK_INTERVAL_MS = 100;
-/** Validators have so long at least to show their last blocks, also where clients took all the time that there was. */
+/** The minimum time that validators get to report their last blocks, even if the clients used up the settling time. */
 const SHOWN_MS = 10_000;
 
-/** Throws what keeps the testnet from starting, and the signal's reason. */
+/** Throws if the testnet cannot start, or with the signal's reason. */
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
   const { name, plan, runtime, output, signal } = options;
   const { scenario, validators, application, applicationFile } = plan;
@@ -78,7 +78,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     ...{ name, validators, application, applicationFile, load: 0, runtime, drill },
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
-    onDown: () => down.abort(new CommandFailure("usage", `${name} was told to end before the verdict`)),
+    onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
     onReached: (fault) => schedule?.reached(fault) ?? false,
   });
   const ended = AbortSignal.any([signal, down.signal]);
@@ -158,7 +158,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
     output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, atMs: atMs() });
   };
-  /** Aborted when agreement is broken that was to break: the drill has shown what it is for. */
+  /** Aborted when agreement breaks in a scenario that expects it, which completes the run. */
   const broken = new AbortController();
   const healNow = AbortSignal.any([broken.signal, ...(context.healNow === undefined ? [] : [context.healNow])]);
   const schedule = createFaultSchedule({
@@ -168,7 +168,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   });
 
   async function run(): ReturnType<ChaosRun["run"]> {
-    // Once agreement is broken, honest validators rightly take each other for liars as soon as they hear each other.
+    // Once agreement is broken, honest validators rightly blame each other as soon as they reconnect.
     let checkedUntilUs = expect === "break" ? nowUs() + 1_000 * plan.healMs : Number.POSITIVE_INFINITY;
     const onBroken = (): void => {
       if (expect !== "break" || broken.signal.aborted) return;
@@ -199,7 +199,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
     };
-    // Where agreement is broken, nobody comes level any more.
+    // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
     const detail = `Nothing became final within ${plan.settleMsMax} ms of the heal. ${last.why}`;
     const stands: readonly Finding[] = recovery.isOver ? [] : [{ invariant: "progress", kind: "liveness", validators: [], detail }];
@@ -231,7 +231,7 @@ function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding
 const EDGE_WORDS = { begin: "begins", over: "is over", missed: "never began" } as const;
 
 interface Watcher {
-  /** What did not hold while faults were in force. */
+  /** The violations that were seen while faults were active. */
   end(): Promise<readonly Finding[]>;
 }
 

@@ -1,12 +1,12 @@
-/** How long a cluster takes to recover: from the end of the last fault in force to the next new final block. */
+/** Measures recovery: the time from the end of the last active fault to the next new final block. */
 
 export interface Recovery {
   begin(): void;
   end(nowMs: number): void;
-  /** Where no recovery was seen yet, one is wanted from here on. */
+  /** Starts waiting for a recovery, unless one was seen already. */
   require(nowMs: number): void;
   observe(finalHeight: number, nowMs: number): void;
-  /** Nothing is waited for. */
+  /** True if no recovery is awaited. */
   readonly isOver: boolean;
   /** The longest recovery; undefined while there was none. */
   readonly longestMs: number | undefined;

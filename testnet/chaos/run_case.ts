@@ -1,4 +1,4 @@
-/** One scenario on the driver that was asked for: its result for programs, and its record for the page. */
+/** Runs one scenario on the chosen driver, and returns its JSON result and its record for the report. */
 
 import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
@@ -28,10 +28,10 @@ import { runSimulated } from "./simulated_run.ts";
 export interface ScenarioResult {
   readonly name: string;
   readonly ok: boolean;
-  /** The longest time from the end of the last fault in force to the next final block; null when there was none. */
+  /** The longest time from the end of the last active fault to the next final block. Null if there was none. */
   readonly recoveryMs: number | null;
   readonly violations: readonly Finding[];
-  /** Of validators that ran long enough to say anything; left out: the driver knows no memory. */
+  /** Covers the validators that ran long enough. Absent if the driver does not measure memory. */
   readonly memory?: readonly MemoryUse[];
   /** Left out: no declared module ran. */
   readonly operations?: TallySummary;
@@ -40,7 +40,7 @@ export interface ScenarioResult {
 export interface Endings {
   /** Ends at once, without a verdict. */
   readonly signal: AbortSignal;
-  /** Ends the faults, and judges. */
+  /** Ends the faults and checks the run. */
   readonly healNow: AbortSignal;
 }
 
@@ -95,7 +95,7 @@ export async function runCase(
   };
   const violations = findings.map((finding) => ({
     ...finding,
-    // The page names them once.
+    // The report names the equivocating validators only once.
     detail: finding.detail.replace(recorded.guilty ?? "", "").trim(),
     atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
   }));

@@ -1,5 +1,5 @@
-/** The searchers of a scenario: the simulator's own (`simulator/workload/searchers.ts`), which give real builders groups of transactions. No builder owes them
- *  a place, so nobody follows what comes of it. */
+/** Runs the simulator's searchers (`simulator/workload/searchers.ts`), which send groups of transactions to real builders. A builder need
+ *  not include them, so their outcome is not followed. */
 
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -13,7 +13,7 @@ import type { RpcClient } from "../rpc_client.ts";
 import { ED25519 } from "./chain.ts";
 
 export interface BundleTraffic {
-  /** Hands over what is due. Returns what searchers submit openly besides. */
+  /** Submits the groups that are due. Returns the transactions that searchers also submit publicly. */
   submitDue(nowUs: number, finalHeight: number): readonly Order[];
 }
 

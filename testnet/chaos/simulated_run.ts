@@ -1,4 +1,4 @@
-/** One scenario in the simulator, told in the terms of a run on real processes. */
+/** Runs one scenario in the simulator, and reports it like a run on real processes. */
 
 import type { Violation } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
@@ -10,14 +10,14 @@ import { createRecovery } from "./recovery.ts";
 
 export interface SimulatedRunResult {
   readonly violation: Violation | undefined;
-  /** What showed it. */
+  /** The fact that revealed the violation. */
   readonly violatingFact: Fact | undefined;
   readonly recoveryMs: number | undefined;
   readonly finalHeight: number;
   readonly simulatedMs: number;
 }
 
-/** Throws ScenarioError where the scenario asks for what cannot be judged. */
+/** Throws ScenarioError if the scenario asks for something that cannot be checked. */
 export function runSimulated(
   scenario: Scenario,
   modules: readonly SimulatedModule[],

@@ -1,6 +1,6 @@
-/** Waiting that a signal ends, with its reason. */
+/** Waits that a signal aborts, rejecting with its reason. */
 
-/** `early`: this one only cuts the time short. */
+/** The signal `early` ends the wait without rejecting. */
 export function sleepUntil(atMs: number, signal: AbortSignal, early?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const settle = (): void => {

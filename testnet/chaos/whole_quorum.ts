@@ -1,11 +1,11 @@
-/** While enough validators run and hear each other, the chain goes on, whatever happens to the others. */
+/** Checks that the chain makes progress while a connected quorum runs, whatever happens to the other validators. */
 
 import { isQuorumOf } from "../../simulator/checks/quorum.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { LinkFault } from "../faults/port.ts";
 
-/** Less than this is what every network does. */
+/** A link with less loss than this counts as good. */
 const LOSS_MAX = 0.1;
 const DELAY_MS_MAX = 250;
 
@@ -15,8 +15,8 @@ export interface WholeView {
   readonly faults: readonly LinkFault[];
 }
 
-/** The largest set of running validators in which each hears a quorum well, both ways, itself included: whoever of them leads gathers what it needs.
- *  Empty where there is none; the chain may go on all the same. */
+/** The largest set of running validators in which each has good links in both directions to a quorum, itself included, so that any of
+ *  them can lead. Empty if there is none, although the chain may still progress. */
 export function findWhole({ states, weights, faults }: WholeView): readonly number[] {
   const isWell = (left: number, right: number): boolean => !faults.some((fault) => harms(fault, left, right) || harms(fault, right, left));
   let whole = states.flatMap((state, validator) => (state === "up" ? [validator] : []));
@@ -42,8 +42,9 @@ export interface GoOnCheck {
   readonly findings: readonly Finding[];
 }
 
-/** `stillMsMax`: for so long they may need for a block. The first one after a time without such a set is a matter of recovery, and not judged here.
- *  `knowsSet`: does one of these nodes know the validator set that the weights describe? If none does, they owe no block. */
+/** `stillMsMax` is the longest time that they may need for a block. The first block after a period without such a set counts as recovery,
+ *  and is not checked here. `knowsSet` says whether one of these nodes knows the validator set that the weights describe; otherwise they
+ *  owe no block. */
 export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly number[]) => boolean = () => true): GoOnCheck {
   let last: { readonly sinceMs: number; readonly height: number; readonly names: string } | undefined;
   let isGoing = false;
@@ -59,7 +60,7 @@ export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly n
       if (last === undefined || isNew || names !== last.names) last = { sinceMs: nowMs, height: finalHeight, names };
       const ms = Math.round(nowMs - last.sinceMs);
       if (!isGoing || ms <= stillMsMax) return;
-      const detail = `nothing became final above height ${finalHeight} for ${ms} ms, although ${names} run, and each of them hears a quorum`;
+      const detail = `nothing became final above height ${finalHeight} for ${ms} ms, although ${names} run, and each of them is connected to a quorum`;
       found ??= { invariant: "progress", kind: "liveness", validators: whole, detail };
     },
     get findings() {

@@ -1,4 +1,4 @@
-/** What can be done to a validator, by how it stands. */
+/** The actions that each state of a validator allows. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { ProcessAct } from "./commands.ts";
@@ -16,14 +16,14 @@ const ALLOWED: Readonly<Record<ProcessAct | "damage" | "twin", readonly Validato
   wipe: GONE,
   rollback: GONE,
   damage: GONE,
-  // Alone, a second process would have nobody who is in its way, and then be in the way of the first.
+  // If the original is not running, the duplicate would start unopposed and then block the original.
   twin: ["up"],
 };
 
-/** Throws CommandFailure "usage" that says what can be done instead. */
+/** Throws CommandFailure "usage" that lists the allowed actions. */
 export function requireState(act: keyof typeof ALLOWED, { name, state }: { readonly name: string; readonly state: ValidatorState }): void {
   if (ALLOWED[act].includes(state)) return;
   const can = (Object.keys(ALLOWED) as (keyof typeof ALLOWED)[]).filter((each) => ALLOWED[each].includes(state));
-  const instead = can.length === 0 ? "wait until it is up" : `it can be told to ${can.join(" or ")}`;
+  const instead = can.length === 0 ? "wait until it is up" : `it accepts ${can.join(" or ")}`;
   throw new CommandFailure("usage", `${name} is ${state}: ${instead}`);
 }

@@ -1,4 +1,4 @@
-/** Amounts as people type them: `200ms`, `1.5s`. */
+/** Parses durations as users type them: `200ms`, `1.5s`. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 

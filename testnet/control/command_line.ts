@@ -1,4 +1,4 @@
-/** `npm run testnet -- up …`, and the commands that another terminal gives to a testnet that is up. */
+/** `npm run testnet -- up …`, and the commands that control a running testnet from another terminal. */
 
 import { spawn } from "node:child_process";
 import { closeSync, existsSync, openSync } from "node:fs";
@@ -95,7 +95,7 @@ type Values = OptionValues<typeof OPTIONS>;
 
 const UP_OPTIONS = ["validators", "load", "runtime", "application", "module", "receipts", "no-receipts"] as const;
 const DEFAULT_NAME = "local";
-/** A validator that restarts has a minute; `down` has the deadlines of all parts. */
+/** Allows a minute for a validator's restart, and covers the deadlines of all steps of `down`. */
 const ANSWER_MS_MAX = 75_000;
 const DOWN_MS_MAX = 20_000;
 
@@ -106,7 +106,7 @@ export async function runLiveCommand(args: readonly string[], modules: readonly 
     process.stdout.write(`${liveUsageOf(modules)}\n`);
     return EXIT_CODES.ok;
   }
-  // Nobody reads any more (`| head`): what was asked for is done all the same.
+  // If the output is closed (`| head`), the command still completes.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   const nowMs = (): number => performance.now();
   const output = createOutput({ json: values.json === true, stdout: process.stdout, stderr: process.stderr, nowMs });
@@ -124,7 +124,7 @@ async function perform(words: readonly string[], values: Values, output: Output,
   const [command = "", ...rest] = words;
   if (command === "up") return up(rest, values, output, modules);
   const misplaced = [...UP_OPTIONS, ...Object.keys(moduleOptionsOf(modules))].find((option) => option in values);
-  if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a testnet that runs is told in words; see "up --help"`);
+  if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "up --help"`);
   const place = await chooseDirectory(values.name);
   if (command === "down") return down(rest, place, output);
   const state = stateOf(place);
@@ -174,11 +174,11 @@ async function up(words: readonly string[], values: Values, output: Output, modu
   const { status } = update;
   output.say(describeStatus(status));
   const name = plan.name === DEFAULT_NAME ? "" : ` --name ${plan.name}`;
-  output.say(`\nIt goes on until: npm run testnet -- down${name}\nWhat else it can be told: npm run testnet -- up --help`);
+  output.say(`\nIt goes on until: npm run testnet -- down${name}\nOther commands: npm run testnet -- up --help`);
   output.event({ type: "up", directory: place.network, dashboard, ...status });
 }
 
-/** Resolves with the last news of the start. The process that keeps the testnet goes on without us. */
+/** Starts the host process and resolves with its last update. The host outlives this process. */
 async function startHost(
   place: TestnetDirectory,
   plan: HostPlan,
@@ -213,7 +213,7 @@ async function startHost(
     await new Promise<void>((reported) => stdin.end(`${STAY}\n`, () => reported()));
     return update;
   }
-  // It cleans up after itself first; what it could not is our part.
+  // The host cleans up first, and we remove what it leaves.
   await exited;
   const tail = (await readLogTail(place.log)).join("\n");
   await clear(place);
@@ -251,7 +251,7 @@ async function logs(
   output.event({ type: "logs", name: place.name, validator, path, lines });
 }
 
-/** The one that is meant: by its name, or because there is no other. */
+/** The testnet with this name, or the only one. */
 async function chooseDirectory(name: string | undefined): Promise<TestnetDirectory> {
   const names = findNames();
   const [first, ...others] = names;
@@ -264,7 +264,7 @@ async function chooseDirectory(name: string | undefined): Promise<TestnetDirecto
   return place;
 }
 
-/** One that nobody keeps any more is named as such. */
+/** Marks a testnet whose host process is gone. */
 async function nameOf(name: string): Promise<string> {
   const place = placeOf(name);
   return isBeginning(place) || (await isKept(place.socket)) ? name : `${name} (crashed)`;
@@ -288,8 +288,8 @@ async function askOrExplain(place: TestnetDirectory, state: TestnetState, comman
 function crashed(place: TestnetDirectory, cause?: Error): CommandFailure {
   const left = findProcesses(place);
   const processes = left.length === 0 ? "" : ` and processes ${left.join(", ")}`;
-  // A drill says its last words in its own terminal.
-  const log = existsSync(place.log) ? ` Its last words are in ${place.log};` : "";
+  // A chaos run logs to its own terminal and has no log file.
+  const log = existsSync(place.log) ? ` Its log is in ${place.log};` : "";
   return new CommandFailure(
     "crash",
     `"${place.name}" gives no answer${cause === undefined ? "" : ` (${cause.message})`}: it has left ${place.path}${processes}.${log} "down --name ${place.name}" removes all of it`,

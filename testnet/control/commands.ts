@@ -1,5 +1,5 @@
-/** What a running testnet can be told over its control socket. Faults are those of scenario files, whoever names them: a person in words
- *  (`words.ts`), or a program. */
+/** The commands of a testnet's control socket. Faults have the form of scenario files, whether a user typed them (`words.ts`) or a
+ *  program sent them. */
 
 import * as z from "zod";
 import { CommandFailure } from "../../node/command/failure.ts";
@@ -10,14 +10,14 @@ import type { StoreDamage } from "../disk/damage.ts";
 import { type FaultInForce, PROCESS_FAULTS } from "../faults/in_force.ts";
 import type { LinkFault } from "../faults/port.ts";
 
-/** Transactions per second that a live testnet can be given: its accounts are made for so many. */
+/** The highest load of a live testnet, in transactions per second. Its accounts are sized for this. */
 export const LIVE_LOAD_MAX = 5_000;
 
-/** The last three are about the store: a copy is made of it, it is emptied, the copy is put back. */
+/** The last three act on the store: they back it up, wipe it and restore the backup. */
 export const PROCESS_ACTS = ["stop", "kill", "pause", "resume", "restart", "backup", "wipe", "rollback"] as const;
 export type ProcessAct = (typeof PROCESS_ACTS)[number];
 
-/** It takes the place of an earlier one with the same `slot`; without actions it only ends that one. */
+/** Replaces an earlier fault with the same `slot`. Without actions it only ends that fault. */
 export interface FaultCommand {
   readonly type: "fault";
   readonly slot: string;
@@ -25,7 +25,7 @@ export interface FaultCommand {
   readonly actions: readonly FaultInForce["action"][];
 }
 
-/** What happens to the connections below the messages. freeze: nothing flows, until `thaw` with the same label, or `heal`. */
+/** A fault at the TCP level. "freeze" stops all traffic until `thaw` with the same label, or `heal`. */
 export interface ConnectionCommand {
   readonly type: "connections";
   readonly act: (typeof CONNECTION_ACTS)[number];
@@ -41,9 +41,10 @@ export type LiveCommand =
   | { readonly type: "twin"; readonly validator: number }
   | ConnectionCommand
   | FaultCommand
-  /** All these faults end. */
+  /** Ends all of these faults. */
   | { readonly type: "heal" }
-  /** For a restart: `resumesSigning` is the validator's own option; with `mustRefuse` its store is one that it must not start from. */
+  /** For a restart: `resumesSigning` is the validator's option of that name. With `mustRefuse`, the validator must refuse to start from
+   *  its store. */
   | {
       readonly type: "process";
       readonly act: ProcessAct;
@@ -51,7 +52,7 @@ export type LiveCommand =
       readonly resumesSigning?: boolean;
       readonly mustRefuse?: boolean;
     }
-  /** The store of a validator that does not run. */
+  /** Damages the store of a stopped validator. */
   | { readonly type: "damage"; readonly validator: number; readonly damage: StoreDamage }
   | { readonly type: "load"; readonly perSecond: number }
   | { readonly type: "down" };
@@ -105,7 +106,7 @@ const commandSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("down") }),
 ]);
 
-/** Throws CommandFailure "usage" that names what is wrong, also where a validator is named that there is not. */
+/** Throws CommandFailure "usage" that names the mistake, such as an unknown validator. */
 export function checkCommand(value: unknown, validators: number): LiveCommand {
   const parsed = commandSchema.safeParse(value);
   if (!parsed.success) {

@@ -1,5 +1,5 @@
-/** The end of a drill: no new transactions, and then all that was submitted must be answered, and all validators must show the same final blocks and
- *  state roots. */
+/** The final checks of a chaos run. The load stops, every submitted transaction must get its outcome, and all validators must report the
+ *  same final blocks and state roots. */
 
 import type { Violation } from "../../simulator/checks/checker.ts";
 import type { Cluster } from "../cluster.ts";
@@ -7,18 +7,18 @@ import type { Load } from "../load.ts";
 import { describeWaiting, type Monitor } from "../monitor.ts";
 import { describeDivergence } from "../observed_agreement.ts";
 
-/** What does not hold, by the name that the simulator's invariants have for it. */
+/** A violation, named like the simulator's invariants. */
 export type Finding = Pick<Violation, "kind" | "validators" | "detail"> & {
-  /** allJudged: only on real processes, which may tell more than their judge can read. */
+  /** "allJudged" exists only on real processes, which may record more facts than the checkers can read. */
   readonly invariant: Violation["invariant"] | "allJudged";
-  /** When it showed, in milliseconds since 1970, and what showed it, in words; left out: it showed at the end. */
+  /** When the violation was seen, in ms since 1970, and the event that revealed it. Absent if it was found at the end. */
   readonly timeMs?: number;
   readonly event?: string;
 };
 
 const GRAVITY = ["safety", "crash", "liveness"] as const satisfies readonly Finding["kind"][];
 
-/** The first is what people read in large letters: the gravest, and a chain that stands still before the transactions that wait for it. */
+/** Sorts the gravest finding first, since it becomes the headline. A halted chain comes before the transactions that wait for it. */
 export function gravestFirst(findings: readonly Finding[]): readonly Finding[] {
   const rankOf = ({ kind, invariant }: Finding): number => 2 * GRAVITY.indexOf(kind) + (invariant === "everyTransactionAnswered" ? 1 : 0);
   return findings.toSorted((left, right) => rankOf(left) - rankOf(right));
@@ -28,14 +28,14 @@ interface ConclusionContext {
   readonly cluster: Pick<Cluster, "serving" | "size">;
   readonly monitor: Monitor;
   readonly load: Load | undefined;
-  /** Need not show every block. */
+  /** Whether a validator is allowed to miss blocks. */
   readonly mayLag: (validator: number) => boolean;
   readonly untilMs: number;
   readonly nowMs: () => number;
 }
 
 const INTERVAL_MS = 100;
-/** A killed validator forgets what it had not passed on: clients that hear nothing for so long submit it again. */
+/** A killed validator loses what it had not gossiped, so clients resubmit after this long without an outcome. */
 const ASK_AGAIN_MS = 3_000;
 
 export async function concludeTestnet(context: ConclusionContext): Promise<readonly Finding[]> {
@@ -100,7 +100,7 @@ function unansweredIn({ load, monitor }: ConclusionContext): number {
   return load === undefined ? 0 : load.counters.submitted - load.counters.refused - monitor.agreement.transactions;
 }
 
-/** Validators that have not shown every block up to `height`, with its state root. */
+/** The validators that have not reported every block up to `height` with its state root. */
 function behind({ cluster, monitor, mayLag }: ConclusionContext, height: number): readonly number[] {
   const all = Array.from({ length: cluster.size }, (_, validator) => validator);
   return all.filter((validator) => !mayLag(validator) && monitor.agreement.nextHeightOf(validator) <= height);

@@ -1,8 +1,8 @@
-/** Commands for the connections below the messages: `reset 0-3`, `half-open 0:3`, `freeze 0:3`. */
+/** Parses the commands for TCP-level faults: `reset 0-3`, `half-open 0:3`, `freeze 0:3`. */
 
 import type { ConnectionCommand } from "./commands.ts";
 
-/** How each is typed, for help and mistakes. */
+/** The syntax of each command, for help and error messages. */
 export const CONNECTION_USAGE = {
   reset: "reset 0-3",
   "half-open": "half-open 0:3 (0 has lost the connection, and 3 does not know)",

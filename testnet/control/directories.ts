@@ -18,31 +18,31 @@ export interface TestnetDirectory {
   readonly socket: string;
   /** Keys, genesis, stores and the validators' logs. */
   readonly network: string;
-  /** What the process that keeps the testnet had to say. */
+  /** The log of the host process. */
   readonly log: string;
 }
 
 const stateSchema = z.object({
-  /** Of the process that keeps the testnet. */
+  /** The pid of the host process. */
   pid: z.int().positive(),
   token: z.string().min(1),
   validators: z.int().positive(),
-  /** Of validators that were started. */
+  /** The pids of the validators that were started. */
   processes: z.array(z.int().positive()),
 });
 
-/** What another terminal has to know. */
+/** The state file, through which other terminals find the testnet. */
 export type TestnetState = z.output<typeof stateSchema>;
 
 const NAME = /^[a-z0-9][a-z0-9-]{0,31}$/;
-/** What the address of a socket may take on every system. */
+/** The longest socket path that every system allows. */
 const SOCKET_BYTES_MAX = 100;
-/** A testnet that has not said anything about itself for so long has not begun. */
+/** A testnet that has written no state file within this time has failed to start. */
 const BEGIN_MS_MAX = 30_000;
 const GONE_MS_MAX = 10_000;
 const LOOK_INTERVAL_MS = 50;
 
-/** Throws CommandFailure "usage" for what is no name. */
+/** Throws CommandFailure "usage" for an invalid name. */
 export function placeOf(name: string): TestnetDirectory {
   if (!NAME.test(name)) {
     throw new CommandFailure(
@@ -54,7 +54,7 @@ export function placeOf(name: string): TestnetDirectory {
   return { name, path, socket: join(path, "control"), network: join(path, "network"), log: join(path, "log") };
 }
 
-/** Makes the place of a new testnet. Throws CommandFailure when there is one of that name, running or not. */
+/** Creates the directory of a new testnet. Throws CommandFailure if one of that name exists, running or not. */
 export function claimDirectory(place: TestnetDirectory): void {
   if (Buffer.byteLength(place.socket) > SOCKET_BYTES_MAX) {
     throw new CommandFailure("environment", `${place.socket} is too long for a socket; set TMPDIR to a shorter directory`);
@@ -70,7 +70,7 @@ export function claimDirectory(place: TestnetDirectory): void {
   }
 }
 
-/** Names of all places, in order. */
+/** The names of all testnet directories, sorted. */
 export function findNames(): readonly string[] {
   return readdirSync(rootDirectory())
     .filter((name) => NAME.test(name))
@@ -83,28 +83,28 @@ export function writeState(place: TestnetDirectory, state: TestnetState): void {
   renameSync(`${path}.new`, path);
 }
 
-/** Undefined where there is none, or none that can be read. */
+/** Undefined if the state file is missing or unreadable. */
 export function readState(place: TestnetDirectory): TestnetState | undefined {
   try {
     return stateSchema.safeParse(JSON.parse(readFileSync(join(place.path, "state.json"), "utf8"))).data;
   } catch {
-    // Not written yet, or broken off: what is left is removed all the same.
+    // The file is missing or truncated. The rest of the directory can still be removed.
     return undefined;
   }
 }
 
-/** Was it asked for a moment ago, and has not said anything yet? */
+/** Whether the testnet was created a moment ago and has not written its state yet. */
 export function isBeginning(place: TestnetDirectory): boolean {
   return readState(place) === undefined && existsSync(place.path) && Date.now() - statSync(place.path).mtimeMs < BEGIN_MS_MAX;
 }
 
-/** Processes of the testnet that still run: TN9. */
+/** TN9: the testnet's processes that still run. */
 export function findProcesses(place: TestnetDirectory): readonly number[] {
   const state = readState(place);
   return state === undefined ? [] : [state.pid, ...state.processes].filter((pid) => commandLineOfProcess(pid).includes(place.path));
 }
 
-/** Ends what still runs of the testnet and removes its files. Returns how many processes there were. */
+/** Ends the testnet's remaining processes and removes its files. Returns the number of processes. */
 export async function clear(place: TestnetDirectory): Promise<number> {
   const found = findProcesses(place);
   for (const pid of found) endProcess(pid);
@@ -123,7 +123,7 @@ export function removeDirectory(place: TestnetDirectory): void {
   rmSync(place.path, { recursive: true, force: true, maxRetries: 5 });
 }
 
-/** The user's own directory. What somebody else has made there in advance is refused. */
+/** The user's own directory for testnets. One that another user created in advance is refused. */
 function rootDirectory(): string {
   const { uid } = userInfo();
   const path = join(tmpdir(), `sealstone-testnets-${uid}`);
@@ -138,18 +138,18 @@ function endProcess(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch (error) {
-    // It ended by itself meanwhile.
+    // The process may have exited in the meantime.
     if (systemCodeOf(error) !== "ESRCH") throw error;
   }
 }
 
-/** Empty for a process that there is not. */
+/** Empty if there is no such process. */
 function commandLineOfProcess(pid: number): string {
   try {
     if (process.platform === "linux") return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
     return execFileSync("ps", ["-ww", "-o", "args=", "-p", String(pid)], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
   } catch {
-    // It has ended.
+    // The process has exited.
     return "";
   }
 }

@@ -1,6 +1,5 @@
-/** Keeps one live testnet: the process behind `npm run testnet -- up`. It is started by that command, which hears on standard output how the start
- *  goes; if nobody listens there any more before the testnet is up, the start is given up. Afterwards it belongs to no terminal, and ends when it
- *  is told `down`, or by a signal. */
+/** The host process of a live testnet, started by `npm run testnet -- up`. It reports the progress of the start on standard output, and
+ *  aborts the start if that command goes away first. Afterwards it is detached from the terminal, and ends on `down` or a signal. */
 
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
@@ -37,7 +36,7 @@ export async function runHost([text = ""]: readonly string[], modules: readonly 
   }
 }
 
-/** Resolves when whoever started us leaves without having said that we may stay. */
+/** Resolves if the parent exits without having sent STAY. */
 function untilAbandoned(): Promise<undefined> {
   const left = Promise.withResolvers<undefined>();
   process.stdout.on("error", () => undefined);

@@ -1,4 +1,4 @@
-/** What `up` and the process that keeps the testnet say to each other while it starts. */
+/** The messages between `up` and the host process during the start. */
 
 import type { FailureCode } from "../../node/command/failure.ts";
 import type { LiveOptions } from "./live_testnet.ts";
@@ -10,12 +10,12 @@ export type HostPlan = Pick<
   "name" | "validators" | "application" | "applicationFile" | "runtime" | "load" | "receipts" | "modulePlans" | "moduleName"
 >;
 
-/** What it hears, a line each; the last one is `up` or `failed`. */
+/** The host's updates, one per line. The last is `up` or `failed`. */
 export type HostUpdate =
   | { readonly type: "dashboard"; readonly address: string }
   | { readonly type: "progress"; readonly text: string }
   | { readonly type: "up"; readonly status: LiveStatus }
   | { readonly type: "failed"; readonly code: FailureCode; readonly message: string };
 
-/** Said by `up` when it has heard that the testnet is up. */
+/** Sent by `up` to acknowledge that the testnet is up. */
 export const STAY = "stay";

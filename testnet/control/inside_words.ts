@@ -1,4 +1,4 @@
-/** Commands for what happens inside one validator's process: `byzantine 3 equivocating_leader`, `clock 2 ahead 5s`, `disk 1 full`. */
+/** Parses the commands for faults inside one validator's process: `byzantine 3 equivocating_leader`, `clock 2 ahead 5s`, `disk 1 full`. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { HONEST, strategiesOf, typedName } from "../byzantine/names.ts";
@@ -7,7 +7,7 @@ import type { InsideFault } from "../faults/in_force.ts";
 import { millisecondsOf } from "./amounts.ts";
 import type { FaultCommand } from "./commands.ts";
 
-/** How each is typed, for help and mistakes. */
+/** The syntax of each command, for help and error messages. */
 export const INSIDE_USAGE = {
   byzantine: "byzantine 3 equivocating_leader (several: vote_withholding,sync_lies; none: honest)",
   clock: "clock 2 ahead 5s (or: behind 5s; right)",
@@ -15,14 +15,14 @@ export const INSIDE_USAGE = {
 } as const;
 export type InsideWord = keyof typeof INSIDE_USAGE;
 
-/** `words` follow the validator. Without actions the fault only ends. Throws CommandFailure "usage". */
+/** `words` are those after the validator. A command without actions ends the fault. Throws CommandFailure "usage". */
 export function insideCommand(name: InsideWord, validator: number, words: readonly string[]): FaultCommand {
   const { text = words.join(" "), actions } = READ[name](validator, words);
   return { type: "fault", slot: `${name} ${validator}`, label: `${name} ${validator} ${text}`, actions };
 }
 
 interface Meant {
-  /** Left out: as it was typed. */
+  /** Defaults to the typed text. */
   readonly text?: string;
   readonly actions: readonly InsideFault[];
 }
@@ -49,7 +49,7 @@ const READ: Readonly<Record<InsideWord, (validator: number, words: readonly stri
 
 export const DAMAGE_USAGE = "damage 2 torn (or: bit_flip, truncated, old_copy)";
 
-/** An old copy lacks so many saves. */
+/** The number of saves that an old copy lacks. */
 const SAVES_LOST = 200;
 const DAMAGES: Readonly<Record<string, StoreDamage>> = {
   torn: { type: "torn" },

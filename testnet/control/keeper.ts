@@ -1,4 +1,4 @@
-/** Keeps a live testnet in a place of its own, where other terminals find it, and gives it a control socket. */
+/** Hosts a live testnet in its own directory, where other terminals find it, and serves its control socket. */
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
@@ -12,23 +12,24 @@ import { openControl } from "./wire.ts";
 import { commandOf } from "./words.ts";
 
 export type KeeperOptions = Omit<LiveOptions, "directory" | "control" | "onProcess" | "onFaults"> & {
-  /** Somebody says `down`, and gets an answer when `end` is done. */
+  /** Called on `down`, which is answered when `end` has finished. */
   readonly onDown: () => void;
-  /** A validator has met what this fault of the drill waits for. Returns when that fault is under way; false: the drill has not begun. */
+  /** Called when a validator reaches the trigger of this fault. Returns once the fault has been started, or false if the chaos run has
+   *  not begun. */
   readonly onReached?: (fault: number) => boolean;
 };
 
 export interface KeptTestnet {
   readonly testnet: LiveTestnet;
-  /** Serves a page that shows the testnet and can break it. Returns its address. */
+  /** Serves the dashboard with its chaos console, and returns its address. */
   openDashboard(): Promise<string>;
-  /** All processes end in order; no file and no socket is left. */
+  /** Shuts down all processes, and removes all files and sockets. */
   end(): Promise<void>;
 }
 
 const ANSWER_MS = 100;
 
-/** The place was taken before. Nothing starts before `testnet.start`. */
+/** The directory must have been claimed. Nothing starts before `testnet.start`. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
   const { name, validators, onDown } = options;
   const place = placeOf(name);
@@ -67,7 +68,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
     },
   });
   note();
-  /** The words of the second terminal. How the testnet stands was just looked at: each page asks all the time. */
+  /** Runs a command as typed in a terminal. `status` uses the latest poll, since every open page asks for it constantly. */
   const performWords = async (text: string): Promise<unknown> => {
     const words = text.split(/\s+/).filter((word) => word !== "");
     if (words.join() === "status" && status !== undefined) return status;
@@ -89,7 +90,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
       process.off("exit", killAllNow);
       removeDirectory(place);
       gone.resolve();
-      // The answer to `down` is on its way.
+      // Lets the response to `down` go out.
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
       control.close();
     },

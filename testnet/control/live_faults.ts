@@ -1,4 +1,4 @@
-/** The faults that a live testnet is under, by slot, and who hears whom under them. */
+/** The active faults of a live testnet by slot, and which validators can reach each other under them. */
 
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createSimulatedNetwork } from "../../simulator/cluster/network.ts";
@@ -11,20 +11,20 @@ interface NamedFault {
   readonly active: readonly FaultInForce[];
 }
 
-/** Of one testnet: far more than anybody types. */
+/** The limit on faults in one testnet, far above what anybody types. */
 const FAULTS_MAX = 1_000_000;
 
 export function createLiveFaults(options: {
   readonly count: number;
   readonly seed: number;
-  /** In force from the start. */
+  /** Faults that are active from the start. */
   readonly begin: readonly FaultCommand[];
   readonly nowMs: () => number;
 }) {
   const { count, seed, nowMs } = options;
   const bySlot = new Map<string, NamedFault>();
   const network = createSimulatedNetwork({ seed: 0, count, topology: { type: "uniform", delayMs: [0, 0] } });
-  // A fault's chances follow from its id.
+  // A fault's id seeds its random decisions.
   let nextId = seed * FAULTS_MAX;
 
   function end(slot: string): void {
@@ -57,7 +57,7 @@ export function createLiveFaults(options: {
   };
 }
 
-/** For people. */
+/** Describes the command's effect for the user. */
 export function outcomeOf({ slot, label, actions }: FaultCommand): string {
   if (actions.length > 0) return `${label}: in force`;
   const seconds = NETWORK_LIMITS.scoreHalfLifeMs / 1_000;

@@ -27,7 +27,7 @@ export interface LiveModulesOptions {
   /** What `--module` names. */
   readonly moduleName?: string | undefined;
   readonly modulePlans?: readonly ModulePlan[];
-  /** Reports how the start goes. */
+  /** Reports the progress of the start. */
   readonly onProgress: (text: string) => void;
 }
 

@@ -1,5 +1,5 @@
-/** A testnet that runs until it is told to end, and does what it is told meanwhile: faults between validators, processes that die, wait and
- *  return, and a load that changes. Nothing that happens to its validators ends it. */
+/** A testnet that runs until it is stopped, and meanwhile takes commands: network faults, killing, pausing and restarting processes, and
+ *  changing the load. No failure of a validator ends it. */
 
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
@@ -44,65 +44,66 @@ export interface LiveOptions extends LiveModulesOptions {
   readonly runtime: RuntimeChoice;
   readonly load: number;
   readonly control: { readonly socket: string; readonly token: string };
-  /** What a scenario asks for besides; left out: as every testnet has it. */
+  /** The extra settings of a chaos scenario. */
   readonly drill?: ChaosRun;
-  /** A validator's process runs now. */
+  /** Called when a validator's process has started. */
   readonly onProcess: (pid: number) => void;
   readonly onFaults: (faults: readonly FaultInForce[]) => void;
-  /** Hears how the testnet stands, several times a second. */
+  /** Called with the testnet's status several times a second. */
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
 
 export interface ChaosRun {
-  /** Of the testnet's own chain. */
+  /** The timing of the chain that the testnet creates. */
   readonly timing: ChainTiming;
-  /** In its place, with accounts for the clients of a scenario: the testnet itself sends nothing then. */
+  /** Replaces the testnet's own chain, and has accounts for a scenario's clients. The testnet then sends no load itself. */
   readonly chain?: GivenChain;
-  /** By node, where the validator set changes; undefined: those of the chain. */
+  /** The current weights by node, if the validator set changes. Undefined means the chain's weights. */
   readonly presentWeights?: () => readonly number[] | undefined;
   /** Validators that do not start with the others. */
   readonly late: readonly number[];
-  /** What faults of the drill wait for. Left out: nothing does, and validators do not write down what they do either. */
+  /** The triggers that the scenario's faults wait for. If this is absent, validators record no facts either. */
   readonly watches?: readonly Watch[];
-  /** Another one draws other chances for faults. */
+  /** Seeds the random decisions of faults. */
   readonly seed: number;
-  /** Connections between validators can be reset, and stand still; left out: they are direct. */
+  /** Routes the connections between validators through a relay, so that they can be reset or frozen. */
   readonly breaksConnections?: true;
-  /** The network is one for validators of older releases, and this one runs from that checkout; undefined: from this one. */
+  /** Makes a network that older releases can join. Returns the checkout that a validator runs from, or undefined for this one. */
   readonly checkoutOf?: (validator: number) => string | undefined;
-  /** Faults that are in force from the start. */
+  /** Faults that are active from the start. */
   readonly begin: readonly FaultCommand[];
-  /** Validators that need not show every final block in the end: no fault lets go of them. */
+  /** Validators under a permanent fault, which need not have every final block at the end. */
   readonly exempt?: readonly number[];
-  /** Validators that get a small disk of their own where the machine allows it, and are not started again. */
+  /** Validators that get a small disk of their own, if the machine allows it. They are never restarted. */
   readonly smallDisks?: readonly number[];
 }
 
 export interface LiveTestnet {
   /** Resolves when the first block is final and the modules' traffic runs. Throws CommandFailure. */
   start(): Promise<LiveStatus>;
-  /** Does what it is told, all but `down`; returns the answer. Throws CommandFailure. */
+  /** Performs any command but `down`, and returns its response. Throws CommandFailure. */
   perform(command: unknown): Promise<unknown>;
-  /** For whoever trades along; undefined: none is left. */
+  /** Lends a funded account to a dashboard user. Undefined if none is left. */
   readonly lend: () => FundedAccount | undefined;
   readonly inForce: readonly FaultInForce[];
   readonly serving: readonly ServingValidator[];
   readonly servingBuilders: readonly ServingBuilder[];
-  /** Those of links alone. */
+  /** The active link faults. */
   readonly faults: readonly ActiveFault[];
-  /** Have two validators shown different final blocks, or different states? */
+  /** Whether two validators have reported different final blocks or states. */
   isBroken(): boolean;
-  /** The load ends. Resolves with what is wrong when every transaction has its answer and all validators show the same blocks, or when the time is over. */
+  /** Stops the load. Resolves with the violations once every transaction has its outcome and all validators report the same blocks, or at
+   *  the deadline. */
   conclude(untilMs: number): Promise<readonly Finding[]>;
-  /** All processes end in order, and the files go. */
+  /** Shuts down all processes and removes the files. */
   stop(): Promise<void>;
-  /** At once; for exit handlers. */
+  /** Kills all processes synchronously, for exit handlers. */
   killAllNow(): void;
 }
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
 const LOOK_INTERVAL_MS = 250;
-/** What counts as lately. */
+/** The window for recent measurements. */
 const RECENT_MS = 1_000;
 const PAYLOAD_BYTES = 512;
 type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
@@ -113,7 +114,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = drill?.chain?.builders.length ?? 0;
-  /** Of validators, then of builders. */
+  /** The states of the validators, followed by those of the builders. */
   const states = firstStates(count + builders, drill);
   const ends = new Map<number, ProcessExit>();
   const faults = createLiveFaults({ count, seed: drill?.seed ?? 0, begin: drill?.begin ?? [], nowMs });
@@ -173,7 +174,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     return status;
   }
 
-  /** Looks for as long as the testnet runs, so that it knows since when nothing is final. */
+  /** Polls for as long as the testnet runs, so that it knows when finality stopped. */
   async function watch(): Promise<void> {
     while (!isStopping) {
       await look();
@@ -182,7 +183,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     }
   }
 
-  /** Clients turn to these: what a Byzantine validator was given may be lost. */
+  /** Clients use only honest validators, since a Byzantine one may drop transactions. */
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
   async function startLoad(files: NetworkFiles): Promise<void> {
@@ -264,7 +265,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         throw new CommandFailure("safety", `${name} has started from a store that it must refuse`);
       }
       case "backup": {
-        // It stands still meanwhile: the copy is one that a power cut could have left.
+        // The validator is paused during the copy, so the copy is a state that a power cut could have left.
         if (state === "up") cluster.pause(validator);
         try {
           await store.backUp();

@@ -1,4 +1,4 @@
-/** A validator's log for people: time, level, message and what belongs to it. */
+/** Formats a validator's log lines for reading: time, level, message and fields. */
 
 const LEVELS: ReadonlyMap<unknown, string> = new Map([
   [10, "trace"],
@@ -9,7 +9,7 @@ const LEVELS: ReadonlyMap<unknown, string> = new Map([
   [60, "fatal"],
 ]);
 
-/** What is no line of the logger's stays as it is: the runtime has words of its own. */
+/** Lines that are not from the logger, such as the runtime's own, are left unchanged. */
 export function readableLine(line: string): string {
   const entry = parse(line);
   if (entry === undefined) return line;
@@ -19,7 +19,7 @@ export function readableLine(line: string): string {
   return [clock, (LEVELS.get(level) ?? String(level)).padEnd(5), msg ?? "", ...details].join(" ").trimEnd();
 }
 
-/** Of an error what it says: the log itself has the stack. */
+/** Shows only an error's message. The log file has the stack. */
 function textOf(value: unknown): string {
   if (typeof value === "string") return value;
   if (typeof value === "object" && value !== null && "message" in value) return String(value.message);
@@ -31,7 +31,7 @@ function parse(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     return JSON.parse(line) as Readonly<Record<string, unknown>>;
   } catch {
-    // Cut off where the file was read from.
+    // The line was truncated at the offset where reading began.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** The commands of `npm run testnet` by name. Light: every run loads this first. */
+/** The command names of `npm run testnet`. Keep this file light: every run loads it first. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { meantHint } from "../../types/near.ts";
@@ -16,7 +16,7 @@ const NAMES: ReadonlySet<string | undefined> = new Set([
 
 export const isLiveCommand = (word: string | undefined): boolean => NAMES.has(word);
 
-/** Throws CommandFailure "usage" for a first word that is nearly a command, whatever follows it; any other is a matter of the options. */
+/** Throws CommandFailure "usage" if the first word is a near miss of a command. Other words are left to the option parser. */
 export function refuseNearCommand(word = ""): void {
   if (word.startsWith("-")) return;
   const hint = meantHint(word, [...NAMES].flatMap((name) => name ?? []).concat(EXPORT));

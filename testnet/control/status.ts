@@ -1,19 +1,20 @@
-/** How a live testnet stands: is it final, who is behind, which faults are active, and why nothing is final. Made of one look at all
- *  validators and of what the testnet did to them. */
+/** The status of a live testnet: whether it finalizes, who is behind, which faults are active, and why finality has stopped. It combines
+ *  one poll of all validators with the testnet's own actions. */
 
 import { isQuorumOf } from "../../simulator/checks/quorum.ts";
 import type { GuestRow } from "../guests/guests.ts";
 import type { ClusterSample } from "../monitor.ts";
 
-/** absent: it was never started yet. ended: by itself. refused: its store is damaged or an old copy, and it does not start. byzantine: up, and told to misbehave. */
+/** absent: not started yet. ended: exited by itself. refused: does not start, because its store is damaged or an old copy. byzantine: up,
+ *  with an active strategy. */
 export type ValidatorState = "up" | "byzantine" | "paused" | "stopped" | "killed" | "ended" | "refused" | "starting" | "absent";
 
 export interface ValidatorRow {
   readonly validator: number;
   readonly state: ValidatorState;
-  /** Null while it does not answer. */
+  /** Null while the validator does not respond. */
   readonly finalHeight: number | null;
-  /** Final blocks that others have and it has not. */
+  /** How many final blocks it lags behind the others. */
   readonly behind: number | null;
   readonly view: number | null;
   readonly waitsFor: string | null;
@@ -23,26 +24,26 @@ export interface ValidatorRow {
 
 export interface LiveStatus {
   readonly name: string;
-  /** Did something become final a moment ago, and do all agree on it? */
+  /** Whether a block was finalized recently and all validators agree. */
   readonly isFinal: boolean;
   readonly finalHeight: number;
-  /** False: whatever validators do, the faults and the processes that do not run leave no quorum. */
+  /** False if the faults and the stopped processes make a quorum impossible. */
   readonly canDecide: boolean;
-  /** Since the last new final block was seen. */
+  /** The time since the last new final block was seen. */
   readonly quietMs: number;
-  /** Why nothing becomes final; null when something does. */
+  /** Why finality has stopped, or null if it has not. */
   readonly why: string | null;
   readonly faults: readonly { readonly fault: string; readonly forMs: number }[];
   readonly loadPerSecond: number;
   readonly transactionsFinal: number;
-  /** Half of the transactions that became final lately took less, from acceptance on; null where there were none. */
+  /** The median time from acceptance to finality of recent transactions. Null if there were none. */
   readonly finalityMs: number | null;
   readonly validators: readonly ValidatorRow[];
-  /** Processes that joined; none: left out. */
+  /** Processes that were added later. Absent if there are none. */
   readonly guests?: readonly GuestRow[];
 }
 
-/** An idle chain has a block each second, and a lost leader costs a few hundred milliseconds. */
+/** An idle chain makes a block each second, and a failed leader costs a few hundred milliseconds. */
 export const QUIET_MS_MAX = 4_000;
 
 export interface StatusView {
@@ -52,7 +53,7 @@ export interface StatusView {
   /** By validator. */
   readonly weights: readonly number[];
   readonly rpcs: ReadonlyMap<number, string>;
-  /** Does the second hear the first, as far as faults go? */
+  /** Whether the faults let messages pass from `from` to `to`. */
   readonly isOpen: (from: number, to: number) => boolean;
   readonly lastFinalMs: number;
   readonly nowMs: number;
@@ -60,7 +61,7 @@ export interface StatusView {
   readonly loadPerSecond: number;
   readonly transactionsFinal: number;
   readonly finalityMs: number | undefined;
-  /** What validators disagree about. */
+  /** The validators' disagreements. */
   readonly conflicts: readonly string[];
 }
 
@@ -75,7 +76,7 @@ export function statusOf(view: StatusView): LiveStatus {
       finalHeight: status?.finalHeight ?? null,
       behind: status === undefined ? null : finalHeight - status.finalHeight,
       view: status?.view ?? null,
-      // The verdict takes one of these sentences, and there nobody knows who said it.
+      // The verdict quotes one of these messages without its source, so the message must name the validator.
       waitsFor:
         status?.whyNotFinal?.replaceAll("this node", `v${validator}`) ?? (state === "up" ? (sample.silent.get(validator) ?? null) : null),
       memoryBytes: status?.memoryBytes ?? null,
@@ -104,9 +105,9 @@ function conflictMessage({ conflicts }: StatusView): string | undefined {
   return conflicts.length === 0 ? undefined : `validators disagree about what is final: ${conflicts.join("; ")}`;
 }
 
-/** Nobody can gather the votes of a quorum: certain, whatever the validators are waiting for. */
+/** Explains that no validator can gather a quorum of votes. That is certain, whatever the validators report. */
 function noQuorumMessage({ states, weights, isOpen }: StatusView): string | undefined {
-  // A node outside the present validator set weighs 0.
+  // A node outside the current validator set has weight 0.
   const up = states.flatMap((state, validator) =>
     (state === "up" || state === "byzantine") && weights[validator] !== 0 ? [validator] : [],
   );
@@ -117,7 +118,7 @@ function noQuorumMessage({ states, weights, isOpen }: StatusView): string | unde
     return `${needed}, and ${up.length === 0 ? "none is" : `only ${nameAll(up)} ${up.length === 1 ? "is" : "are"}`} up`;
   const groups = [...new Set(heardBy.map(nameAll))].map((names) => `{${names}}`);
   const most = Math.max(0, ...heardBy.map((observed) => observed.length));
-  return `${needed}, but the faults leave nobody who hears more than ${most}: ${groups.join(" ")}`;
+  return `${needed}, but the faults leave nobody connected to more than ${most}: ${groups.join(" ")}`;
 }
 
 function quorumWords(weights: readonly number[]): string {
@@ -127,7 +128,8 @@ function quorumWords(weights: readonly number[]): string {
   return `a quorum weighs ${quorum} of ${total} (validators weigh ${weights.join(", ")})`;
 }
 
-/** Is there a quorum whose messages can reach one validator, directly or through others? One that just starts may take part already. */
+/** Whether the messages of a quorum can reach one validator, directly or through others. A starting validator counts, since it may
+ *  already take part. */
 function canDecide({ states, weights, isOpen }: StatusView): boolean {
   const running = states.flatMap((state, validator) => (["up", "byzantine", "starting"].includes(state) ? [validator] : []));
   return running.some((to) => {
@@ -137,7 +139,7 @@ function canDecide({ states, weights, isOpen }: StatusView): boolean {
   });
 }
 
-/** What most of them say; the table has the rest. */
+/** The most common reason. The table shows the others. */
 function waitingMessage(rows: readonly ValidatorRow[]): string {
   const counts = new Map<string, number>();
   for (const { waitsFor } of rows) if (waitsFor !== null) counts.set(waitsFor, (counts.get(waitsFor) ?? 0) + 1);
@@ -147,10 +149,10 @@ function waitingMessage(rows: readonly ValidatorRow[]): string {
 
 const nameAll = (validators: readonly number[]): string => validators.join(", ");
 
-/** Validators are asked one after the other: a single block of difference says nothing. */
+/** Validators are polled one after another, so a difference of one block is not lag. */
 const BEHIND_MIN = 2;
 
-/** For people: the verdict first. */
+/** Formats the status as text, with the verdict first. */
 export function describeStatus(status: LiveStatus): string {
   const {
     name,

@@ -1,5 +1,4 @@
-/** What can happen to the store of a validator whose process does not write to it: it is copied, emptied, or replaced by the copy. Keys and
- *  configuration stay as they are. */
+/** Backs up, wipes or restores the store of a validator that is not writing to it. Keys and configuration are left alone. */
 
 import { existsSync } from "node:fs";
 import { cp, rm } from "node:fs/promises";
@@ -7,10 +6,10 @@ import { join } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 
 export interface StoreFaults {
-  /** Takes the place of an earlier copy. */
+  /** Replaces an earlier backup. */
   backUp(): Promise<void>;
   wipe(): Promise<void>;
-  /** Throws CommandFailure "usage" where there is no copy. */
+  /** Throws CommandFailure "usage" if there is no backup. */
   rollBack(): Promise<void>;
 }
 

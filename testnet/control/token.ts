@@ -1,3 +1,3 @@
-/** The environment variable by which validators get the token of the control socket: other users see arguments, but not this. A file of its own,
- *  since every testnet loads it. */
+/** The environment variable that passes the control socket's token to validators. Other users can see arguments, but not the environment.
+ *  It has its own file because every testnet loads it. */
 export const TOKEN_VARIABLE = "SEALSTONE_CONTROL_TOKEN";

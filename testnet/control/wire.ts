@@ -1,6 +1,6 @@
-/** The control socket: lines of JSON over a local socket. The first line of a connection has the token and either a command, which gets one
- *  answer, or says that a validator follows the faults, which gets a line for each change, or that it conspires: each of its lines goes to all others that
- *  do. */
+/** The control socket: JSON lines over a local socket. A connection's first line has the token and one of three requests. A command gets
+ *  one response. A validator that follows the faults gets a line for each change. A colluding validator has each of its lines relayed to
+ *  the others that collude. */
 
 import { timingSafeEqual } from "node:crypto";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
@@ -24,13 +24,13 @@ const answerSchema = z.union([
   z.strictObject({ ok: z.literal(false), code: z.enum(FAILURE_CODES), message: z.string() }),
 ]);
 
-/** Nobody listens at the socket, or whoever does gives no answer. */
+/** Nothing listens on the socket, or the listener does not respond. */
 export class NoAnswer extends Error {
   override readonly name = "NoAnswer";
 }
 
 export interface ControlServer {
-  /** To all validators that follow. */
+  /** Sends the active faults to all validators that follow them. */
   tell(faults: readonly FaultInForce[]): void;
   close(): void;
 }
@@ -38,7 +38,7 @@ export interface ControlServer {
 export async function openControl(options: {
   readonly path: string;
   readonly token: string;
-  /** What it returns is the answer; what it throws is told by its message and exit code. */
+  /** Its result is the response. An exception is reported with its message and exit code. */
   readonly onCommand: (command: unknown) => Promise<unknown>;
   readonly faults: () => readonly FaultInForce[];
 }): Promise<ControlServer> {
@@ -95,7 +95,7 @@ export async function openControl(options: {
   };
 }
 
-/** Does anybody listen at the socket? */
+/** Whether a process listens on the socket. */
 export async function isKept(path: string): Promise<boolean> {
   try {
     (await connect(path)).destroy();
@@ -106,7 +106,7 @@ export async function isKept(path: string): Promise<boolean> {
   }
 }
 
-/** Sends one command and returns its result. Throws the failure that the testnet tells, or NoAnswer. */
+/** Sends one command and returns its result. Throws the failure that the testnet reports, or NoAnswer. */
 export async function ask(
   { path, token }: { readonly path: string; readonly token: string },
   command: object,
@@ -127,7 +127,8 @@ export async function ask(
 
 const REACHED_MS_MAX = 30_000;
 
-/** A validator has met what a fault waits for. Resolves when the testnet has acted, or is gone; false: the drill has not begun. */
+/** Reports that this validator has reached a fault's trigger. Resolves once the testnet has acted or is gone, and to false if the chaos
+ *  run has not begun. */
 export async function reportReached(control: { readonly path: string; readonly token: string }, fault: number): Promise<boolean> {
   try {
     return (await ask(control, { type: "reached", fault }, REACHED_MS_MAX)) === true;
@@ -137,7 +138,7 @@ export async function reportReached(control: { readonly path: string; readonly t
   }
 }
 
-/** How a validator learns which faults are in force. When the connection ends the testnet is gone, and so is the validator in a moment. */
+/** Subscribes a validator to the active faults. The connection ends only with the testnet, and the validator exits shortly after. */
 export async function followFaultsAt(path: string, token: string): Promise<FaultFeed> {
   const socket = await connect(path);
   const { promise: reported, resolve } = Promise.withResolvers<void>();
@@ -158,7 +159,7 @@ export async function followFaultsAt(path: string, token: string): Promise<Fault
   };
 }
 
-/** Returns what tells all others that conspire; `onReported` hears them. */
+/** Returns a function that sends to all other colluding validators. `onReported` receives their messages. */
 export async function conspireAt(path: string, token: string, onReported: (reported: unknown) => void): Promise<(value: object) => void> {
   const socket = await connect(path);
   readLines(socket, (line) => onReported(parseJson(line)));
@@ -193,7 +194,7 @@ function failAfter(ms: number): Promise<never> {
   });
 }
 
-/** A connection whose line does not end is cut off. */
+/** Closes a connection whose line exceeds the limit. */
 function readLines(socket: Socket, onLine: (line: string) => void): void {
   let rest = "";
   socket.setEncoding("utf8");
@@ -213,7 +214,7 @@ function parseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    // The schemas refuse it.
+    // The schemas reject undefined.
     return undefined;
   }
 }

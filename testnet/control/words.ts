@@ -1,5 +1,5 @@
-/** Commands for a running testnet as people type them: `partition 0,1/2,3`, `delay 0-3 200ms`, `drop '0>3' 30%`. Every mistake is answered with
- *  what is allowed. */
+/** Parses typed commands for a running testnet: `partition 0,1/2,3`, `delay 0-3 200ms`, `drop '0>3' 30%`. Every error message says what
+ *  is allowed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { MESSAGE_KINDS, type MessageKind } from "../../simulator/scenario/manifest.ts";
@@ -19,7 +19,7 @@ interface Direction {
 const LINK_HELP = "a link is 0-3 (both ways), 0:3 or '0>3' (only from 0 to 3), with lists such as 0,1-2,3, or all";
 const BYTES_PER_SECOND_MAX = 1_000_000_000;
 
-/** How each is typed, for help and mistakes. */
+/** The syntax of each command, for help and error messages. */
 export const FAULT_USAGE: Readonly<Record<"partition" | LinkWord, string>> = {
   partition: "partition 0,1,2/3,4,5,6",
   cut: "cut 0-3",
@@ -37,7 +37,7 @@ export interface CommandOptions {
   readonly resumesSigning?: boolean;
 }
 
-/** The words after the options. `validators`: how many there are. Throws CommandFailure "usage". */
+/** Parses the words after the options. `validators` is their number. Throws CommandFailure "usage". */
 export function commandOf(words: readonly string[], { validators, kinds, resumesSigning = false }: CommandOptions): LiveCommand {
   const [name = "", ...rest] = words;
   if (resumesSigning && name !== "restart") throw usage("--resume-signing goes with restart: restart 2 --resume-signing");
@@ -110,7 +110,7 @@ function linkCommand(
   const [link, ...values] = rest;
   const count = name === "stall" || name === "cut" ? 0 : name === "reorder" ? 2 : 1;
   if (link === undefined || values.length !== count) {
-    // The shell has taken "0>3" for a redirection: what is left of it is the value.
+    // The shell took an unquoted "0>3" as a redirection, which leaves only the value.
     const hint = link !== undefined && values.length < count ? " (a shell takes a bare > for itself: write 0:3, or quote it)" : "";
     throw usage(`${name} is typed like this: ${example}${hint}; ${LINK_HELP}`);
   }
@@ -121,7 +121,7 @@ function linkCommand(
   return { type: "fault", slot, label, actions };
 }
 
-/** Undefined for a fault that does nothing: it ends what was there. */
+/** Undefined for a fault without effect, which ends the previous one. */
 function actionOf(
   name: LinkWord,
   direction: Direction,

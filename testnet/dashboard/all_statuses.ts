@@ -1,18 +1,19 @@
-/** How all validators stand, in one answer: a list of what each says at `/v1/status`, with null where one says nothing. A slow one holds up no other. */
+/** All validators' `/v1/status` responses as one list, with null for a validator that does not respond. A slow validator does not delay
+ *  the others. */
 
 export interface AllStatusesOptions {
   readonly validators: number;
-  /** JSON. Undefined, or a rejection: it does not answer. */
+  /** Resolves with the JSON text. Undefined or a rejection means no response. */
   readonly statusOf: (validator: number) => Promise<string | undefined>;
   readonly nowMs: () => number;
 }
 
-/** As long as something recent is known of every validator; otherwise. */
+/** How long to wait if every validator has a recent status, and how long otherwise. */
 const WAIT_MS_MAX = { known: 300, unknown: 1_500 };
-/** For so long, what a slow validator said last stands for it. */
+/** A slow validator's last status is reused for this long. */
 const KNOWN_MS_MAX = 5_000;
 
-/** What it returns resolves with JSON. */
+/** Returns a function that resolves with the JSON text. */
 export function createAllStatuses({ validators, statusOf, nowMs }: AllStatusesOptions): () => Promise<string> {
   const known = Array.from({ length: validators }, () => ({ text: undefined as string | undefined, atMs: Number.NEGATIVE_INFINITY }));
   const renew = async (validator: number): Promise<void> => {

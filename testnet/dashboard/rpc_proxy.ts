@@ -9,16 +9,16 @@ import { RPC_LIMITS } from "../../node/limits.ts";
 
 export interface RpcProxyOptions {
   readonly validators: number;
-  /** Where a validator answers; undefined: it does not. */
+  /** A validator's RPC address, or undefined if it is not serving. */
   readonly rpcOf: (validator: number) => string | undefined;
-  /** Requests wait for this; left out: they do not wait. */
+  /** Requests wait for this promise, if it is given. */
   readonly started?: Promise<void> | undefined;
 }
 
-/** Both resolve with false when no validator takes a connection; nothing has been answered then. */
+/** Both methods resolve to false, with nothing sent to the client, if no validator accepts a connection. */
 export interface RpcProxy {
   forward(request: IncomingMessage, response: ServerResponse, path: string): Promise<boolean>;
-  /** For an upgrade. `head`: what has been read behind the request. The caller listens for errors of `client`. */
+  /** Proxies an upgrade. `head` is the bytes already read after the request. The caller handles errors of `client`. */
   tunnel(
     request: IncomingMessage,
     upgrade: { readonly client: Duplex; readonly head: Uint8Array; readonly path: string },
@@ -26,10 +26,10 @@ export interface RpcProxy {
 }
 
 const RPC_PATH = /^\/(?:v1\/|(?:metrics|health|ready)(?:\?|$))/;
-/** They concern one connection (RFC 9110, 7.6.1); `expect` has been answered by our server. */
+/** Hop-by-hop headers (RFC 9110, 7.6.1), and `expect`, which our server has already answered. */
 const HOP_HEADERS: ReadonlySet<string> = new Set(["connection", "keep-alive", "upgrade", "http2-settings", "te", "trailer", "expect"]);
 
-/** What to ask a validator; undefined: the request is not for the RPC. */
+/** The path to request from a validator. Undefined if the request is not for the RPC. */
 export function rpcPathOf({ url = "/", headers: { accept = "" } }: IncomingMessage): string | undefined {
   // The printed address ends with a slash, and scripts append "/v1/…" to it.
   const path = url.replace(/^\/+/, "/");
@@ -39,12 +39,13 @@ export function rpcPathOf({ url = "/", headers: { accept = "" } }: IncomingMessa
 }
 
 export function createRpcProxy({ validators, rpcOf, started }: RpcProxyOptions): RpcProxy {
-  /** It stays in use for as long as it lives, so that a client reads what it has written, and heights do not fall when another one returns. */
+  /** The proxy stays with one validator while it lives, so that clients read their own writes and heights do not fall when another
+   *  validator returns. */
   let current = 0;
-  /** Each takes a connection to a validator, and one client can pipeline any number of them. */
+  /** Each request takes a connection to a validator, and one client can pipeline any number of them. */
   let openRequests = 0;
 
-  /** Connects before any byte of the request is read, so that the next validator can have all of it. */
+  /** Connects before reading any of the request, so that the next validator can get all of it if this one is down. */
   async function connectToLive(): Promise<Socket | undefined> {
     await started;
     const first = current;
@@ -85,7 +86,7 @@ export function createRpcProxy({ validators, rpcOf, started }: RpcProxyOptions):
   };
 }
 
-/** Undefined: nobody listens there. */
+/** Undefined if nothing listens there. */
 function connectTo({ hostname, port }: URL): Promise<Socket | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host: hostname, port: Number(port), noDelay: true }, () => resolve(socket));
@@ -93,7 +94,7 @@ function connectTo({ hostname, port }: URL): Promise<Socket | undefined> {
   });
 }
 
-/** Resolves when the response is over, whole or not. Rejects when the validator gave none. */
+/** Resolves when the response has ended, complete or not. Rejects if the validator sent none. */
 function exchange(
   request: IncomingMessage,
   response: ServerResponse,
@@ -102,18 +103,18 @@ function exchange(
   return new Promise((resolve, reject) => {
     const outgoing = requestOf({ createConnection: () => upstream, method: request.method, path, headers: endToEnd(request.headers) });
     response.once("close", resolve);
-    // A response that is queued behind another one on its connection hears of no close.
+    // A response that is queued behind another on its connection gets no close event.
     const { socket } = request;
     socket.once("close", resolve);
     response.once("close", () => socket.off("close", resolve));
     outgoing.on("error", (error) => response.headersSent || reject(error));
     outgoing.once("response", (incoming) => {
       response.writeHead(incoming.statusCode ?? 502, endToEnd(incoming.headers));
-      // An event stream may have nothing to say yet.
+      // An event stream may have no data yet.
       response.flushHeaders();
       pipeline(incoming, response, () => resolve());
     });
-    // A validator may refuse a request without reading it. The client hears that only if it can go on sending.
+    // A validator may refuse a request without reading it. The client sees that response only if its upload is drained.
     outgoing.once("close", () => request.unpipe(outgoing).resume());
     request.pipe(outgoing);
   });

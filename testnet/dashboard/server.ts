@@ -20,27 +20,27 @@ import { createSharedResponses, type SharedResponses } from "./shared_responses.
 
 export interface DashboardControl {
   readonly token: string;
-  /** What Byzantine validators can do, as it is typed. */
+  /** The names of the Byzantine strategies, as typed. */
   readonly strategies: readonly string[];
-  /** As typed after `npm run testnet --`. Returns the answer; throws CommandFailure. */
+  /** Runs a command as typed after `npm run testnet --` and returns its response. Throws CommandFailure. */
   perform(command: string): Promise<unknown>;
 }
 
-/** With money, for whoever trades on the page. Nothing is lost with its seed. */
+/** A funded account for a user who trades on the page. Its seed has no real value. */
 export interface LentAccount {
   readonly account: string;
   readonly seed: Uint8Array;
 }
 
 export interface DashboardOptions extends RpcProxyOptions {
-  /** An account that nobody else uses; undefined: there is none. */
+  /** Returns an account that nobody else uses, or undefined if there is none. */
   readonly lend?: (() => LentAccount | undefined) | undefined;
-  /** Left out: nobody breaks this testnet from the page. */
+  /** Without it, the page cannot inject faults. */
   readonly control?: DashboardControl | undefined;
 }
 
 export interface Dashboard {
-  /** For people to open. With `control` it carries the token. */
+  /** The URL for users to open. With `control` it contains the token. */
   readonly address: string;
   close(): void;
 }
@@ -52,7 +52,7 @@ interface Serving extends DashboardOptions {
   readonly proxy: RpcProxy;
 }
 
-/** A page that was left open finds the next testnet there. */
+/** A fixed port, so that a page that was left open finds the next testnet. */
 const PORT = 4780;
 const HOST = "127.0.0.1";
 const ANSWER_MS_MAX = 10_000;
@@ -81,7 +81,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     if (systemCodeOf(error) !== "EADDRINUSE") throw error;
     return listen(server, 0);
   });
-  // A connection that cannot be accepted, for lack of file descriptors, is lost alone.
+  // A failed accept, for lack of file descriptors, must not stop the server.
   server.on("error", () => undefined);
   return {
     address: `http://${HOST}:${port}/${control === undefined ? "" : `#token=${control.token}`}`,
@@ -92,7 +92,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   };
 }
 
-/** `sockets`: all that are open. The server itself forgets those that were upgraded. */
+/** `sockets` has all open sockets, since the server forgets upgraded ones. */
 function createListener(serving: Serving): { readonly server: Server; readonly sockets: ReadonlySet<Socket> } {
   // Other offers, such as the h2c of curl and Java, are ordinary requests.
   const server = createServer({ IncomingMessage: RpcRequest }, (request, response) => {
@@ -112,7 +112,7 @@ function createListener(serving: Serving): { readonly server: Server; readonly s
     upgrade(request, { client, head }, serving.proxy).catch(() => client.destroy());
   });
   server.maxConnections = RPC_LIMITS.connectionsMax;
-  // Whoever waits for the end of the testnet does not wait for pages.
+  // The dashboard must not keep the process alive.
   server.unref();
   return { server, sockets };
 }
@@ -170,10 +170,10 @@ async function answerForPage(request: IncomingMessage, response: ServerResponse,
   response.writeHead(status, headers).end(body);
 }
 
-/** Any other name is one that somebody else has pointed at this machine. */
+/** Guards against DNS rebinding: any other host name was pointed at this machine by somebody else. */
 const isOwnName = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? "");
 
-/** Other pages of the same browser name another origin. */
+/** Other pages in the same browser send another origin. */
 const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === `http://${headers.host}`;
 
 function lendAccount(request: IncomingMessage, response: ServerResponse, { lend }: DashboardOptions): void {
@@ -183,7 +183,7 @@ function lendAccount(request: IncomingMessage, response: ServerResponse, { lend 
   else answerJson(response, 200, { account: lent.account, seed: toHex(lent.seed) });
 }
 
-/** `body`: of a transaction; left out, the node is only asked. */
+/** `body` is a transaction to submit. Without it the request is a read. */
 async function passOn(
   response: ServerResponse,
   { rpcOf, statuses }: Serving,
@@ -236,18 +236,18 @@ async function command(request: IncomingMessage, response: ServerResponse, contr
     answerJson(response, 200, await control.perform(words));
   } catch (error) {
     const { code, message } = failureOf(error);
-    // An answer to whoever has asked well: browsers report other statuses as faults of the page.
+    // Uses status 200 for a well-formed request, since browsers log other statuses as errors of the page.
     answerJson(response, 200, failureJson(code, message));
   }
 }
 
-/** Undefined: it is longer. */
+/** Undefined if the body exceeds `bytesMax`. */
 async function readBody(request: IncomingMessage, bytesMax: number): Promise<Uint8Array<ArrayBuffer> | undefined> {
   const parts: Uint8Array[] = [];
   let byteCount = 0;
   for await (const part of request as AsyncIterable<Uint8Array>) {
     byteCount += part.length;
-    // Read to the end all the same: whoever still sends hears no answer.
+    // Reads to the end anyway, since a client that is still sending would not see the response.
     if (byteCount <= bytesMax) parts.push(part);
   }
   return byteCount > bytesMax ? undefined : new Uint8Array(concatBytes(parts));

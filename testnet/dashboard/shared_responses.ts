@@ -1,13 +1,13 @@
-/** Every open page asks how the nodes stand. Those that ask at about the same time get one answer, so that more pages make no more work for validators. */
+/** Shares one response among pages that poll at about the same time, so that more pages cause no more work for validators. */
 
 export interface SharedResponses<Answer> {
-  /** `key`: one of a few. A failure is shared like an answer. */
+  /** `key` must come from a small set. Failures are shared too. */
   get(key: string, ask: () => Promise<Answer>): Promise<Answer>;
-  /** Something was changed: the next one asks anew. */
+  /** Drops the cached responses after a change. */
   forget(): void;
 }
 
-/** Less than a page waits between two questions, so one that is alone never gets an old answer. */
+/** Shorter than a page's polling interval, so a single page never gets a cached response. */
 const SHARED_MS = 750;
 
 export function createSharedResponses<Answer>(nowMs: () => number): SharedResponses<Answer> {

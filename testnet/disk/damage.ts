@@ -15,7 +15,7 @@ export type StoreDamage =
   | { readonly type: "torn" | "bitFlip" | "truncate" }
   | { readonly type: "rollback"; readonly saves: number; readonly hidesCounter: boolean };
 
-/** What the store is then. */
+/** Describes the store after each kind of damage. */
 export const DAMAGE_WORDS: Readonly<Record<StoreDamage["type"], string>> = {
   torn: "torn in its last save",
   bitFlip: "damaged in one bit",
@@ -30,7 +30,7 @@ interface Journal {
   readonly ends: readonly number[];
 }
 
-/** Throws CommandFailure "usage" where the store has too little for it. */
+/** Throws CommandFailure "usage" if the store has too little data for this damage. */
 export function damageStore(directory: string, damage: StoreDamage): void {
   const journal = readJournal(directory);
   const { path, bytes, ends } = journal;
@@ -72,7 +72,7 @@ function readJournal(directory: string): Journal {
     const head = frameHead(bytes.subarray(offset, offset + FRAME_HEADER_BYTES));
     const end = head === undefined ? Number.POSITIVE_INFINITY : offset + FRAME_HEADER_BYTES + head.payloadLength;
     if (end > bytes.length) break;
-    // The first frame only says whose file it is.
+    // The first frame only identifies the file's owner.
     if (offset > 0) ends.push(end);
     offset = end;
   }
@@ -82,7 +82,7 @@ function readJournal(directory: string): Journal {
 
 const SLOT_BYTES = 512;
 
-/** Both of its two slots say so many saves less. */
+/** Lowers both slots of the counter file by this many saves. */
 function lowerCounter(path: string, less: number): void {
   const bytes = Uint8Array.from(readFileSync(path));
   const payloadOf = (slot: number): Uint8Array => {

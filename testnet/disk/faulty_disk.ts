@@ -13,13 +13,13 @@ import { emptyDisk, fillDisk, isSmallDisk } from "./small_disk.ts";
 
 type FaultOf<Type extends InsideFault["type"]> = Extract<InsideFault, { readonly type: Type }>;
 
-/** What no save is without. */
+/** A step that every save has. */
 const SAVE = "before sync journal";
-/** What needs room. */
+/** The steps that need free space. */
 const GROWING = /^before (append|create|write|replace) /;
 const ROOM = "room";
 
-/** `directory`: of the validator's own, outside of its store. */
+/** `directory` is the validator's own, outside its store. */
 export function createFaultyDisk(feed: FaultFeed, { self, directory }: { readonly self: number; readonly directory: string }): OpenStore {
   const room = join(directory, ROOM);
   const store = join(directory, "data");
@@ -58,7 +58,7 @@ function setRoom(room: string, isThere: boolean): void {
 
 const NOBODY = new Int32Array(new SharedArrayBuffer(4));
 
-/** As a sync does, which the store waits for with the whole process. */
+/** Blocks the whole process, as the store's sync does. */
 function standStill(ms: number): void {
   Atomics.wait(NOBODY, 0, 0, ms);
 }

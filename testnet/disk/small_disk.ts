@@ -1,5 +1,5 @@
-/** A small disk of its own for one directory of one process: a file system in memory that only this process sees, and that ends with it. Nothing of it is left
- *  behind, whatever ends the process; so it is for validators that are not started again. */
+/** A small private disk for one directory of one process: an in-memory file system that only this process sees. It disappears however the
+ *  process ends, so it is only for validators that are not restarted. */
 
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
@@ -12,12 +12,12 @@ const PRIVATE = ["--user", "--map-root-user", "--mount", "sh", "-c"] as const;
 const MOUNT = `mkdir -p "$0" && mount -t tmpfs -o size=${SMALL_MIB}m,mode=700 tmpfs "$0" && exec "$@"`;
 const TRY_MS_MAX = 5_000;
 
-/** The same command, with such a disk in place of `directory`. */
+/** Wraps a command so that such a disk is mounted at `directory`. */
 export function onSmallDisk({ command, args, env }: CommandLine, directory: string): CommandLine {
   return { command: "unshare", args: [...PRIVATE, MOUNT, directory, command, ...args], env };
 }
 
-/** Does this machine let its users have one? Linux does, unless its administrator says otherwise. `directory`: to try it with. */
+/** Tests on `directory` whether users may mount such a disk. Linux allows it unless the administrator has turned it off. */
 export function allowsSmallDisks(directory: string): boolean {
   const { command, args } = onSmallDisk({ command: "true", args: [], env: {} }, directory);
   return spawnSync(command, args, { stdio: "ignore", timeout: TRY_MS_MAX }).status === 0;

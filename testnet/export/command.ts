@@ -1,5 +1,5 @@
-/** `npm run testnet -- export compose|k8s|systemd DIR`: a network for several machines, as files for engines that exist. All keys are made here, so
- *  it is a network to try things out on; testnet/MACHINES.md says how operators make their own. */
+/** `npm run testnet -- export compose|k8s|systemd DIR`: writes the deployment files of a network on several machines. All keys are
+ *  generated here, so the network is only for trials. testnet/MACHINES.md says how operators make their own. */
 
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -24,7 +24,7 @@ const ENGINES: Readonly<Record<EngineName, Engine>> = { compose: composeFiles, k
 const ACCOUNTS = 16;
 const PASSPHRASE_BYTES = 24;
 
-/** The words after `export`. Resolves to the exit code. */
+/** Takes the arguments after `export`, and resolves to the exit code. */
 export async function runExport(args: readonly string[]): Promise<number> {
   const parsed = parseExportOptions(args);
   if (parsed.type === "help") {
@@ -61,7 +61,7 @@ function prepare(path: string): string {
   throw new CommandFailure("usage", `${directory} is not empty: name a new directory`);
 }
 
-/** Of all that a testnet's directory holds, the accounts stay; the rest goes where the engine wants it. */
+/** Of a testnet's usual files only the accounts stay in place. The others go where the deployment target needs them. */
 async function makeNetwork(directory: string, options: ExportOptions, validators: readonly PlacedValidator[]): Promise<NetworkParts> {
   const making = join(directory, "making");
   mkdirSync(making, { mode: 0o700 });

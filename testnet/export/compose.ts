@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { configurationOf, type Engine, type ExportedFile, type NetworkParts, nameOfValidator } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
 
-/** In the container. */
+/** The path inside the container. */
 const SETTINGS = "/etc/sealstone";
 const STORE = "/var/lib/sealstone";
 

@@ -9,10 +9,10 @@ const OWN_LABEL = "app.kubernetes.io/instance";
 const SETTINGS = "/etc/sealstone";
 const SECRETS = "/run/sealstone";
 const STORE = "/var/lib/sealstone";
-/** `node` of the image. */
+/** The uid of the image's user `node`. */
 const USER = 1_000;
 const VOLUME_GIB = 20;
-/** The rest is for what `history` does not count: the journal, snapshots, write-ahead logs and the file system itself. */
+/** The rest of the disk is for what `history` does not count: the journal, snapshots, write-ahead logs and the file system itself. */
 const HISTORY_SHARE = 0.7;
 const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
 
@@ -29,7 +29,7 @@ export const kubernetesFiles: Engine = (parts) => [
 
 const yamlText = (objects: readonly unknown[]): string => objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");
 
-/** As many may be moved at a time as the network can do without. */
+/** The disruption budget allows as many validators to be down as the network tolerates. */
 function sharedObjects({ genesis, validators }: NetworkParts): readonly unknown[] {
   const spare = Math.floor((validators.length - 1) / 3);
   return [

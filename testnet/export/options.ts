@@ -1,4 +1,4 @@
-/** Command line of `npm run testnet -- export`. Every mistake is named with what is allowed. */
+/** The command line of `npm run testnet -- export`. Every error message says what is allowed. */
 
 import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";

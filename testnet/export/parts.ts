@@ -1,5 +1,5 @@
-/** What all engines get: one network, and each validator's own configuration for the paths that the engine gives it. TN13 An engine's files for one
- *  machine have no key of another. */
+/** The input of every deployment target: one network, and each validator's configuration for the target's paths. TN13: the files for one
+ *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
 import { addressOf, type PlacedValidator } from "./placement.ts";
@@ -11,21 +11,21 @@ export interface NetworkParts {
   /** Key files' texts and their passphrases, by validator. */
   readonly keys: readonly string[];
   readonly passphrases: readonly string[];
-  /** Where the machines have this project. */
+  /** The path of this project on the machines. */
   readonly source: string;
-  /** Machines reach each other over IPv6. Containers have to be told; the peer port listens there in any case. */
+  /** Whether machines reach each other over IPv6, which containers must enable. The peer port listens on IPv6 in any case. */
   readonly usesIpv6: boolean;
 }
 
 export interface ExportedFile {
-  /** Inside the exported directory. */
+  /** Relative to the exported directory. */
   readonly path: string;
   readonly text: string;
-  /** For its owner alone. */
+  /** Only the file's owner may read it. */
   readonly isSecret?: true;
 }
 
-/** An engine's files, from the parts alone. */
+/** Generates the files of one deployment target. */
 export type Engine = (parts: NetworkParts) => readonly ExportedFile[];
 
 export interface NodeSettings {
@@ -42,7 +42,7 @@ export function configurationOf(own: PlacedValidator, all: readonly PlacedValida
   const { rpcHost, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
-    // A name may have an IPv6 address only. On a machine without IPv6, libp2p goes on with the first.
+    // A host name may have only an IPv6 address. On a machine without IPv6, libp2p continues with the first address.
     listen: [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`],
     announce: [addressOf(own)],
     peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),

@@ -13,7 +13,7 @@ export interface PlacedValidator {
 const PORT = 4_001;
 const RPC_PORT = 8_080;
 
-/** Dealt out in turn: with fewer machines than validators some have several, each with ports of its own. */
+/** Assigns validators round-robin. Validators that share a machine get different ports. */
 export function placeValidators(hosts: readonly string[], validators: number): readonly PlacedValidator[] {
   return Array.from({ length: validators }, (_, validator) => {
     const nth = Math.floor(validator / hosts.length);

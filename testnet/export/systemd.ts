@@ -5,7 +5,7 @@ import { normalize } from "node:path/posix";
 import { configurationOf, type Engine, nameOfValidator } from "./parts.ts";
 import { folderOf } from "./placement.ts";
 
-/** On the machine. */
+/** The path on the machine. */
 const SETTINGS = "/etc/sealstone";
 /** ProtectHome hides the first three from the service, and the private /tmp of DynamicUser the others. */
 const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
@@ -34,11 +34,12 @@ export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, s
 
 const unitOf = (name: string): string => `sealstone-${name}.service`;
 
-/** A source in a hidden directory is mounted back alone. ProtectHome=yes allows no mount below it; tmpfs hides as much and does. */
+/** A source in a hidden directory is bind-mounted back by itself. ProtectHome=yes forbids mounts below it, whereas tmpfs hides as much
+ *  and allows them. */
 const protectionOf = (source: string): string =>
   HIDDEN_DIRECTORY.test(normalize(source)) ? `ProtectHome=tmpfs\nBindReadOnlyPaths="${source}"` : "ProtectHome=yes";
 
-/** Exit codes: 1 is for the operator, 129 must never start again by itself, and after 2 it is tried without a limit. */
+/** Exit code 1 needs the operator, 129 must never restart automatically, and 2 restarts without limit. */
 function unitText(name: string, source: string): string {
   return `[Unit]
 Description=Sealstone validator ${name}

@@ -1,4 +1,5 @@
-/** Makes a real builder tell its bids as they leave, and what is in their bundles: nobody else knows that until they are open. It changes nothing. */
+/** Records a real builder's bids as it sends them, with the content of their bundles, which nobody else knows until they are decrypted.
+ *  It does not change the builder's behaviour. */
 
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
@@ -12,9 +13,9 @@ import { factToText } from "./fact_text.ts";
 import { nowUs } from "./now.ts";
 
 export interface BidRecorderOptions {
-  /** Of this builder's facts alone. */
+  /** The directory for this builder's facts. */
   readonly directory: string;
-  /** Its index after those of the validators. */
+  /** The builder's node index, which follows those of the validators. */
   readonly node: number;
 }
 
@@ -24,7 +25,7 @@ const SEALED_MAX = 1_024;
 export function withBidFacts(parts: Partial<ReplaceableParts>, { directory, node }: BidRecorderOptions): Partial<ReplaceableParts> {
   const { wrapMachine, openNetwork = createNetwork } = parts;
   const writer = createFactWriter(directory, FACT_FILES_LIMITS);
-  /** What was sealed, by its ciphertext. */
+  /** Plaintexts by their ciphertext. */
   const sealed = createBoundedMap<string, Uint8Array>(SEALED_MAX);
 
   function insideOf(bundle: Uint8Array): BundleInside {

@@ -1,4 +1,4 @@
-/** What the simulator's checkers may know of a cluster, from the genesis of a real one. */
+/** Derives the cluster description that the simulator's checkers need from a real genesis. */
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, genesisBlockHash, validatorSetContext } from "../../crypto/hashes.ts";

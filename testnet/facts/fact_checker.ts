@@ -1,5 +1,5 @@
-/** The simulator's checkers on a real cluster: they hear what its validators tell, and the faults that the testnet tells. What a Byzantine validator says of
- *  itself proves nothing; its signatures count as honest ones got them. */
+/** Runs the simulator's checkers on a real cluster, over the validators' facts and the testnet's faults. A Byzantine validator's own
+ *  facts prove nothing, so its signatures count as honest validators received them. */
 
 import { createChangingSetCheckers, createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
@@ -14,21 +14,21 @@ import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
 
 export interface Judge {
-  /** In the order of their time, which counts from 1970. */
+  /** Facts must arrive in order of their time, which counts from 1970. */
   observe(fact: Fact): void;
   /** The run is over. */
   finish(atUs: number): void;
-  /** The first word of each checker. */
+  /** The first violation of each checker. */
   readonly violations: readonly Violation[];
-  /** What showed it. */
+  /** The fact that revealed a violation. */
   eventOf(violation: Violation): Fact | undefined;
-  /** Who has contradicted itself, by its signatures. */
+  /** Equivocations that signatures prove. */
   readonly offences: readonly Offence[];
 }
 
-/** A validator's own clock may be ahead of ours by so much. */
+/** A validator's clock may be this far ahead of ours. */
 const CLOCK_MS = 50;
-/** What real validators put into a block at most (`node/limits.ts`). */
+/** The most transactions that real validators put into a block (`node/limits.ts`). */
 const BLOCK_TRANSACTIONS_MAX = 8_192;
 const VOTES_REMEMBERED = 65_536;
 
@@ -36,7 +36,7 @@ export function createFactChecker(options: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
-  /** Of the scenario's clients. */
+  /** The checkers for the scenario's clients. */
   readonly auditor: readonly Checker[];
 }): Judge {
   const { cluster, genesisTimeMs } = options;
@@ -94,7 +94,7 @@ export function createFactChecker(options: {
   };
 }
 
-/** By clients and builders, or seen from outside. */
+/** Facts that come from clients, builders or the testnet. */
 const TOLD_BY_OTHERS: readonly FactType[] = ["started", "stopped", "submitted", "answered", "bidMade"];
 
 function isBelieved(fact: Fact, { honest }: CheckedCluster): boolean {

@@ -1,5 +1,5 @@
-/** Where a validator's facts are written: files of a bounded size, `<life>.<number>`, of which there are never more than a bounded number. Whoever
- *  reads a run while it goes on removes what it has read; where nobody does, the validator stops telling. */
+/** The files of a validator's facts, named `<life>.<number>` and bounded in size and number. A reader removes what it has read during the
+ *  run. If nobody does, the validator stops recording at the limit. */
 
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ export interface FactFilesLimits {
 /** 256 MiB: hours of a validator under a small load. */
 export const FACT_FILES_LIMITS: FactFilesLimits = { fileBytesMax: 8 * 1024 * 1024, filesMax: 32 };
 
-/** There when the validator has stopped telling. */
+/** A file with this name marks that the validator has stopped recording. */
 const FULL = "full";
 
 /** In the order in which they were written. */
@@ -36,7 +36,7 @@ export const hasStoppedTelling = (directory: string): boolean => existsSync(join
 export interface FactWriter {
   /** Counts the starts of this validator from 1. */
   readonly life: number;
-  /** With the system when this returns: a killed process has told all of it. */
+  /** Writes synchronously, so the line survives a kill of the process. */
   write(line: string): void;
 }
 

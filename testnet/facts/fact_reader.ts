@@ -1,4 +1,4 @@
-/** Reads the facts of all validators in the order of their time, also while they go on telling. */
+/** Reads the facts of all validators in time order, also while they are still being written. */
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -7,23 +7,23 @@ import { type FactFile, hasStoppedTelling, listFactFiles } from "./fact_files.ts
 import { factFromText } from "./fact_text.ts";
 
 export interface FactReader {
-  /** What somebody else knows of the run. */
+  /** Adds a fact from another source. */
   add(fact: Fact): void;
-  /** All that is not read yet, up to this time. */
+  /** Yields all unread facts up to this time. */
   read(untilUs: number): Generator<Fact>;
-  /** Validators have written so much that nobody should wait for the end of the run. */
+  /** True if the backlog is too large to leave until the end of the run. */
   readonly isBehind: boolean;
-  /** False: a validator told more than anybody read, and stopped. */
+  /** False if a validator reached its limit and stopped recording. */
   readonly isWhole: boolean;
 }
 
-/** Well below what makes a validator stop. */
+/** Well below the limit at which a validator stops recording. */
 const FILES_WAITING_MAX = 4;
 
 export interface FactReaderOptions {
-  /** Left out: all. */
+  /** Defaults to all types. */
   readonly types?: readonly FactType[];
-  /** A file that is read to its end goes as soon as there is a newer one. One reader does that for all others, which have to read sooner. */
+  /** Removes each file once it is read and a newer one exists. Only one reader does that, and all others must read before it. */
   readonly removesFiles: boolean;
 }
 
@@ -63,7 +63,7 @@ export function createFactReader(directories: readonly string[], options: FactRe
 }
 
 interface Source {
-  /** Undefined: all is read that is there. */
+  /** Undefined if all available facts are read. */
   peek(): Fact | undefined;
   take(): Fact;
 }
@@ -78,7 +78,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
   let nextLine = 0;
   const waiting: Fact[] = [];
 
-  /** False: there is nothing new. */
+  /** Returns false if there is nothing new. */
   function load(): boolean {
     for (;;) {
       const next = nextFile();
@@ -92,7 +92,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
         if (bytes > 0) continue;
       }
       if (next === undefined) return false;
-      // There was a newer one before we looked: nothing is added to this one any more.
+      // A newer file existed before this read, so this one is complete.
       if (file !== undefined && removesFiles) rmSync(join(directory, file.name));
       file = next;
       offset = 0;
@@ -111,7 +111,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
     const life = file?.life;
     if (nextLine >= lines.length && !load()) return undefined;
     const fact = factFromText(lines[nextLine++] as string);
-    // Nobody tells of its own death.
+    // A killed process cannot record its own stop, so the reader adds that fact.
     if (life !== undefined && file?.life !== life) waiting.push({ type: "stopped", atUs: fact.atUs, validator, why: "crash" });
     waiting.push(fact);
     return waiting[0];
@@ -120,7 +120,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
   return { peek, take: () => waiting.shift() as Fact };
 }
 
-/** Whole lines from `offset` on; none of a file that is gone. What a killed process wrote half of a line is never whole. */
+/** Reads complete lines from `offset`, or none if the file is gone. A line that a killed process left unfinished is never returned. */
 function readLines(path: string, offset: number): { readonly text: string; readonly bytes: number } {
   if (!existsSync(path)) return { text: "", bytes: 0 };
   const file = openSync(path, "r");

@@ -1,4 +1,4 @@
-/** A fact as one line of JSON, and back without loss: bytes and big numbers have a form of their own. */
+/** Converts a fact to one line of JSON and back without loss. Bytes and bigints have their own encoding. */
 
 import { Buffer } from "node:buffer";
 import type { Fact } from "../../simulator/trace/facts.ts";
@@ -7,14 +7,14 @@ import { plainBytes } from "../../types/bytes.ts";
 /** Without its line feed. */
 export function factToText(fact: Fact): string {
   return JSON.stringify(fact, function replace(this: Readonly<Record<string, unknown>>, key, shown: unknown) {
-    // A Buffer turns itself into a list of numbers before we see it.
+    // Reads the original value, since a Buffer's `toJSON` has already turned it into a list of numbers.
     const value = this[key];
     if (value instanceof Uint8Array) return { $bytes: Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64") };
     return typeof value === "bigint" ? { $number: value.toString() } : shown;
   });
 }
 
-/** Reads what `factToText` wrote. Throws SyntaxError for anything else that is no JSON. */
+/** Reads the output of `factToText`. Throws SyntaxError for invalid JSON. */
 export function factFromText(text: string): Fact {
   return JSON.parse(text, (_, value: unknown) => {
     if (typeof value !== "object" || value === null) return value;

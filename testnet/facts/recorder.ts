@@ -1,5 +1,5 @@
-/** Makes a real validator tell what it does, in the words of the simulator (`simulator/trace/facts.ts`), so that the simulator's checkers can judge it. It
- *  stands around the parts of the machine and changes nothing: what goes in, what is on disk, and each effect at the moment it is performed. */
+/** Records what a real validator does as the simulator's facts (`simulator/trace/facts.ts`), so that the simulator's checkers can check
+ *  it. It wraps the machine's parts without changing them, and records inputs, durable writes, and each effect when it is performed. */
 
 import { dirname } from "node:path";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -22,13 +22,13 @@ import { openUnderWay, readInterrupted, type UnderWay } from "./under_way.ts";
 import { createWatches, type Watch, type Watches } from "./watches.ts";
 
 export interface RecorderOptions {
-  /** Of this validator's facts alone. */
+  /** The directory for this validator's facts. */
   readonly directory: string;
   readonly validator: number;
   readonly watches: readonly Watch[];
 }
 
-/** The same parts, watched. `reached`: tells the testnet that a fault's trigger is reached, and resolves when it has acted. */
+/** Wraps the parts with recording. `reached` notifies the testnet of a fault's trigger, and resolves once the testnet has acted. */
 export function withFacts(
   parts: Partial<ReplaceableParts>,
   { directory, validator, watches: watched }: RecorderOptions,
@@ -70,7 +70,7 @@ export function withFacts(
     wrapPerform(given) {
       const perform = wrapPerform?.(given) ?? given;
       return (effect) => {
-        // What others do with a signature comes after it, by everybody's clock.
+        // Takes the time first, so that whatever peers do with a signature has a later timestamp.
         const atUs = nowUs();
         const signed = perform(effect);
         const fact = factOf(effect, signed, { atUs, validator }, nodes);
@@ -84,7 +84,7 @@ export function withFacts(
 /** Facts name nodes by their index in the scenario. Without a roster that is the link number. */
 interface Nodes {
   ofKey(ed25519PublicKey: string): number;
-  /** This node itself where the number has just been given up: nobody is to be blamed for it. */
+  /** Returns this node's own index if the link number was just released, so that nobody is blamed. */
   ofLink(link: ValidatorIndex): ValidatorIndex;
 }
 
@@ -144,7 +144,7 @@ function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machin
   return { ...machine, replica: watched };
 }
 
-/** Messages that say what somebody has signed. Undefined: another input. */
+/** The signed message in an input. Undefined for other inputs. */
 function messageOf(input: ReplicaInput): WireMessage | undefined {
   switch (input.type) {
     case "vote":
@@ -162,11 +162,11 @@ function messageOf(input: ReplicaInput): WireMessage | undefined {
   }
 }
 
-/** Who passed something on counts as the validator itself: nobody is to be blamed for it. */
+/** A message that was only relayed is attributed to this validator itself, so that nobody is blamed for it. */
 const senderOf = (from: PeerKey | Extract<ReplicaInput, { type: "vote" }>["from"], self: number, nodes: Nodes): number =>
   typeof from === "object" && from.type === "validator" ? nodes.ofLink(from.validator) : self;
 
-/** Undefined for effects that no checker asks for. */
+/** Undefined for effects that no checker needs. */
 function factOf(
   effect: DriverEffect,
   signed: ReplicaInput | undefined,
@@ -180,7 +180,7 @@ function factOf(
     case "signProposal":
       return signed?.type === "signedProposal" ? { type: "signedProposal", ...by, proposal: signed.proposal } : undefined;
     case "sendDirect": {
-      // What it says counts, and not who gets it.
+      // Only the message matters, not its recipients.
       const { message } = effect;
       const to = effect.to === undefined ? validator : nodes.ofLink(effect.to);
       return { type: "sent", atUs, from: validator, to, kind: kindOf(message), view: viewOf(message), nth: 0, message, delaysUs: [] };

@@ -11,7 +11,7 @@ export interface Roster {
   readonly self: number;
   /** Ed25519 public keys, by node. */
   readonly keys: readonly string[];
-  /** Has to be called before any other node hears from this peer id. */
+  /** Call before this peer id sends anything to another node. */
   announce(peer: PeerKey): void;
   /** Undefined for a builder or a guest. */
   nodeOf(peer: PeerKey): number | undefined;

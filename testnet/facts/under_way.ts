@@ -1,4 +1,5 @@
-/** The durable write that is under way. When a process is killed meanwhile, the next one finds out here what of it is on the disk, and tells that. */
+/** Tracks the durable write in progress. If the process is killed during it, the next process finds out how much reached the disk, and
+ *  records that. */
 
 import { existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +20,7 @@ export function openUnderWay(directory: string): UnderWay {
   const file = openSync(join(directory, FILE), "w", 0o600);
   return {
     begin(line) {
-      // As bytes: Deno takes no position for a string.
+      // Writes bytes, because Deno takes no position for a string.
       const bytes = new TextEncoder().encode(line);
       writeSync(file, bytes, 0, bytes.length, 0);
     },
@@ -27,7 +28,7 @@ export function openUnderWay(directory: string): UnderWay {
   };
 }
 
-/** What the process before this one was writing when it ended, as far as the store has it. Undefined: nothing, or it has told of it. */
+/** The previous process's interrupted write, as far as the store has it. Undefined if there was none, or it was recorded already. */
 export function readInterrupted(directory: string, store: Store): Durable | undefined {
   const path = join(directory, FILE);
   const line = existsSync(path) ? readFileSync(path, "utf8") : "";
@@ -37,10 +38,10 @@ export function readInterrupted(directory: string, store: Store): Durable | unde
   return fact?.type === "saved" ? remainsOf(fact.durable, store) : undefined;
 }
 
-/** The same write has another time when it is done. */
+/** The fact of a finished write has another timestamp. */
 const withoutTime = (line: string): string => line.slice(line.indexOf('"validator"'));
 
-/** Undefined: the process ended before it had written the line, and so before its store wrote anything. */
+/** Undefined if the process ended before it finished the line, and so before its store wrote anything. */
 function parse(line: string): Fact | undefined {
   try {
     return factFromText(line);

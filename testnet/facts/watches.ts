@@ -1,23 +1,24 @@
-/** What a validator looks out for: triggers of a scenario. It tells the testnet when one is reached, and at a durable write it stands still until the testnet
- *  has acted: so a kill comes exactly between record and signature. */
+/** Watches a validator for a scenario's triggers and notifies the testnet of them. At a durable write the validator waits until the
+ *  testnet has acted, so that a kill falls exactly between the record and the signature. */
 
 import type { Trigger } from "../../simulator/scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, type Saving, timesOf } from "../../simulator/scenario/triggers.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 
 export interface Watch {
-  /** Of the fault that waits for it. */
+  /** The index of the fault that waits for this trigger. */
   readonly fault: number;
   readonly when: Trigger;
 }
 
 export interface Watches {
   onFact(fact: Fact): void;
-  /** Resolves when the validator may go on. */
+  /** Resolves when the validator may continue. */
   onSaving(saving: Saving): Promise<void>;
 }
 
-/** `reached` resolves when the testnet has acted; false: the drill has not begun, and the count begins anew. Counts from the start of the process. */
+/** `reached` resolves once the testnet has acted. False means that the chaos run has not begun, and restarts the count. Counting begins
+ *  with the process. */
 export function createWatches(watches: readonly Watch[], reached: (fault: number) => Promise<boolean>): Watches {
   const open = new Map<number, { readonly when: Trigger; left: number }>();
   const begin = ({ fault, when }: Watch): void => void open.set(fault, { when, left: timesOf(when) });

@@ -17,8 +17,8 @@ import { createFaultPort, type FaultPort } from "./port.ts";
 
 export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
 
-/** Stands in place of `open`, which it uses. Full nodes and builders have no index that a fault could name: theirs stays whole.
- *  With a roster faults name its nodes, whether they are validators now or not. */
+/** Wraps `open` with fault injection. Links with full nodes and builders are unaffected, since no fault can name them. With a roster,
+ *  faults name its nodes, whether or not they are validators now. */
 export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster): OpenNetwork {
   return async (options) => {
     if (!options.isLocalCluster) {
@@ -70,7 +70,7 @@ export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster):
   };
 }
 
-/** What came from a peer, on its way through the port. */
+/** Passes a received message through the fault port. */
 type Receive = (sender: Exclude<Sender, { readonly type: "self" }>, message: WireMessage, arrive: () => void) => void;
 
 function faultyHandlers(handlers: NetworkHandlers, from: Receive): NetworkHandlers {
@@ -82,7 +82,7 @@ function faultyHandlers(handlers: NetworkHandlers, from: Receive): NetworkHandle
     },
     async onGossipedTransactions(sender, transactions) {
       if (sender.type === "self") return handlers.onGossipedTransactions(sender, transactions);
-      // Whoever waits for our judgement gets none in time, as if they had been lost: what arrives late is not passed on by us.
+      // Delayed transactions count as lost for gossip validation, so we do not forward them.
       let judged: Promise<boolean> | undefined;
       from(sender, { type: "transactions", transactions }, () => {
         judged = handlers.onGossipedTransactions(sender, transactions);
@@ -93,7 +93,7 @@ function faultyHandlers(handlers: NetworkHandlers, from: Receive): NetworkHandle
   };
 }
 
-/** The same network, but for requests: they and their answers pass the port, and what is lost there ends at the deadline. */
+/** Passes requests and their responses through the fault port too. A lost one fails at its deadline. */
 function faultyRequests(
   network: Network,
   {

@@ -1,4 +1,4 @@
-/** The parts of a validator that can be told to fail, each in place of the production part that it uses. */
+/** Wraps the production parts of a validator with versions that accept injected faults. */
 
 import { basename } from "node:path";
 import process from "node:process";
@@ -13,7 +13,7 @@ import type { FaultFeed } from "./in_force.ts";
 
 export interface FaultyPartsOptions {
   readonly feed: FaultFeed;
-  /** The validator's own, named as `network_files.ts` names it. */
+  /** The validator's directory, named as in `network_files.ts`. */
   readonly directory: string;
   readonly conspire: Conspire;
 }
@@ -29,10 +29,10 @@ export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOpti
   };
 }
 
-/** Lines in a second; a Byzantine validator that acts on every message would fill the disk. */
+/** The limit on log lines per second. A Byzantine validator that acts on every message would fill the disk. */
 const LINES_MAX = 10;
 
-/** Writes to the validator's log, as its own lines are. */
+/** Writes to the validator's log, in the logger's format. */
 function createTeller(name: string): (detail: string) => void {
   let second = 0;
   let lines = 0;

@@ -1,4 +1,4 @@
-/** All that a live testnet does to its validators at a time, as each of them is told: faults of links, and faults inside one validator's process. */
+/** The active faults of a live testnet, as they are sent to each validator: link faults, and faults inside one validator's process. */
 
 import type { ByzantineRole, FaultAction } from "../../simulator/scenario/manifest.ts";
 import type { ActiveFault, LinkFault } from "./port.ts";
@@ -7,16 +7,16 @@ export type RoleFault = { readonly type: "byzantine" } & ByzantineRole;
 
 export type InsideFault = RoleFault | Extract<FaultAction, { readonly type: (typeof PROCESS_FAULTS)[number] }>;
 
-/** Faults of scenario files that a validator brings about in its own process. */
+/** The faults of scenario files that a validator injects into its own process. */
 export const PROCESS_FAULTS = ["clockSkew", "slowDisk", "diskFull"] as const satisfies readonly FaultAction["type"][];
 
 export interface FaultInForce {
-  /** Tells one from another, and seeds its chances. */
+  /** Identifies the fault and seeds its random decisions. */
   readonly id: number;
   readonly action: LinkFault | InsideFault;
 }
 
-/** How a validator learns what is in force. */
+/** A validator's subscription to the active faults. */
 export interface FaultFeed {
   /** Calls `onFaults` at once, and whenever something changes. */
   follow(onFaults: (faults: readonly FaultInForce[]) => void): void;

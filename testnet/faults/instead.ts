@@ -1,4 +1,4 @@
-/** The same object, with some of its members replaced. Not a copy: members may be private, or change. */
+/** Overrides some members of an object. It makes no copy, since members may be private or may change. */
 export function withInstead<Whole extends object>(whole: Whole, instead: Partial<Whole>): Whole {
   return new Proxy(whole, {
     get(target, name) {

@@ -7,11 +7,11 @@ import { createSimulatedNetwork, type NetworkAction } from "../../simulator/clus
 import { kindOf, sizeOf, viewOf } from "../../simulator/cluster/wire.ts";
 import type { WireMessage } from "../../simulator/trace/facts.ts";
 
-/** Faults of links as scenarios name them, but for single messages, which only a replayed run can name. */
+/** The link faults of scenarios, except those on single messages, which only a replayed run can name. */
 export type LinkFault = Exclude<NetworkAction, { readonly type: "message" }>;
 
 export interface ActiveFault {
-  /** Tells one from another, and seeds its chances. */
+  /** Identifies the fault and seeds its random decisions. */
   readonly id: number;
   readonly action: LinkFault;
 }
@@ -22,11 +22,11 @@ export interface Way {
 }
 
 export interface FaultPort {
-  /** From now on exactly these faults are in force. */
+  /** Replaces the set of active faults. */
   set(faults: readonly ActiveFault[]): void;
   /** Calls `arrive` for each copy of the message that arrives: now, later, or never. */
   carry(way: Way, message: WireMessage, arrive: () => void): void;
-  /** False while a partition, a cut or a stall closes this way. */
+  /** False while a partition, a cut or a stall blocks this direction. */
   isOpen(way: Way): boolean;
   /** Nothing arrives afterwards. */
   stop(): void;
@@ -41,7 +41,7 @@ export function createFaultPort(options: {
   readonly seed: number;
   readonly nowMs: () => number;
   readonly after: (ms: number, act: () => void) => void;
-  /** This node and the other one hear each other again. */
+  /** Called when this node and the other can reach each other again. */
   readonly onOpen: (other: number) => void;
 }): FaultPort {
   const { self, count, seed, nowMs, after } = options;

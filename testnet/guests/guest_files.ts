@@ -13,12 +13,12 @@ import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { chooseFreePorts } from "../ports.ts";
 
 export interface GuestPlan {
-  /** Of the network, which has `validators`. */
+  /** The directory of the network, which has `validators` validators. */
   readonly directory: string;
   readonly validators: number;
-  /** Its folder there. */
+  /** The name of the guest's folder in it. */
   readonly name: string;
-  /** The validator whose key it has; undefined: a full node. */
+  /** The validator whose key it uses. Undefined for a full node. */
   readonly twinOf: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Processes that join a running testnet beside its validators. They end with it, and whatever becomes of them does not end it. */
+/** Processes that join a running testnet beside its validators. They end with it, and their failure does not end it. */
 
 import { join } from "node:path";
 import process from "node:process";
@@ -16,15 +16,15 @@ export interface GuestRow {
   /** f0, f1, …: full nodes. t0, t1, …: a second process with a validator's key. */
   readonly guest: string;
   readonly state: "up" | "ended";
-  /** Null while it does not answer. */
+  /** Null while the process does not respond. */
   readonly finalHeight: number | null;
   readonly rpc: string | null;
 }
 
 export interface Guests {
-  /** Resolves when it serves. Throws CommandFailure where it does not come to that. */
+  /** Resolves when the node serves. Throws CommandFailure if it fails to start. */
   addFullNode(): Promise<GuestRow>;
-  /** A second process with the key of this validator. Resolves with how it ended; undefined: it is still there after a while. */
+  /** Starts a second process with this validator's key. Resolves with how it exited, or undefined if it still runs after a while. */
   addTwin(validator: number): Promise<TwinEnd | undefined>;
   look(): Promise<readonly GuestRow[]>;
   stop(): Promise<void>;

@@ -1,4 +1,4 @@
-/** The connections of a live testnet, and what can be done to them: a relay on a thread of its own, and the faults that are in force there. */
+/** Injects TCP-level faults into a live testnet, through a relay on its own thread, and tracks the active ones. */
 
 import { Worker } from "node:worker_threads";
 import type { ConnectionCommand } from "../control/commands.ts";
@@ -9,13 +9,13 @@ import type { RelayOrder, RelayResponse } from "./relay_worker.ts";
 export interface Connections {
   /** The port where `from` reaches `to`, which listens on `port` itself. */
   route(pair: Pair, port: number): Promise<number>;
-  /** What came of it, for people. */
+  /** Returns a description of the effect. */
   perform(command: ConnectionCommand): string;
-  /** Nothing stands still any more. Returns what did. */
+  /** Thaws all frozen connections and returns their labels. */
   heal(): readonly string[];
-  /** What stands still, as faults that last. */
+  /** The active freezes. */
   readonly all: readonly { readonly label: string; readonly sinceMs: number }[];
-  /** The same, as what it means for messages. */
+  /** The same freezes as link faults. */
   readonly stalls: readonly ActiveFault[];
   isOpen(from: number, to: number): boolean;
   close(): void;

@@ -1,5 +1,5 @@
-/** Connections between validators, led through loopback ports of our own: each validator dials each other one at a port that is theirs alone. So a
- *  connection can be reset, lost by one end alone, or stand still, which no fault at the message port can do: there, connections stay whole. */
+/** Relays the connections between validators through loopback ports, one for each dialer and target. So a connection can be reset, left
+ *  half-open or frozen, which faults at the message port cannot do. */
 
 import { createServer, type Server, Socket } from "node:net";
 
@@ -10,19 +10,19 @@ export interface Pair {
 }
 
 export interface Relay {
-  /** The port where `from` reaches `to`, which listens on `port` itself. Asked again, it leads to the new port. */
+  /** The port where `from` reaches `to`, which itself listens on `port`. A later call redirects it to the new port. */
   route(pair: Pair, port: number): Promise<number>;
-  /** Every connection between the two ends at once, and both hear of it, whoever had dialed. */
+  /** Resets every connection between the two, whoever dialed. Both ends notice. */
   reset(pair: Pair): void;
-  /** Every connection between the two ends for `from`, and `to` does not hear of it: whatever it sends is lost. */
+  /** Ends every connection between the two for `from` only. `to` does not notice, and whatever it sends is lost. */
   halfOpen(pair: Pair): void;
-  /** From now on nothing flows from the first to the second of these pairs alone; their connections stay. */
+  /** Stalls traffic from the first to the second of exactly these pairs. Their connections stay open. */
   stall(pairs: readonly Pair[]): void;
   close(): void;
 }
 
 interface Connection extends Pair {
-  /** The end of whoever dialed, and the other one. */
+  /** The dialer's socket, and the target's. */
   readonly near: Socket;
   readonly far: Socket;
   isOrphan: boolean;
@@ -124,7 +124,7 @@ export function createRelay(): Relay {
 
 const keyOf = ({ from, to }: Pair): string => `${from}>${to}`;
 
-/** `isReset`: the peer hears of a broken connection, not of an orderly end. */
+/** With `isReset` the peer sees a reset rather than an orderly close. */
 function end(socket: Socket, isReset: boolean): void {
   if (isReset) socket.resetAndDestroy();
   else socket.destroy();

@@ -1,4 +1,4 @@
-/** Runs the relay on a thread of its own: whatever keeps the testnet's process busy does not hold up its validators' connections. */
+/** Runs the relay on its own thread, so that a busy testnet process does not delay the validators' connections. */
 
 import { parentPort } from "node:worker_threads";
 import { createRelay, type Pair } from "./relay.ts";
@@ -8,7 +8,7 @@ export type RelayOrder =
   | { readonly type: "reset" | "halfOpen"; readonly pair: Pair }
   | { readonly type: "stall"; readonly pairs: readonly Pair[] };
 
-/** To `route`. */
+/** The response to `route`. */
 export interface RelayResponse {
   readonly id: number;
   readonly port: number;

@@ -100,7 +100,7 @@ export function whyNeeded(going: string, { seats, members }: Members): string | 
 export function whyRotationIsVain({ seats, own }: Members): string | undefined {
   if (seats.some(({ key, store }) => key === own?.key && store === own.store))
     return (
-      "the validator already names this store, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
+      "the validator names this store already, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
       "give it a store of its own: `sealstone store restore`, or an empty data directory; then rotate again"
     );
   return seats.length < ACTIVE_VALIDATORS_MIN

@@ -40,7 +40,7 @@ t.test("statusOf: faults leave no quorum, said at once and with the groups", asy
   const side = (validator: number): number => Math.floor(validator / 2);
   const status = look({ isOpen: (from, to) => side(from) === side(to), faults: [{ label: "partition 0,1/2,3", sinceMs: 0 }] });
   t.match(status, { isFinal: false, canDecide: false });
-  t.equal(status.why, "a quorum is 3 of 4 validators, but the faults leave nobody who hears more than 2: {0, 1} {2, 3}");
+  t.equal(status.why, "a quorum is 3 of 4 validators, but the faults leave nobody connected to more than 2: {0, 1} {2, 3}");
   t.match(describeStatus(status), /NOTHING BECOMES FINAL[\s\S]*partition 0,1\/2,3, for 1\.0 s/);
 });
 

@@ -1,4 +1,4 @@
-/** All kinds of faults that real processes know. */
+/** All kinds of faults that real processes support. */
 
 import type { FaultType } from "../../../simulator/scenario/manifest.ts";
 import { brokenKind, freezeKind } from "./connections.ts";
@@ -30,5 +30,5 @@ const KINDS: { readonly [Type in FaultType]?: FaultKind<ActionOf<Type>> } = {
   rollback: rollbackKind,
 };
 
-/** Undefined: real processes do not know such a fault. */
+/** Undefined if real processes do not support this fault. */
 export const kindOf = (type: FaultType): FaultKind | undefined => KINDS[type] as FaultKind | undefined;

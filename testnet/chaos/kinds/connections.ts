@@ -1,9 +1,9 @@
-/** Faults of the connections below the messages. */
+/** Faults at the TCP level. */
 
 import type { ConnectionCommand } from "../../control/commands.ts";
 import type { ActionOf, FaultKind } from "./kind.ts";
 
-/** Over at once. */
+/** These faults have no duration. */
 export const brokenKind: FaultKind<ActionOf<"reset" | "halfOpen">> = {
   lastsMs: 0,
   plan: ({ type, from, to }, { label }) => ({ begin: [{ type: "connections", act: type, label, ways: [{ from, to }] }], end: [] }),
@@ -18,5 +18,5 @@ export const freezeKind: FaultKind<ActionOf<"freeze">> = {
   },
 };
 
-/** These need connections that are led through a relay. */
+/** These faults need connections that go through the relay. */
 export const CONNECTION_FAULTS = ["reset", "halfOpen", "freeze"] as const;

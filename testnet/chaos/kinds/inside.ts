@@ -1,4 +1,4 @@
-/** Faults that a validator brings about in its own process: its clock, and a disk that is slow or full. */
+/** Faults that a validator injects into its own process: clock skew, and a slow or full disk. */
 
 import type { PROCESS_FAULTS } from "../../faults/in_force.ts";
 import type { ActionOf, FaultKind } from "./kind.ts";

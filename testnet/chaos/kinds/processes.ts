@@ -10,7 +10,7 @@ const act = (name: ProcessAct, validator: number): readonly LiveCommand[] => [{ 
 export const crashKind: FaultKind<ActionOf<"crash">> = {
   takesProcess: true,
   plan({ validator, unsynced }, { when }) {
-    // Just before and just after a write none is under way that could be lost.
+    // Just before and just after a write, no write is in progress that could be lost.
     if (unsynced === "lost" && when.on !== "save")
       return "a process that is killed loses no writes, since the system has them; write unsynced: kept, or torn";
     return {

@@ -9,13 +9,13 @@ const MOMENT = { takesProcess: true, lastsMs: RESTART_AFTER_MS } as const;
 
 const act = (name: ProcessAct, validator: number): LiveCommand => ({ type: "process", act: name, validator });
 
-/** Killed, and its store is no longer what it was. */
+/** Kills the validator and damages its store. */
 export const killedWith = (validator: number, damage: StoreDamage): readonly LiveCommand[] => [
   act("kill", validator),
   { type: "damage", validator, damage },
 ];
 
-/** It must see by itself that it must not start. */
+/** The validator must detect the damage and refuse to start. */
 const refusal = (validator: number): readonly LiveCommand[] => [{ type: "process", act: "restart", validator, mustRefuse: true }];
 
 export const wipeKind: FaultKind<ActionOf<"wipe">> = {
@@ -31,7 +31,7 @@ export const damageKind: FaultKind<ActionOf<"bitFlip" | "truncate">> = {
 export const rollbackKind: FaultKind<ActionOf<"rollback">> = {
   ...MOMENT,
   plan({ type, validator, saves, hidesCounter = false }) {
-    // With its counter as old as itself nothing shows: the others have to tell.
+    // If the counter is rolled back with the store, the validator cannot detect that by itself, and must learn it from its peers.
     const end = hidesCounter ? [act("restart", validator)] : refusal(validator);
     return { begin: killedWith(validator, { type, saves, hidesCounter }), end };
   },

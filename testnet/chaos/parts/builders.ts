@@ -1,11 +1,11 @@
-/** Builders beside the validators: the shipped one, or one that bids what it does not hold. */
+/** Builders beside the validators: the standard one, or one that bids with transactions that it does not have. */
 
 import { DEFAULT_BUILDER } from "../../../simulator/scenario/defaults.ts";
 import type { BuilderStrategyName, FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
 const STRATEGIES: readonly BuilderStrategyName[] = ["plain", "aggressive", "unheldTails"];
-/** Those of a whole process. */
+/** The faults that act on a whole process. */
 const FAULTS: readonly FaultAction["type"][] = ["crash", "upgrade", "pause"];
 
 export const buildersPart: ScenarioPart = {
@@ -23,7 +23,7 @@ export const buildersPart: ScenarioPart = {
   },
 };
 
-/** Links with builders have no port for faults. */
+/** Faults cannot be injected into links with builders. */
 function faultObstacles({ weights, builders, faults }: Scenario): readonly string[] {
   if (builders === undefined) return [];
   const isBuilder = (node: number): boolean => node >= weights.length;

@@ -5,7 +5,7 @@ import { typedName } from "../../byzantine/names.ts";
 import type { FaultCommand } from "../../control/commands.ts";
 import type { ScenarioPart } from "./part.ts";
 
-/** These cheat while the sealing key is made, which real validators begin before they can be told anything. */
+/** These strategies cheat in the distributed key generation, which real validators begin before they can receive a command. */
 const TOO_LATE: readonly StrategyName[] = ["keygenCheating", "absentCheating"];
 
 export const byzantinePart: ScenarioPart = {

@@ -1,4 +1,4 @@
-/** Connections that the scenario breaks are led through a relay. */
+/** Routes connections through the relay if the scenario breaks them. */
 
 import type { FaultType } from "../../../simulator/scenario/manifest.ts";
 import { CONNECTION_FAULTS } from "../kinds/connections.ts";

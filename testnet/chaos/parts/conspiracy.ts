@@ -1,5 +1,5 @@
-/** Where Byzantine validators are to break agreement, what separates the honest from the start is there before any of them runs: who has once heard both
- *  sides knows the Byzantine validators, and their connections are slowed down. */
+/** If Byzantine validators are to break agreement, the faults that separate the honest ones must be active before any of them starts. A
+ *  validator that has once received both sides' messages detects the Byzantine ones and throttles their connections. */
 
 import { faultText } from "../../../simulator/scenario/describe.ts";
 import { kindOf } from "../kinds/all.ts";
@@ -12,7 +12,7 @@ export const conspiracyPart: ScenarioPart = {
     return faults.flatMap((fault, index) => {
       const { when, action } = fault;
       if (when.on !== "time" || when.atMs > 0) return [];
-      // The same slot as the fault will have: it takes its own place.
+      // Uses the slot that the scheduled fault will have, so that the fault replaces this one.
       const acts = kindOf(action.type)?.plan(action, { slot: `faults[${index}]`, label: faultText(fault), when });
       return typeof acts === "object" ? acts.begin.filter((command) => command.type === "fault") : [];
     });

@@ -1,5 +1,5 @@
-/** Validators whose disk will be full get a small one of their own, where the machine allows it. It does not outlive their process, and holds the blocks
- *  of a short run only; others are told that there is no room. */
+/** Gives a small disk to each validator whose disk is to fill up, if the machine allows it. That disk ends with the process and holds
+ *  only a short run's blocks. Other validators get a simulated "no space" error. */
 
 import { kindOf } from "../kinds/all.ts";
 import type { ScenarioPart } from "./part.ts";

@@ -1,4 +1,4 @@
-/** Validators that start late. Time counts from the first final block, so the others have to reach that without them. */
+/** Validators that start late. The clock starts at the first final block, so the others must reach that without them. */
 
 import { isQuorumOf } from "../../../simulator/checks/quorum.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";

@@ -1,4 +1,4 @@
-/** Validators that no fault lets go of: they need not be level with the others in the end. */
+/** Exempts validators under a permanent fault from having to catch up at the end. */
 
 import { lastingHonest } from "../../../simulator/scenario/check.ts";
 import type { ScenarioPart } from "./part.ts";

@@ -2,7 +2,7 @@
 
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
-/** As for the other clients. */
+/** The same limit as for the other clients. */
 const PER_SECOND_MAX = 500;
 
 export const modulesPart: ScenarioPart = {

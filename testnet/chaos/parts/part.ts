@@ -7,11 +7,11 @@ import type { ChaosRun } from "../../control/live_testnet.ts";
 export interface ScenarioPart {
   /** What cannot be done, one line each, as `path: why`. */
   obstacles(scenario: Scenario): readonly string[];
-  /** What the testnet has to be told before it starts; asked only when there are no obstacles. */
+  /** The testnet's settings for this part. Called only if there are no obstacles. */
   drill?(scenario: Scenario): Partial<ChaosRun>;
-  /** Faults in force from the start to the end of the run; asked only when there are no obstacles. */
+  /** Faults that are active for the whole run. Called only if there are no obstacles. */
   setup?(scenario: Scenario): readonly FaultCommand[];
 }
 
-/** The text where the condition holds. */
+/** Returns the text as an obstacle if the condition holds. */
 export const obstacleIf = (isThere: boolean, text: string): readonly string[] => (isThere ? [text] : []);

@@ -1,4 +1,4 @@
-/** Of the protocol, what genesis says. The rest of it describes simulated nodes. */
+/** Only the protocol settings that genesis holds apply. The others describe simulated nodes. */
 
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { Protocol } from "../../../simulator/scenario/manifest.ts";

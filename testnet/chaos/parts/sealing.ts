@@ -1,4 +1,4 @@
-/** Sealed transactions. Genesis has the window of the key generation; the rest of it describes simulated nodes. */
+/** Sealed transactions. Genesis holds the window of the key generation; the other settings describe simulated nodes. */
 
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";

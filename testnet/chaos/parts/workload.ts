@@ -1,8 +1,8 @@
-/** Clients and what they send: the simulator's own, whatever their mix. */
+/** The workload: the simulator's clients, with any mix of transactions. */
 
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
-/** Each transaction is a request of its own, made and followed by the process that also keeps the testnet. */
+/** Each transaction is a separate request, sent and followed by the process that also hosts the testnet. */
 const PER_SECOND_MAX = 500;
 
 export const workloadPart: ScenarioPart = {

@@ -1,4 +1,4 @@
-/** All drills of processes, in the order of a list. */
+/** All process scenarios, in the order in which they are listed. */
 
 import { fullNodeJoins } from "./full_node_joins.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";

@@ -1,4 +1,4 @@
-/** `add` in a drill. */
+/** A full node joins a running testnet, as with `add`. */
 
 import { CommandFailure } from "../../../node/command/failure.ts";
 import type { ProcessScenario } from "./scenario.ts";

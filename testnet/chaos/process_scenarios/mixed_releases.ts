@@ -1,5 +1,5 @@
-/** Runs a drill of processes of which some are of an older release, and judges what all releases show: everybody agrees, everything submitted is answered,
- *  nobody ended who was not to. What older ones write down of themselves, if they do, is in words of their own. */
+/** Runs a process scenario in which some nodes run an older release. It checks only what all releases expose: agreement, an outcome for
+ *  every transaction, and no unexpected exit. Facts of older releases, if they record any, have another format. */
 
 import { CommandFailure } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
@@ -36,7 +36,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
     drill: { timing: TIMING, late: [], begin: [], seed: 0, ...drill },
     onProgress: (text) => output.live(text),
-    onDown: () => down.abort(new CommandFailure("usage", `${name} was told to end before the verdict`)),
+    onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
     onReached: () => false,
   });
   const signal = AbortSignal.any([options.signal, down.signal]);

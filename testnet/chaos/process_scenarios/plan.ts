@@ -1,4 +1,4 @@
-/** A drill of processes as a scenario without faults: with its clients, and judged by all that its validators do. */
+/** Wraps a process scenario as a scenario without faults, so that it gets the clients and all checkers. */
 
 import { type LoadedChoice, withChosen } from "../../../simulator/modules/choice.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";

@@ -1,28 +1,29 @@
-/** A drill that no scenario file can say, since it is about processes: which there are, and from which code they run. Each has a file here and a line in
- *  `all.ts`. */
+/** A chaos scenario that no scenario file can express, because it is about which processes exist and which code they run. Each has a file
+ *  here and a line in `all.ts`. */
 
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
 
 export interface ProcessScenario {
   readonly name: string;
-  /** What it proves, as a scenario file begins with it. */
+  /** What it demonstrates, like the opening comment of a scenario file. */
   readonly purpose: string;
   readonly validators: number;
   /** Takes a checkout of an older release, `--from DIR`. */
   readonly takesCheckout: boolean;
-  /** What the testnet is told before it starts, and what happens then. */
+  /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
     readonly drill?: Partial<ChaosRun>;
-    /** Throws CommandFailure for what does not hold. */
+    /** Throws CommandFailure on a violation. */
     readonly tell: (stage: Stage) => Promise<void>;
   };
 }
 
 export interface Stage {
-  /** Tells the testnet one command after the other, under a name for people. Returns the last answer. */
+  /** Sends commands to the testnet in order, under one label. Returns the last response. */
   act(label: string, validators: readonly number[], ...commands: readonly object[]): Promise<unknown>;
   status(): Promise<LiveStatus>;
-  /** Until all validators have what was final when this was asked, and something new is. Throws CommandFailure "liveness" where it takes too long. */
+  /** Waits until all validators have the blocks that were final at the call, and a new block is final. Throws CommandFailure "liveness"
+   *  on a timeout. */
   goOn(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** What a drill of processes can do to its testnet, and what becomes of a mistake that it finds. */
+/** The actions of a process scenario on its testnet, and the conversion of its failures into findings. */
 
 import { CommandFailure, type FailureCode, failureOf } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
@@ -11,7 +11,7 @@ import type { Stage } from "./scenario.ts";
 const GO_ON_MS_MAX = 60_000;
 const LOOK_INTERVAL_MS = 200;
 
-/** What did not hold. */
+/** Runs the script and returns its violations. */
 export async function describeScenario(notify: (stage: Stage) => Promise<void>, stage: Stage): Promise<readonly Finding[]> {
   try {
     await notify(stage);

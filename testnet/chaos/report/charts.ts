@@ -7,12 +7,12 @@ export interface Chart {
   readonly title: string;
   readonly unit: string;
   readonly height: number;
-  /** One curve each; undefined breaks it off. */
+  /** One function per curve. Undefined leaves a gap. */
   readonly curves: readonly ((look: Look) => number | undefined)[];
 }
 
 const MIB = 1_048_576;
-/** Before that, memory shows only how a process starts. */
+/** Before this time, memory use shows only the start of a process. */
 const MEMORY_FROM_MS = 60_000;
 
 export function chartsOf({ validators, endMs, looks }: RunRecord): readonly Chart[] {
@@ -53,7 +53,7 @@ interface Point {
   readonly value: number;
 }
 
-/** The stretches over which there is a value. */
+/** The stretches in which the curve has values. */
 function unbroken(looks: readonly Look[], curve: (look: Look) => number | undefined): readonly (readonly Point[])[] {
   const stretches: Point[][] = [[]];
   for (const look of looks) {
@@ -64,7 +64,7 @@ function unbroken(looks: readonly Look[], curve: (look: Look) => number | undefi
   return stretches.filter((points) => points.length > 0);
 }
 
-/** The highest of each pixel, so that the page of a long run stays small and hides no peak. */
+/** Keeps the highest value of each pixel, so that a long run's page stays small and hides no peak. */
 function thinned(
   points: readonly Point[],
   { x, y }: { readonly x: TimeScale; readonly y: (value: number) => number },

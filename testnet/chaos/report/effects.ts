@@ -1,11 +1,11 @@
-/** What each fault did to the chain: how long nothing became final while it lasted, and how soon something did when it was over. */
+/** The effect of each fault on the chain: the longest stall while it lasted, and the time to recover after it. */
 
 import type { Look, RecordedFault } from "./record.ts";
 
 export interface Effect {
-  /** The longest time without a new final block while the fault was in force. */
+  /** The longest time without a new final block while the fault was active. */
   readonly stillMs: number;
-  /** From its end to the next new final block. "never": there was none; "covered": another fault was in force by then. */
+  /** The time from the fault's end to the next new final block. "never": none came. "covered": another fault was active by then. */
   readonly recovery: number | "never" | "covered";
 }
 
@@ -23,7 +23,7 @@ export function effectOf(
   return { stillMs, recovery: next === undefined ? "never" : next - fault.toMs };
 }
 
-/** When a new height was seen. */
+/** The times at which a new height was seen. */
 export function gainsOf(looks: readonly Look[]): readonly number[] {
   return looks.flatMap(({ atMs, finalHeight }, index) => (finalHeight > (looks[index - 1]?.finalHeight ?? finalHeight) ? [atMs] : []));
 }

@@ -8,11 +8,11 @@ import type { RecordedFault } from "./record.ts";
 export type FaultWords = Pick<RecordedFault, "label" | "text" | "validators">;
 
 export interface FaultLog {
-  /** `key`: by which the end is known; one that is in force already begins once more. */
+  /** `key` identifies the fault when it ends. A fault that is already active begins again. */
   begin(key: string, words: FaultWords, atMs: number): void;
   end(key: string, atMs: number): void;
   readonly inForce: readonly FaultWords[];
-  /** What is still in force lasts until `endMs`. */
+  /** Faults that are still active end at `endMs`. */
   all(endMs: number): readonly RecordedFault[];
 }
 

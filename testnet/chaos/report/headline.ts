@@ -5,7 +5,7 @@ import { whatBroke } from "./invariants.ts";
 import { laneParts } from "./lanes.ts";
 import type { RecordedViolation, RunRecord } from "./record.ts";
 
-/** Goes on after a colon, without a full stop. Where the invariant alone does not say it, the end of the run does. */
+/** The text follows a colon and has no full stop. If the invariant alone is too vague, the end of the run supplies the detail. */
 export function headlineOf({ invariant, atMs }: RecordedViolation, run: RunRecord): string {
   if (run.expect === "break" && atMs === undefined) return "agreement had to break, and nobody noticed that it did";
   const text = (invariant === "progress" && atMs === undefined ? lackOfProgress(run) : undefined) ?? whatBroke(invariant);

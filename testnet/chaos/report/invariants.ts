@@ -18,7 +18,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     broken: "Validators come to different states after the same block",
   },
   progress: {
-    holds: "While enough validators run and hear each other, new blocks become final; after the last fault everybody catches up.",
+    holds: "While a quorum runs and is connected, new blocks become final; after the last fault everybody catches up.",
     broken: "Blocks became final too late, or not everywhere",
   },
   noProgressWhenCut: {
@@ -29,7 +29,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "Every submitted transaction becomes final or is refused.",
     broken: "Transactions were accepted and never became final",
   },
-  noCrash: { holds: "No validator ends that was not told to.", broken: "A validator ended by itself" },
+  noCrash: { holds: "No validator exits unexpectedly.", broken: "A validator ended by itself" },
   ancestry: { holds: "Every final block stands on the final block below it.", broken: "A final block does not stand on the one below it" },
   oneCertificate: {
     holds: "Only one block of a view gets a certificate, and a genuine one.",
@@ -49,8 +49,8 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     broken: "A signature left before its record was on disk",
   },
   heardFirst: {
-    holds: "After a start a validator hears from others before it signs.",
-    broken: "A validator signed before it had heard from others",
+    holds: "After a start, a validator completes its double-sign check before it signs.",
+    broken: "A validator signed before its double-sign check had ended",
   },
   noHonestAccused: { holds: "Nobody is accused of what it did not do.", broken: "An honest validator was accused" },
   attribution: { holds: "When agreement breaks, the guilty are named.", broken: "Agreement broke, and the guilty are not named" },
@@ -71,8 +71,8 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   bids: { holds: "Only a builder's valid bid gets into a block.", broken: "A block stands on an invalid bid" },
   bonds: { holds: "Builders pay what they promised.", broken: "A builder did not pay what it promised" },
   allJudged: {
-    holds: "All that the validators did was judged.",
-    broken: "Only a part of the run was judged, since validators did more than could be read",
+    holds: "Everything that the validators did was checked.",
+    broken: "Only a part of the run was checked, since validators did more than could be read",
   },
   bounds: { holds: "No queue, pool or store grows beyond its bound.", broken: "Something grew beyond its bound" },
 };
@@ -82,10 +82,10 @@ export const whatHolds = (invariant: string): string => WORDS[invariant]?.holds 
 /** Without a full stop, like every headline. */
 export const whatBroke = (invariant: string): string => WORDS[invariant]?.broken ?? `The invariant “${invariant}” does not hold`;
 
-/** Judged by what validators of any release show. */
+/** The invariants that can be checked on validators of any release. */
 export const SHOWN_INVARIANTS: readonly string[] = ["agreement", "stateRoots", "progress", "everyTransactionAnswered", "noCrash"];
 
-/** Judged on every scenario that real processes run. */
+/** The invariants of every scenario on real processes. */
 export const PROCESS_INVARIANTS: readonly string[] = [
   ...SHOWN_INVARIANTS,
   "noProgressWhenCut",
@@ -103,15 +103,15 @@ export const PROCESS_INVARIANTS: readonly string[] = [
   "allJudged",
 ];
 
-/** Judged on every drill of processes of this release. */
+/** The invariants of every process scenario that runs only this release. */
 export const PROCESS_SCENARIO_INVARIANTS: readonly string[] = [...PROCESS_INVARIANTS, "outcomes", "conservation", "executedOnce"];
 
-/** Where agreement has to break, nothing that follows from it is asked for. */
+/** If agreement is expected to break, the invariants that depend on it are not checked. */
 export const BREAK_INVARIANTS: readonly string[] = ["agreement", ...NEVER_EVEN_IN_A_BREAK];
 export const BREAK_SEEN =
   "Two different blocks were final at one height, as it must come with so many who misbehave, and the checkers saw it.";
 
-/** The last ones are what only the clients and builders of a scenario show. */
+/** The last invariants apply only to scenarios with the matching clients or builders. */
 export const invariantsOf = ({
   sealing,
   builders,

@@ -1,12 +1,12 @@
-/** How each validator fared over time: one lane each, coloured by what it did. */
+/** Draws one lane per validator, coloured by its state over time. */
 
 import { nameOf } from "../../../simulator/report/words.ts";
 import type { ValidatorState } from "../../control/status.ts";
 import type { Look, RecordedFault, RunRecord } from "./record.ts";
 import { box, type TimeScale, words } from "./svg.ts";
 
-/** level: it has what is final. behind: others have more. still: nothing becomes final anywhere. paused, down: its process does nothing, or is not there.
- *  byzantine: it misbehaves, however far it is. */
+/** level: caught up. behind: others have more blocks. still: nothing becomes final anywhere. paused, down: its process is suspended or
+ *  not running. byzantine: it misbehaves, whatever its height. */
 export const LANE_STATES = ["level", "behind", "still", "byzantine", "paused", "down"] as const;
 export type LaneState = (typeof LANE_STATES)[number];
 
@@ -18,7 +18,7 @@ export interface LanePart {
   readonly toMs: number;
 }
 
-/** So old a height is no news: an idle chain has a block each second. */
+/** A height counts as stale after this long, since an idle chain makes a block each second. */
 const LATE_MS = 1_500;
 const LANE_HEIGHT = 20;
 const LANE_STEP = 26;
@@ -65,7 +65,7 @@ function stateOf(
 ): LaneState {
   if (row?.state === "paused" || row?.state === "byzantine") return row.state;
   if (row?.state !== "up") return "down";
-  // A busy one that misses a look is where it was.
+  // A busy validator that misses a poll keeps its previous state.
   if (row.finalHeight === undefined) return last === undefined || last === "down" || last === "paused" ? "behind" : last;
   if (row.finalHeight < height) return "behind";
   return isStill ? "still" : "level";
@@ -82,7 +82,7 @@ const MEANINGS: Readonly<Record<LaneState, string>> = {
 
 export const lanesHeight = (validators: number): number => validators * LANE_STEP;
 
-/** `top`: of the first lane. A fault marks the upper edge of the lanes that it touches. */
+/** `top` is the y coordinate of the first lane. A fault marks the upper edge of the lanes that it affects. */
 export function drawLanes(record: RunRecord, { x, top }: { readonly x: TimeScale; readonly top: number }): string {
   return laneParts(record)
     .map((parts, validator) => {

@@ -1,23 +1,23 @@
-/** How much memory each validator's process takes, and whether it stays that way. */
+/** The memory use of each validator's process, and whether it is stable. */
 
 import type { Look } from "./record.ts";
 
 export interface MemoryUse {
   readonly validator: number;
-  /** Of its last life: the median of the first and of the last looks of it, once it had warmed up. */
+  /** The medians of the first and of the last samples since the process last started, after its warm-up. */
   readonly firstMib: number;
   readonly lastMib: number;
-  /** Of all its lives. */
+  /** The peak over all of its starts. */
   readonly mostMib: number;
 }
 
 const MIB = 1_048_576;
 /** A process loads and compiles code first. */
 const WARM_UP_MS = 30_000;
-/** Of the time of a life, at its beginning and at its end. */
+/** The share of a process's lifetime that is sampled at each end. */
 const PART = 0.2;
 
-/** Validators whose last life was long enough to say anything; none where the driver knows no memory. */
+/** Covers the validators whose last process ran long enough. Empty if the driver does not measure memory. */
 export function memoryOf(looks: readonly Look[]): readonly MemoryUse[] {
   const count = looks[0]?.validators.length ?? 0;
   return Array.from({ length: count }, (_, validator) => validator).flatMap((validator) => {

@@ -1,5 +1,5 @@
-/** Runs of scenarios as one page for people who have never seen this project: the verdict in words, the command that shows it again, a picture, and
- *  what each fault did. TN12 A single HTML file that loads nothing and needs no script; all text from a run is escaped. */
+/** Renders scenario runs as one page for readers who do not know the project: the verdict, the command that repeats the run, a chart, and
+ *  the effect of each fault. TN12: it is a single HTML file that loads nothing and needs no script, and all text from a run is escaped. */
 
 import { readFileSync } from "node:fs";
 import { escapeMarkup } from "../../../simulator/report/escape.ts";
@@ -66,12 +66,12 @@ ${invariantTable(run)}
 }
 
 const PASSED = {
-  pass: "Passed: all that was judged holds.",
+  pass: "Passed: all checked invariants hold.",
   stall: "Passed: nothing became final without a quorum, as it must be.",
   break: "Passed: too many misbehave, so agreement broke, and that was noticed.",
 } as const satisfies Record<NonNullable<RunRecord["expect"]>, string>;
 
-/** A run without its faults proves less than its name says. */
+/** Lists the faults that never began, since the run then proves less than its name says. */
 const missedMarkup = ({ missed = [] }: RunRecord): string =>
   missed.length === 0 ? "" : `<p>${escapeMarkup(`Never happened, so this run says nothing about it: ${missed.join("; ")}.`)}</p>\n`;
 
@@ -94,7 +94,7 @@ function verdict(run: RunRecord): string {
   return `<div class="verdict bad" role="status">${lines.join("\n")}\n${missedMarkup(run)}${replay}</div>`;
 }
 
-/** The first sentence says it; what follows it is for those who look for the cause. */
+/** The first sentence states the violation. The rest is detail for debugging. */
 function violationMarkup({ atMs, validators, detail }: RecordedViolation): string {
   const when = atMs === undefined ? "At the end" : `After ${seconds(atMs)}`;
   const [lead = "", ...more] = detail.split(/(?<=\.) /);
@@ -147,7 +147,7 @@ function invariantTable({ expect, invariants, violations }: RunRecord): string {
     const words = first === undefined ? escapeMarkup(isBreakSeen ? BREAK_SEEN : whatHolds(name)) : violationMarkup(first);
     return `<tr><th scope="row">${escapeMarkup(name)}</th>${judged}<td class="wide">${words}</td></tr>`;
   });
-  return `<h2>What was judged</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
+  return `<h2>What was checked</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
 }
 
 function table(heads: readonly string[], rows: readonly string[]): string {

@@ -9,7 +9,7 @@ const AXIS_HEIGHT = 26;
 const FAULT_STEP = 20;
 const GAP = 16;
 const MOMENT_HEIGHT = 20;
-/** With more of them at a time, they are drawn without names. */
+/** With more concurrent faults, they are drawn without labels. */
 const NAMED_ROWS_MAX = 8;
 
 export function renderPicture(record: RunRecord): string {
@@ -55,7 +55,7 @@ interface Row {
   freeFrom: number;
 }
 
-/** Each fault in the first row in which neither it nor its name lies over another. */
+/** Puts each fault in the first row where neither it nor its label overlaps another. */
 function packFaults(faults: readonly RecordedFault[], x: TimeScale): readonly Row[] {
   const pack = (hasNames: boolean): readonly Row[] => {
     const rows: Row[] = [];
@@ -86,7 +86,7 @@ function drawFaults(rows: readonly Row[], { x, top }: { readonly x: TimeScale; r
   return [words("faults", { x: 8, y: top + 13 }), ...lines].join("\n");
 }
 
-/** The heal, and where the first violation showed. */
+/** Marks the heal and the first violation. */
 function drawMoments({ healedMs, violations }: RunRecord, { x, height }: Frame): readonly string[] {
   const moment = (atMs: number, text: string, row: number, className: string): readonly string[] => {
     const width = widthOf(text) + 8;

@@ -1,4 +1,4 @@
-/** Writes down a run on real processes: from the events that it tells everybody, and from every look at its validators. */
+/** Records a run on real processes, from its events and from every poll of its validators. */
 
 import type { Offence } from "../../../simulator/checks/attribution.ts";
 import { faultText } from "../../../simulator/scenario/describe.ts";
@@ -9,23 +9,23 @@ import { createFaultLog, wordsOfAction } from "./faults.ts";
 import type { Look, Recorded } from "./record.ts";
 
 export interface ProcessRecorder {
-  /** Takes `started`, `fault` and `healed`; others say nothing here. */
+  /** Handles `started`, `fault` and `healed`, and ignores other events. */
   onEvent(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
   onLook(status: LiveStatus): void;
-  /** From the first final block on. */
+  /** The time since the first final block. */
   readonly elapsedMs: number;
   readonly faultsInForce: readonly string[];
-  /** From a time since 1970 to one of the run. */
+  /** Converts a time since 1970 to the run's time. */
   momentOf(timeMs: number): number;
   finish(): Recorded;
 }
 
-/** `faults`: of the scenario, for words about those that events only name. */
+/** `faults` are the scenario's, for describing those that events only name. */
 export function createProcessRecorder(options: {
   readonly faults: readonly Fault[];
   readonly validators: number;
   readonly nowMs: () => number;
-  /** Since 1970. */
+  /** Milliseconds since 1970. */
   readonly timeMs: () => number;
 }): ProcessRecorder {
   const { validators, nowMs } = options;

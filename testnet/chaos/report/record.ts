@@ -1,4 +1,4 @@
-/** What the page shows of one run, whoever ran it. Times are milliseconds from the first final block on. */
+/** The data that the report shows for one run, on either driver. Times are milliseconds since the first final block. */
 
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { ValidatorState } from "../../control/status.ts";
@@ -7,23 +7,23 @@ export interface RunRecord {
   readonly name: string;
   /** What the scenario proves. */
   readonly purpose: string;
-  /** As people read it: "real processes". */
+  /** The driver's display name, such as "real processes". */
   readonly driver: string;
   readonly replayCommand: string;
-  /** What had to come of it; left out: everything had to hold. */
+  /** The expected outcome. By default all invariants must hold. */
   readonly expect?: Scenario["expect"] | undefined;
-  /** Who has contradicted itself by its own signatures, in words; left out: nobody. */
+  /** Describes the validators whose own signatures prove equivocation. Absent if there are none. */
   readonly guilty?: string | undefined;
   readonly validators: number;
-  /** In order. */
+  /** The samples, in order. */
   readonly looks: readonly Look[];
   readonly faults: readonly RecordedFault[];
-  /** The run says nothing about these; left out: none. */
+  /** Faults that never began. Absent if there are none. */
   readonly missed?: MissedFaults | undefined;
-  /** From then on all faults are over; undefined when the run ended before. */
+  /** When all faults had ended. Undefined if the run ended earlier. */
   readonly healedMs: number | undefined;
   readonly endMs: number;
-  /** What was judged, by name. */
+  /** The names of the invariants that were checked. */
   readonly invariants: readonly string[];
   /** In the order in which they were seen. */
   readonly violations: readonly RecordedViolation[];
@@ -31,13 +31,13 @@ export interface RunRecord {
 
 export interface Look {
   readonly atMs: number;
-  /** The highest of any validator, so far. */
+  /** The highest final height of any validator so far. */
   readonly finalHeight: number;
-  /** The median of the transactions that became final lately; undefined for none. */
+  /** The median time to finality of recent transactions. Undefined if there were none. */
   readonly finalityMs: number | undefined;
   readonly validators: readonly {
     readonly state: ValidatorState;
-    /** Undefined while it does not answer. */
+    /** Undefined while the validator does not respond. */
     readonly finalHeight: number | undefined;
     readonly memoryBytes?: number | undefined;
   }[];
@@ -49,9 +49,9 @@ export type MissedFaults = readonly string[];
 export interface RecordedFault {
   /** A few words, for the picture. */
   readonly label: string;
-  /** In plain words. */
+  /** A full description. */
   readonly text: string;
-  /** Whom it touches. */
+  /** The validators that it affects. */
   readonly validators: readonly number[];
   readonly fromMs: number;
   readonly toMs: number;
@@ -62,9 +62,9 @@ export interface RecordedViolation {
   readonly kind: "safety" | "liveness" | "crash";
   readonly validators: readonly number[];
   readonly detail: string;
-  /** Undefined: it showed at the end. */
+  /** Undefined if it was found at the end. */
   readonly atMs?: number | undefined;
-  /** The event that showed it, in plain words. */
+  /** A description of the event that revealed it. */
   readonly event?: string | undefined;
 }
 

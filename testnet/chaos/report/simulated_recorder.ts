@@ -1,4 +1,4 @@
-/** Writes down a simulated run: looks at it at even steps of simulated time, as a testnet is looked at. */
+/** Records a simulated run by sampling it at fixed steps of simulated time, as a testnet is polled. */
 
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import type { ValidatorState } from "../../control/status.ts";

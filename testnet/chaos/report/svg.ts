@@ -1,9 +1,9 @@
-/** The few shapes that the picture is made of, as text. Colours are classes of page.css, so that they follow the reader's light or dark. */
+/** The SVG shapes of the chart, as text. Colours are classes of page.css, so that they follow the reader's light or dark scheme. */
 
 import { escapeMarkup } from "../../../simulator/report/escape.ts";
 
 export const PICTURE_WIDTH = 1_200;
-/** Left of it stand the names, right of it nothing. */
+/** The left edge of the plot, which leaves space for labels. */
 export const PLOT_LEFT = 118;
 export const PLOT_RIGHT = PICTURE_WIDTH - 12;
 
@@ -14,7 +14,7 @@ export interface Box {
   readonly height: number;
 }
 
-/** `title`: what the pointer shows. */
+/** `title` is the tooltip. */
 export function box({ x, y, width, height }: Box, className: string, title?: string): string {
   const place = `x="${short(x)}" y="${short(y)}" width="${short(Math.max(width, 0))}" height="${short(height)}" class="${className}"`;
   return title === undefined ? `<rect ${place}/>` : `<rect ${place}><title>${escapeMarkup(title)}</title></rect>`;
@@ -24,7 +24,7 @@ export function words(text: string, { x, y }: Pick<Box, "x" | "y">, className = 
   return `<text x="${short(x)}" y="${short(y)}" class="${className}">${escapeMarkup(text)}</text>`;
 }
 
-/** Through all points, in order. */
+/** A line through all points, in order. */
 export function path(points: readonly Pick<Box, "x" | "y">[], className: string): string {
   if (points.length === 0) return "";
   return `<path d="M${points.map(({ x, y }) => `${short(x)} ${short(y)}`).join("L")}" class="${className}"/>`;
@@ -32,18 +32,18 @@ export function path(points: readonly Pick<Box, "x" | "y">[], className: string)
 
 export type TimeScale = (atMs: number) => number;
 
-/** From time to place. */
+/** Maps time to an x coordinate. */
 export function timeScale(endMs: number): TimeScale {
   const width = PLOT_RIGHT - PLOT_LEFT;
   return (atMs) => PLOT_LEFT + (width * Math.min(Math.max(atMs, 0), endMs)) / Math.max(endMs, 1);
 }
 
-/** A round step that gives at most `count` of them up to `end`. */
+/** A round step size that gives at most `count` steps up to `end`. */
 export function roundStep(end: number, count: number): number {
   for (let power = 1; ; power *= 10) for (const factor of [1, 2, 5]) if (power * factor * count >= end) return power * factor;
 }
 
-/** Width of small text, as a guess that is rather too large. */
+/** A generous estimate of the width of small text. */
 export const widthOf = (text: string): number => text.length * 6.9;
 
 const short = (value: number): string => String(Math.round(value * 10) / 10);

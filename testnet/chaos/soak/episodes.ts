@@ -1,5 +1,5 @@
-/** Faults for a long run, drawn from a seed: one episode after the other, each with one idea and time to recover from it. Nothing here keeps a
- *  validator from coming back by itself. */
+/** Draws the faults of a soak run from a seed, as a series of episodes. Each has one kind of trouble and time to recover from it. No
+ *  fault here keeps a validator from recovering by itself. */
 
 import type { Fault, FaultAction } from "../../../simulator/scenario/manifest.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
@@ -7,11 +7,11 @@ import type { Stream } from "../../../simulator/trace/streams.ts";
 export interface Episode {
   /** Their times count from the episode's beginning. */
   readonly faults: readonly Fault[];
-  /** Until the next one may begin. */
+  /** The time until the next episode may begin. */
   readonly lastsMs: number;
 }
 
-/** For a fault, and for the quiet after it: a killed validator needs seconds to serve again. */
+/** The durations of a fault and of the pause after it. A killed validator needs seconds to serve again. */
 const FAULT_MS: readonly [number, number] = [2_000, 8_000];
 const QUIET_MS: readonly [number, number] = [5_000, 8_000];
 
@@ -23,13 +23,13 @@ const crash = (validator: number): FaultAction => ({ type: "crash", validator, u
 const trouble = { kinds: [], loss: 0, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] } as const;
 
 const IDEAS: readonly Draw[] = [
-  // Two sides, mostly without a quorum on either.
+  // A partition, usually without a quorum on either side.
   (stream, count) => {
     const order = stream.shuffled(allOf(count));
     const cut = stream.between(1, count - 1);
     return [{ type: "partition", groups: [order.slice(0, cut), order.slice(cut)] }];
   },
-  // One that is not heard, or does not hear.
+  // One validator cannot send, or cannot receive.
   (stream, count) => {
     const one = stream.below(count);
     const sides = [[one], othersOf(one, count)] as const;
@@ -45,7 +45,7 @@ const IDEAS: readonly Draw[] = [
     const one = stream.below(count);
     return [{ type: "link", from: [one], to: othersOf(one, count), ...trouble, extraDelayMs: [100, stream.between(200, 800)] }];
   },
-  // Connections that break, die without a word, or stand still.
+  // Connections that are reset, left half-open or frozen.
   (stream, count) => {
     const one = stream.below(count);
     return [{ type: stream.pick(["reset", "halfOpen", "freeze"] as const), from: [one], to: othersOf(one, count) }];
@@ -53,7 +53,7 @@ const IDEAS: readonly Draw[] = [
   (stream, count) => [crash(stream.below(count))],
   (stream, count) => [{ type: "pause", validator: stream.below(count) }],
   (stream, count) => [{ type: "upgrade", validator: stream.below(count) }],
-  // Too many at once, up to everybody.
+  // Too many validators fail at once, up to all of them.
   (stream, count) => stream.shuffled(allOf(count)).slice(0, stream.between(2, count)).map(crash),
 ];
 

@@ -1,5 +1,5 @@
-/** A long run as one scenario: the faults of given scenarios, one after the other and over again, or faults drawn from a seed. Like any other it
- *  can be run on both drivers, and again. */
+/** Builds a soak run as one scenario, which repeats the faults of the given scenarios in order or draws faults from a seed. Like any
+ *  scenario it runs on both drivers and can be repeated. */
 
 import { scenario } from "../../../simulator/scenario/build.ts";
 import type { Fault, Scenario } from "../../../simulator/scenario/manifest.ts";
@@ -9,13 +9,13 @@ import { drawEpisode, type Episode } from "./episodes.ts";
 export interface SoakOptions {
   readonly lastsMs: number;
   readonly seed: number;
-  /** Of a run with drawn faults. */
+  /** The cluster size for a run with drawn faults. */
   readonly validators: number;
-  /** All for the same cluster; none: faults are drawn. */
+  /** All must be for the same cluster. With none, faults are drawn. */
   readonly scenarios: readonly Scenario[];
 }
 
-/** Before the first fault, and between two scenarios. */
+/** The pause before the first fault and between two scenarios. */
 const QUIET_MS = 5_000;
 const SETTLE_MS_MAX = 60_000;
 
@@ -32,7 +32,7 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
   let atMs = QUIET_MS;
   for (let nth = 0; atMs < lastsMs; nth++) {
     const episode = cycle[nth % Math.max(1, cycle.length)] ?? drawEpisode(stream, validators);
-    // The last one has to be over in time.
+    // The last episode must end within the run.
     if (atMs + episode.lastsMs > lastsMs) break;
     faults.push(...episode.faults.map((fault) => shifted(fault, atMs)));
     atMs += episode.lastsMs;
@@ -42,7 +42,7 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
   return { ...base, name: `soak, seed ${seed}`, seed, faults, phases };
 }
 
-/** Why these scenarios cannot follow each other on one cluster; undefined: they can. */
+/** Why these scenarios cannot share one cluster, or undefined if they can. */
 export function clusterMismatch(scenarios: readonly Scenario[]): string | undefined {
   const clusterOf = ({ weights, topology, application, byzantine, workload, protocol, members }: Scenario): string =>
     JSON.stringify([weights, topology, application, byzantine, workload, members, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
@@ -52,7 +52,7 @@ export function clusterMismatch(scenarios: readonly Scenario[]): string | undefi
   return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload, members and Byzantine validators must be the same`;
 }
 
-/** A scenario's faults, each with its end: there is no heal to end them. Who would start late is killed instead. */
+/** A scenario's faults, each with its own end, since no heal follows. A validator that would start late is killed instead. */
 function episodeOf({ faults, phases }: Scenario): Episode {
   const ending = faults.map((fault): Fault => {
     const { when, action } = fault;

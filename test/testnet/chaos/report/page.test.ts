@@ -18,7 +18,7 @@ const LATE: RecordedViolation = {
 
 t.test("renderChaosPage: a passed run, its verdict, replay command, faults and invariants", async (t) => {
   const page = renderChaosPage([SAMPLE_RUN]);
-  t.match(page, "Passed: all that was judged holds.");
+  t.match(page, "Passed: all checked invariants hold.");
   t.match(page, "Run it again: <code>npm run chaos -- --scenario sample</code>");
   t.match(page, "V0 cannot hear V1");
   t.match(page, whatHolds("agreement"));
