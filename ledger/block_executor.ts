@@ -16,7 +16,7 @@ import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
 import { TRANSACTION_CODES, type TransactionCodeName } from "./transactions/result_codes.ts";
-import { feesOf, spendingOf } from "./transactions/transaction_cost.ts";
+import { feesOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 
@@ -44,6 +44,7 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
+    dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, state, terms);
     dispatch.queries.missingModules = () => this.upgrades.missing;
     dispatch.queries.dryRun = (simulation) => this.#groups.simulate(simulation);
   }

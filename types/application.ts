@@ -257,6 +257,8 @@ export interface Queries {
   fees(transaction: ParsedTransaction): TransactionFees;
   /** The most of the fee asset that a transaction takes from its sender beside the fee. It is 0 for a sealed one, whose content is unknown. */
   spending(transaction: ParsedTransaction): bigint;
+  /** Whether an open transaction may take more than `spending` says, because only execution shows the amount (MK12). */
+  hidesSpending(transaction: ParsedTransaction): boolean;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   builder(account: AccountId): Builder | undefined;
   /** Runs the groups on the current state and rolls everything back. */
@@ -272,6 +274,7 @@ export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
 export const EMPTY_QUERIES: Queries = {
   fees: () => NO_FEES,
   spending: () => 0n,
+  hidesSpending: () => false,
   builder: () => undefined,
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,

@@ -1,6 +1,7 @@
 /** `defineApplication`: a user's state machine, as one module whose handlers take and return objects. It has no runtime of its own:
  *  `applicationState` gives it to the kernel like any other module. Loads in browsers, and without the ledger. */
 
+import { AssertionError } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import {
   type ApiOf,
@@ -155,14 +156,30 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const { execute, respond = {}, activate, beginBlock, endBlock } = handlers;
     return {
       operations: mapValues(execute, (handler, name) =>
-        decoded(module, name, (input) => handler(input, { ...context(), sender: module.sender.id })),
+        decoded(
+          module,
+          name,
+          contained((input) => handler(input, { ...context(), sender: module.sender.id })),
+        ),
       ),
-      queries: mapValues(respond, (handler) => (input: Values) => handler(input, context())),
-      ...(activate && { activate: (migration: Migration) => activate({ ...context(), ...migration }) }),
-      ...(beginBlock && { beginBlock: () => beginBlock(context()) }),
-      ...(endBlock && { endBlock: () => endBlock(context()) }),
+      queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),
+      ...(activate && { activate: contained((migration: Migration) => activate({ ...context(), ...migration })) }),
+      ...(beginBlock && { beginBlock: contained(() => beginBlock(context())) }),
+      ...(endBlock && { endBlock: contained(() => endBlock(context())) }),
     };
   });
+}
+
+/** MK8: functions of this package assert on their arguments, and an application may pass them a sender's input. That fails the handler
+ *  and must not halt the node. An assertion in a write of the kernel still does, through `Frame.halt`. */
+function contained<Input, Output>(handler: (input: Input) => Output): (input: Input) => Output {
+  return (input) => {
+    try {
+      return handler(input);
+    } catch (error) {
+      throw error instanceof AssertionError ? new TypeError(`a function was called with a bad argument: ${error.stack}`) : error;
+    }
+  };
 }
 
 export function mapValues<T, R>(record: Named<T>, convert: (value: T, name: string) => R): Named<R> {

@@ -22,8 +22,9 @@ export interface Callable<A = never, B = never, R = unknown> {
 /** Unwinds a handler. It is made once, because a stack trace costs more than most operations. */
 const ABORT = new Error("The kernel has ended this handler. Do not catch this error.");
 
-/** How V8 reports that it has run out of stack or memory. */
-const HOST_FAILURE = /call stack size|allocation failed|out of memory/i;
+/** How V8 reports that it has run out of stack or memory. It is anchored, because other messages may quote a sender's text. */
+const HOST_FAILURE =
+  /^(Maximum call stack size exceeded$|Array buffer allocation failed$|WebAssembly\.\S+ (Out of|could not allocate) memory)/;
 
 export class Frame {
   /** Undefined between calls. */
@@ -36,21 +37,31 @@ export class Frame {
   /** The transaction of the running operation. */
   transaction: TransactionHash | undefined;
   #failures: ModuleFailure[] = [];
+  /** What `halt` was given. */
+  #fatal: { readonly error: unknown } | undefined;
 
   /** Returns what the callable returned, which counts only if `code` is 0 afterwards. */
   call<A, B, R>(callable: Callable<A, B, R>, first: A, second: B): R | undefined {
     this.access = callable.access;
     this.workLeft = callable.workMax;
     this.code = 0;
+    let result: R | undefined;
     try {
-      return callable.run(first, second);
+      result = callable.run(first, second);
     } catch (error) {
       if (error instanceof AssertionError || (error instanceof RangeError && HOST_FAILURE.test(error.message))) throw error;
       if (this.code === 0) this.fail(callable, textOf(error));
-      return undefined;
     } finally {
       this.access = undefined;
     }
+    if (this.#fatal !== undefined) throw this.#fatal.error;
+    return result;
+  }
+
+  /** For an error in the middle of a write of the kernel. The call throws it even if the handler catches it, because the state is torn. */
+  halt(error: unknown): never {
+    this.#fatal ??= { error };
+    throw error;
   }
 
   /** Marks the last call as failed, and reports it. */

@@ -63,8 +63,12 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
     if (!accounts.canDebit(payer, amount, at)) return CODES.debitsOverflow;
     if (payee !== 0 && !accounts.canCredit(payee, amount, at)) return CODES.creditsOverflow;
     if (payee === 0 && state.isAccountTableFull) return CODES.accountTableFull;
-    const isExact = accounts.move(payer, payee || state.openAccount(key, { isIssuer: false }), amount, at);
-    assert(isExact, "L7: a module's transfer in range does not carry");
+    try {
+      const isExact = accounts.move(payer, payee || state.openAccount(key, { isIssuer: false }), amount, at);
+      assert(isExact, "L7: a module's transfer in range does not carry");
+    } catch (error) {
+      frame.halt(error);
+    }
     return CODES.ok;
   }
 

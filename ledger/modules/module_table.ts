@@ -9,7 +9,7 @@ import type { Frame } from "./frame.ts";
 import { LayoutWords } from "./layout_words.ts";
 import { PAGE_ENTRIES_MAX, PAGE_SKIPS_MAX } from "./limits.ts";
 
-type Meter = Pick<Frame, "spend" | "spendToWrite" | "abort">;
+type Meter = Pick<Frame, "spend" | "spendToWrite" | "abort" | "halt">;
 
 export class ModuleTable implements ObjectTable, WordTable {
   readonly #store: EntryStore;
@@ -88,12 +88,21 @@ export class ModuleTable implements ObjectTable, WordTable {
     if (slot !== 0) return slot;
     this.#meter.spend(this.#records);
     if (store.count >= store.layout.entriesMax) this.#meter.abort(MODULE_CODES.tableFull);
-    return store.add(this.#key.words);
+    try {
+      return store.add(this.#key.words);
+    } catch (error) {
+      return this.#meter.halt(error);
+    }
   }
 
   remove(slot: number): void {
     this.#meter.spendToWrite(this.#records);
-    this.#store.remove(this.#used(slot));
+    this.#used(slot);
+    try {
+      this.#store.remove(slot);
+    } catch (error) {
+      this.#meter.halt(error);
+    }
   }
 
   word(slot: number, word: number): number {
@@ -175,6 +184,7 @@ const BAD_CURSOR = "cursor: expected the cursor of an earlier page of this table
 const UNMETERED: Meter = {
   spend: () => undefined,
   spendToWrite: () => UNMETERED.abort(0),
+  halt: () => UNMETERED.abort(0),
   abort() {
     throw new TypeError("this view of the table is read-only");
   },

@@ -3,9 +3,16 @@
 
 import { NO_FEES, type ParsedTransaction, type TransactionFees } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import { isAmountZero } from "../bank/amounts.ts";
+import { accountKey } from "../genesis_state.ts";
+import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
+import { ACCOUNT } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
 const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
@@ -41,6 +48,23 @@ export function spendingOf(transaction: ParsedTransaction, terms: CostTerms): bi
   let spending = 0n;
   for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) spending += spentAt(view, at, terms);
   return spending;
+}
+
+/** MK12: whether the transaction calls a module that has paid out in the fee asset. Anybody can open and credit its account. */
+export function hidesSpending(transaction: ParsedTransaction, { tree, accounts }: LedgerState, terms: CostTerms): boolean {
+  const { bytes, sealed, keygen } = transaction;
+  if (sealed !== undefined || keygen !== undefined || terms.dispatch.transactions[bytes[0] as number] !== undefined) return false;
+  return tree.modules.some(({ api }) => {
+    const slot = callsModule(bytes, api.id) ? accounts.find(accountKey(moduleAccountOf(api.id), terms.parameters.feeAsset)) : 0;
+    return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
+  });
+}
+
+function callsModule(bytes: Uint8Array, id: number): boolean {
+  for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) {
+    if (bytes[at + SLOT.kind] === LONG_KINDS.head && bytes[at + SLOT.module] === id) return true;
+  }
+  return false;
 }
 
 /** The amount field of the operation at byte `at`. */

@@ -72,7 +72,7 @@ export function leavePools(context: Context, transactions: readonly ParsedTransa
  *  Otherwise a sender could transfer away the funds for its later fees. */
 export interface Purses {
   /** pays: affordable by the executed state, and counted from now on. later: affordable only without the sender's earlier transactions.
-   *  unclear: the sender has sealed spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
+   *  unclear: the sender has unknown spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
    *  one unpaid transaction per sender. */
   judge(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
 }
@@ -85,14 +85,14 @@ export function createPurses(
   /** By sender, the earlier transactions that have not been added up yet. */
   const ahead = new Map<string, ParsedTransaction[]>();
   const spent = new Map<string, bigint>();
-  /** What the contents of sealed transactions spend shows only when they open. */
-  const sealers = new Set<string>();
+  /** The senders with unknown spending: that of a sealed transaction shows when it opens, and that of a module's operation when it runs. */
+  const opaqueSenders = new Set<string>();
   const placed = new Set<string>();
   let isAllRead = true;
 
   function put(transaction: ParsedTransaction): void {
     if (transaction.sender === "") return;
-    if (transaction.sealed !== undefined) sealers.add(transaction.sender);
+    if (transaction.sealed !== undefined) opaqueSenders.add(transaction.sender);
     const known = ahead.get(transaction.sender);
     if (known === undefined) ahead.set(transaction.sender, [transaction]);
     else known.push(transaction);
@@ -104,6 +104,7 @@ export function createPurses(
     const waiting = ahead.get(sender);
     if (waiting === undefined) return sum;
     for (const each of waiting) sum += application.query("fees", each).fee + application.query("spending", each);
+    if (waiting.some((each) => application.query("hidesSpending", each))) opaqueSenders.add(sender);
     if (sum > PROMISED_MAX) sum = PROMISED_MAX;
     spent.set(sender, sum);
     ahead.delete(sender);
@@ -125,7 +126,7 @@ export function createPurses(
       const before = spentBy(sender);
       const checked = application.check(transaction, before);
       if (!checked.ok) return before > 0n && application.check(transaction).ok ? "later" : checked.refusal;
-      if (placed.has(sender) && (!isAllRead || sealers.has(sender))) return "unclear";
+      if (placed.has(sender) && (!isAllRead || opaqueSenders.has(sender))) return "unclear";
       if (sender !== "") placed.add(sender);
       put(transaction);
       return "pays";
