@@ -1,4 +1,4 @@
-/** Every bound and pace of one node in one place; `node/DESIGN.md` says what happens at each queue's bound. */
+/** All limits and intervals of a node. `node/DESIGN.md` says what happens when each queue is full. */
 
 import type { ReplicaConfig } from "../engine/replica/config.ts";
 import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
@@ -19,7 +19,7 @@ export const INPUT_QUEUE_LIMITS: InputQueueLimits = { peerInputsMax: 4_096, peer
 
 export const INGRESS_LIMITS: TransactionIngressLimits = { admissionsMax: 16_384, verifiedMax: 65_536, repeatedBytesMax: 16 * MIB };
 
-/** W1 to W5. */
+/** Admission control for open transactions (W1 to W5). */
 export const ADMISSION_LIMITS: AdmissionLimits = {
   waitMsMax: 320,
   workPerSecondMin: 2_000,
@@ -35,33 +35,35 @@ export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, d
 
 export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, batchDeadlineMs: 5_000 } as const;
 
-/** Followers of events keep their connections for good, and may have half of them. */
+/** Event subscribers keep their connections open, and may use half of them. */
 export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 2_048 } as const;
 
-/** Z4: open files that no listener may take: those of the store and its indexes (about 300 on a long chain), of the runtime, and of peers that we dial. */
+/** Z4: file descriptors that listeners may not use. They are for the store and its indexes (about 300 on a long chain), the runtime, and
+ *  peers that we dial. */
 export const RESERVED_FILES = 512;
 
 /** Z6: a node is not ready when a block is overdue by this long, in ms. */
 export const OVERDUE_MS_MAX = 10_000;
 
-/** Y4: heights that are listed without a look into the store. */
+/** Y4: the number of recent heights that can be listed without reading the store. */
 export const RECENT_SUMMARIES_MAX = 256;
 
-/** Ordered blocks that wait to be executed, of which the RPC can tell where their transactions stand. */
+/** The number of ordered, unexecuted blocks whose transactions the RPC can locate. */
 export const SEALED_PROGRESS_LIMITS = { blocksMax: 256 } as const;
 
 /** The sealed lane. Times in ms, sizes in bytes. */
 export const SEALING_CONFIG: SealingConfig = {
   pool: { countMax: 16_384, bytesMax: 32 * MIB, senderCountMax: 1_024 },
-  // Up to here the hop to an opener costs more than combining everywhere.
-  // The fall-back has everybody combine everything: on a busy machine an early one makes the machine busier.
+  // Below `fewSealed`, the extra hop to an opener costs more than combining the shares everywhere. After `openMs`, every validator
+  // combines all shares itself, so an early fallback makes a busy machine busier.
   opening: { fewSealed: 4, openMs: 250 },
-  // What is new after a quiet moment is told at once, whatever this says; each further list costs its leader a check of a hundred entries.
+  // The first new entry after a quiet period is sent at once regardless. Each further list costs the leader a check of a hundred
+  // entries.
   listIntervalMs: 10,
 };
 
-/** A builder: bids for one block are at least so far apart, in ms; bytes of bids to one leader a second, half of what its link may carry so that transactions
- *  find room; bundles of searchers that may be checked at once, and a second. */
+/** A builder's limits: the minimum time between bids for one block, in ms; bid bytes per second to one leader, which is half the link's
+ *  allowance so that transactions fit too; and searchers' bundles being verified at once, and per second. */
 export const BUILDER_AGENT_LIMITS = {
   rebidMs: 8,
   bidBytesPerSecond: NETWORK_LIMITS.builderBytesPerSecond / 2,
@@ -69,29 +71,30 @@ export const BUILDER_AGENT_LIMITS = {
   bundlesPerSecond: 500,
 } as const;
 
-/** Log lines that wait for whoever reads them, in bytes. */
+/** The size of the buffer for unread log lines, in bytes. */
 export const LOG_WAITING_BYTES_MAX = MIB;
 
-/** How long the last log lines are waited for at the end. */
+/** How long shutdown waits for the last log lines to be written. */
 export const LOG_FLUSH_MS = 500;
 
 /** How long a clean stop may take before the process ends anyway. */
 export const STOP_DEADLINE_MS = 5_000;
 
-/** E30: what takes longer is asked elsewhere, in ms. */
+/** E30: a state sync request that takes longer, in ms, goes to another peer. */
 export const STATE_SYNC_DEADLINE_MS = 5_000;
 
 /** Interval of the summary line in the log. */
 export const SUMMARY_INTERVAL_MS = 10_000;
 
-/** Distances between heights; a test that has no time for thousands of them brings its own, the same for all nodes. */
+/** Intervals in blocks. A test that cannot wait for thousands of blocks sets its own, the same for all nodes. */
 export interface HeightDistances {
-  /** Snapshots for our own restarts. */
+  /** The interval between snapshots for our own restarts. */
   readonly snapshotBlocks: number;
   readonly commonHeightsApart: number;
-  /** E30: a node this far behind loads a snapshot instead of all blocks; an archive never does if anybody has the blocks. */
+  /** E30: a node this far behind uses state sync instead of fetching all blocks. An archive node never does if any peer has the blocks. */
   readonly stateSyncLeadMin: number;
-  /** A start reads no more of the last blocks, where a test has pruned closer than E33 allows. Left out: all that lanes and leaders depend on. */
+  /** Limits how many recent blocks a start reads, for tests that prune more than E33 allows. Default: all that lanes and leader selection
+   *  depend on. */
   readonly recalledBlocks?: number | undefined;
 }
 
@@ -101,7 +104,7 @@ export const HEIGHT_DISTANCES: HeightDistances = {
   stateSyncLeadMin: 4 * COMMON_HEIGHTS_APART,
 };
 
-/** Paces of the machine that are not the chain's business. Times in ms, sizes in bytes. */
+/** The replica's local settings, on which nodes need not agree. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
   chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint">,
@@ -137,8 +140,8 @@ export function replicaConfig(
 export interface TransactionIngressLimits {
   /** Client transactions that wait for their verdict. */
   readonly admissionsMax: number;
-  /** Hashes of transactions whose signature was found valid lately (Y5): not checked again. */
+  /** The number of recently verified transaction hashes that are cached to avoid a second check (Y5). */
   readonly verifiedMax: number;
-  /** Of transactions that came again while they are being checked. */
+  /** The total size of duplicate transactions that wait for a running check. */
   readonly repeatedBytesMax: number;
 }

@@ -1,8 +1,8 @@
-/** The composition root of one node: reads what the operator gave, builds every part, connects them, and takes them down again.
- *  Nothing here decides anything about the chain; the machine does.
+/** The composition root of a node: reads the operator's files, builds every part, connects them, and shuts them down. It decides nothing
+ *  about the chain; the replica does.
  *
- *  Each part gets what it needs when it is made. Two pairs need each other, and a queue that is made first stands between them: the parts that
- *  submit inputs and the driver that steps them (`driver/input_queue.ts`), the network and the parts that take what it brings (`network/arrivals.ts`). */
+ *  Each part gets its dependencies when it is created. There are two cycles, each broken by a queue that is created first: between the
+ *  driver and the parts that submit inputs (`driver/input_queue.ts`), and between the network and its consumers (`network/arrivals.ts`). */
 
 import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
 import type { Network } from "../p2p/interface.ts";
@@ -68,7 +68,7 @@ export interface RunningNode {
   readonly addresses: readonly string[];
   /** Undefined for an observer. */
   readonly validator: ValidatorIndex | undefined;
-  /** The account that it builds for; undefined: it builds nothing. */
+  /** The builder's account; undefined if the node is not a builder. */
   readonly builder: AccountId | undefined;
   readonly height: number;
   readonly view: number;
@@ -143,7 +143,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   return { ...serving, ended: ending.ended, stop: ending.stop };
 }
 
-/** Made first, and needs nothing of what comes after it. */
+/** The parts that are created first, and depend on none of the later ones. */
 interface Base extends Records {
   readonly openNetwork: MachineOptions["openNetwork"];
   readonly wrapPerform: MachineOptions["wrapPerform"];
@@ -162,7 +162,7 @@ interface Base extends Records {
 
 type Records = ReturnType<typeof createRecords>;
 
-/** What is remembered while the node runs: for its RPC, its log, and validators that are linked anew. */
+/** In-memory records for the RPC, the log, and validators that reconnect. */
 function createRecords() {
   return {
     tracker: createTransactionTracker(TRACKER_LIMITS),
@@ -178,7 +178,7 @@ function createRecords() {
 /** The network, and the parts that need it. */
 interface Traffic {
   readonly network: RenewableNetwork;
-  /** Undefined where the node is no builder's. */
+  /** Undefined if the node is not a builder. */
   readonly builder: BuilderParts | undefined;
   readonly ingress: TransactionIngress;
   readonly admissionControl: AdmissionControl;
@@ -187,7 +187,7 @@ interface Traffic {
   readonly joining: Joining;
 }
 
-/** The driver, which is made after the parts that may have to stop it. */
+/** The driver, which is created after the parts that may have to stop it. */
 interface Driving {
   stop: () => Promise<void>;
 }
@@ -365,7 +365,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
   if (config.rpc.dashboard) addDashboard(app);
   const server = await startRpcServer({ app, ...config.rpc, connectionsMax });
   const stop = (): Promise<void> => {
-    // Whoever waits for an answer gets one before the RPC goes away.
+    // Waiting clients get their responses before the RPC server stops.
     for (const part of [syncClient, ingress, tracker]) part.stop();
     return server.stop();
   };

@@ -1,5 +1,5 @@
-/** How a node ends, as asked or by itself: its parts are taken down in the reverse order of their start, all within one deadline, whatever one
- *  of them does. */
+/** Shuts a node down, on request or after a failure. Its parts stop in the reverse order of their start, all within one deadline, even if
+ *  one of them fails or hangs. */
 
 import { fullDiskOf } from "../storage/files/full_disk.ts";
 import { EXIT_CODES, exitCodeOf, messageOf } from "./command/failure.ts";
@@ -16,16 +16,16 @@ export interface Cleanup {
 export interface NodeExit {
   readonly exitCode: number;
   readonly reason: string;
-  /** The file that found no room on its disk; undefined when something else ended the node. */
+  /** The file whose write failed on a full disk; undefined if the node stopped for another reason. */
   readonly waitsForSpaceOf: string | undefined;
-  /** Its store has begun anew: the same node is to start from it at once. */
+  /** The store has adopted a snapshot, and the node must restart from it at once. */
   readonly startsAgain: boolean;
 }
 
 export interface Shutdown {
-  /** The node ends by itself because of `error`, and signs nothing from here on. Only the first call counts, and none after `stop`. */
+  /** Stops the node because of `error`; it signs nothing from now on. Only the first call counts, and none after `stop`. */
   end(error: unknown): void;
-  /** The node ends to start again from what is in its store now. */
+  /** Stops the node so that it restarts from the store's current contents. */
   startAgain(reason: string): void;
   /** Resolves when the node ended by itself and everything is stopped. */
   readonly ended: Promise<NodeExit>;
@@ -74,8 +74,8 @@ export function createShutdown(parts: {
   };
 }
 
-/** Runs and removes all cleanups, last first, or those that came `after` the one of this name. A part that fails or takes too long is named in the log and
- *  passed over. */
+/** Runs and removes cleanups in reverse order: all of them, or those added after the one named `after`. A part that fails or takes too
+ *  long is logged and skipped. */
 export async function runCleanups(cleanups: Cleanup[], log: Logger, after?: string): Promise<void> {
   const deadline = performance.now() + STOP_DEADLINE_MS;
   for (let cleanup = cleanups.at(-1); cleanup !== undefined && cleanup.name !== after; cleanup = cleanups.at(-1)) {

@@ -1,10 +1,11 @@
-/** Runs a builder beside the machine of a full node: a block that may be built comes in, a bid goes to its leader, and again when what waits has
- *  changed, at a bounded pace. What to pack and how much to bid is the builder's (`engine/builder/`); when to ask it is decided here.
+/** Runs a builder next to a full node's replica. When a block may be built, it sends a bid to that block's leader, and bids again at a
+ *  bounded rate when the pending transactions change. `engine/builder/` decides what to pack and how much to bid; this file decides
+ *  when.
  *
- *  Bounds: one opportunity at a time, the latest, which is looked at at once; more bids for it no closer together than `rebidMs`, nor than `REST_FACTOR`
- *  times what the last one took, so that building leaves the processor to following the chain. To one leader no more bytes than it takes from a builder's
- *  link, which would be a flood: before that the agent waits, and bids later with what waits then. For a leader that does not hear it the agent makes no bid:
- *  it would count as offered and reach nobody. Never blocks, and never touches the machine's state. */
+ *  Only the latest opportunity is considered, and at once. Further bids for it are at least `rebidMs` apart, and at least `REST_FACTOR`
+ *  times the duration of the last one, so that the node has CPU time to follow the chain. The agent stays within the bandwidth that a
+ *  leader allows a builder: it waits instead, and bids later with what is pending then. It makes no bid for a leader that it cannot
+ *  reach, because the bid would count as offered. It never blocks, and never changes the replica's state. */
 
 import type { BlockBuilder, ConsiderRequest } from "../../engine/builder/interface.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
@@ -19,14 +20,14 @@ export interface BuilderAgentOptions {
   readonly replica: Pick<Replica, "materialFor" | "sealingKey">;
   readonly simulate: ConsiderRequest["simulate"];
   readonly send: (leader: ValidatorIndex, offered: OfferedBid) => void;
-  /** Does this leader take bids from us now? Without a link nobody does. */
+  /** Whether this leader accepts our bids now. It never does without a link. */
   readonly isHeardBy: (leader: ValidatorIndex) => boolean;
   readonly now: () => TimestampMs;
   /** Monotonic. */
   readonly elapsedMs: () => number;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly rebidMs: number;
-  /** Of bids to one leader: so much a second, a second's worth and the bid that begins in it at once. */
+  /** The bandwidth limit for bids to one leader. A burst may be one second's worth plus the bid that exceeds it. */
   readonly bytesPerSecond: number;
 }
 
@@ -38,15 +39,15 @@ export interface LastBid {
 export interface BuilderAgent {
   onBuildable(opportunity: Opportunity): void;
   onFinal(blocks: readonly FinalizedBlock[]): void;
-  /** A transaction or a bundle came in, or a link to a validator up: the block under way may be worth more now. */
+  /** Call when a transaction or bundle arrives, or a validator's link comes up: the current block may be worth more now. */
   onArrival(): void;
   stop(): void;
-  /** Sent since the start; undefined before the first. */
+  /** The last bid sent since startup; undefined before the first. */
   readonly lastBid: LastBid | undefined;
 }
 
 const REST_FACTOR = 3;
-/** At least what a bid takes without its bundle, and one hash. */
+/** An upper bound on the size of a bid without its bundle and its transaction hashes. */
 const BID_BYTES = 512;
 const HASH_BYTES = 32;
 
@@ -93,7 +94,7 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
     onBuildable(opportunity) {
       if (isStopped) return;
       current = opportunity;
-      // What stands already can go to a new leader before anything is packed anew.
+      // An existing bid can go to a new leader before the block is packed again.
       const { leader } = opportunity;
       const isOpen = options.isHeardBy(leader) && budgets.waitMs(leader) === 0;
       const standing = isOpen ? builder.resend({ opportunity, keyId: replica.sealingKey?.key.keyId }) : undefined;
@@ -122,12 +123,12 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
 }
 
 interface Budgets {
-  /** Until the next bid to `leader` may leave; 0: now. */
+  /** The time until the next bid to `leader` may be sent; 0 means now. */
   waitMs(leader: ValidatorIndex): number;
   spend(leader: ValidatorIndex, byteCount: number): void;
 }
 
-/** Of each leader, and of validators there are few. */
+/** Keeps one bandwidth budget per leader. There are few validators, so the map stays small. */
 function createBudgets({ bytesPerSecond, elapsedMs }: Pick<BuilderAgentOptions, "bytesPerSecond" | "elapsedMs">): Budgets {
   const budgets = new Map<ValidatorIndex, Budget>();
 

@@ -1,5 +1,5 @@
-/** Who built the final blocks that this node has seen since it started, what builders paid, how many bids came in, and how long the ones that were used
- *  had waited. Bounded: totals, the last block, and when the last bids arrived. */
+/** Builder statistics since startup: who built the final blocks, what builders paid, how many bids arrived, and how long the winning bids
+ *  waited. Memory is bounded: totals, the last block, and the arrival times of recent bids. */
 
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
@@ -9,14 +9,14 @@ import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogra
 
 export interface LastBlock {
   readonly height: Height;
-  /** Undefined: its proposer built it. */
+  /** Undefined if the proposer built the block. */
   readonly builder: AccountId | undefined;
   readonly paid: bigint;
 }
 
 export interface BuiltBlocks {
   noteBid(bid: NamedBid, nowMs: number): void;
-  /** We propose with it. */
+  /** Call when this node proposes a block with this bid. */
   noteProposed(bid: NamedBid, nowMs: number): void;
   noteFinal(blocks: readonly FinalizedBlock[]): void;
   readonly totals: BuiltBlockTotals;
@@ -28,13 +28,13 @@ export interface BuiltBlockTotals {
   readonly bidsReceived: number;
   readonly paid: bigint;
   readonly last: LastBlock | undefined;
-  /** From a bid's arrival here to our proposal with it. */
+  /** The time from a bid's arrival to our proposal with it. */
   readonly bidToProposal: HistogramSnapshot;
 }
 
 type NamedBid = Pick<Bid, "builder" | "sequence">;
 
-/** Arrivals that are remembered; bids for blocks that we did not propose push each other out. */
+/** The number of arrival times kept. Bids for blocks that we did not propose are evicted by newer ones. */
 const ARRIVALS_MAX = 256;
 
 const nameOf = ({ builder, sequence }: NamedBid): string => `${builder}/${sequence}`;

@@ -1,5 +1,5 @@
-/** The builder's command line as far as it needs no client: keygen, check, run. Returns the exit code; prints results on stdout, everything else on stderr.
- *  A builder's key file is a validator's key file: its Ed25519 key is the builder's account. */
+/** The builder commands that need no RPC client: keygen, check, run. Returns the exit code; prints results on stdout, everything else on
+ *  stderr. A builder uses the same key file format as a validator, and its Ed25519 key is its account. */
 
 import process from "node:process";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
@@ -38,7 +38,7 @@ const KEYGEN_OPTIONS = {
   cost: { type: "string", value: "N", about: "how hard the passphrase is to guess" },
 } as const;
 
-/** Of `register`, `unbond` and `withdraw`, which a module adds. */
+/** The options of `register`, `unbond` and `withdraw`, which a module adds. */
 export const REGISTRATION_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration" },
   bond: { type: "string", value: "N", about: "register: in the smallest unit of the fee asset" },
@@ -92,7 +92,7 @@ export async function runBuilderCommandLine(arguments_: readonly string[], modul
   }
 }
 
-/** Throws CommandFailure "usage" for a configuration that is no builder's. */
+/** Throws CommandFailure "usage" if the file does not configure a builder. */
 export async function readBuilderConfig(file: string, warn?: Warn): Promise<BuilderNodeConfig> {
   const config = await readConfig(file, warn);
   const { builder } = config;
@@ -145,7 +145,7 @@ async function check(config: BuilderNodeConfig, { modules, passphraseFile }: Che
   return EXIT_CODES.ok;
 }
 
-/** A builder bids with those only that it is linked with, and it dials all links itself. */
+/** A builder can bid only to validators that it has a link with, and it dials all its links itself. */
 function peerWarnings({ peers }: NodeConfig, validatorCount: number): readonly string[] {
   const known = new Set(peers.flatMap(({ validator }) => validator ?? []));
   const warnings: string[] = [];

@@ -1,4 +1,4 @@
-/** What a builder's node shows to its RPC. */
+/** The interface through which the RPC reads a builder's node. */
 
 import type { BundleId, BundleStatus } from "../../engine/builder/bundle.ts";
 import type { BuilderStatus } from "../../engine/builder/interface.ts";
@@ -8,16 +8,16 @@ import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingres
 import type { LastBid } from "./agent.ts";
 import type { BuilderStanding } from "./standing.ts";
 
-/** A builder's own part of its node. */
+/** The builder-specific part of a node. */
 export interface BuilderCore {
   readonly account: AccountId;
   /** Undefined: not registered. */
   readonly registered: (Pick<Builder, "bond" | "feeRecipient" | "endpoint"> & { readonly isActive: boolean }) | undefined;
-  /** Why it builds, or does not. */
+  /** Whether the builder can bid, and if not, why. */
   readonly standing: BuilderStanding;
   readonly status: BuilderStatus;
   readonly lastBid: LastBid | undefined;
-  /** Validators that take bids from us now. */
+  /** The number of validators that accept our bids now. */
   readonly links: number;
   submitBundle(request: BundleRequest): Promise<SubmitBundleResult>;
   bundle(id: BundleId): BundleStatus | undefined;

@@ -1,5 +1,5 @@
-/** Puts a builder's parts together for the node that it runs on: the builder, what asks it, and what its RPC shows. Its key signs bids and handshakes and
- *  leaves no other trace. */
+/** Assembles a builder's parts: the block builder, the agent that drives it, and its RPC view. The builder's key signs only bids and
+ *  handshakes. */
 
 import { randomBytes } from "node:crypto";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -30,7 +30,7 @@ export interface BuilderParts {
   readonly core: BuilderCore;
 }
 
-/** Undefined where the node is no builder's. */
+/** Returns undefined if the node is not a builder. */
 export function createBuilderParts(options: {
   readonly machine: {
     readonly identity: NodeIdentity;
@@ -123,12 +123,12 @@ function startIngress(parts: {
   });
 }
 
-/** Validators that take bids from us now, and everybody that we are connected with. */
+/** Counts the validators that accept our bids now, and all connected peers. */
 function linksOf({ peers }: Network): { readonly links: number; readonly peers: number } {
   return { links: peers.filter(({ validator, isLinked }) => validator !== undefined && isLinked).length, peers: peers.length };
 }
 
-/** Funds may be right only after the transactions before it; these are wrong for ever: an executed block uses nonces and gives none back. */
+/** Finds errors that can never go away, such as a used nonce. Funds are not checked, since earlier transactions may still provide them. */
 export function lastingRefusal(application: Pick<Application, "check">, transaction: ParsedTransaction): Refusal | undefined {
   const checked = application.check(transaction);
   return !checked.ok && LASTING.has(checked.refusal.code) ? checked.refusal : undefined;
@@ -143,8 +143,8 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
   return { bond, feeRecipient, endpoint, isActive: record.isActiveAt(Height.next(application.height)) };
 }
 
-/** Has the account's link with us a purpose? Its bond is there, whether or not it may build the next block: one that sits in the penalty box, or has
- *  unbonded, keeps its link until the bond is gone. */
+/** Decides whether an account may keep a builder link with us: it may while it has a bond, even if it cannot build the next block. A
+ *  suspended or unbonding builder keeps its link until the bond is gone. */
 export function createBuilderCheck(application: Pick<Application, "query">, genesis: Genesis): (account: AccountId) => boolean {
   const { builderBondMin } = genesis.parameters;
   return (account) => (application.query("builder", account)?.bond ?? -1n) >= builderBondMin;

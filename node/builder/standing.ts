@@ -1,4 +1,4 @@
-/** Why a builder builds, or does not: the first thing that keeps it from bidding for the next block. Looks only; decides nothing. */
+/** Reports the first reason that keeps a builder from bidding for the next block. It is for diagnostics and decides nothing. */
 
 import type { Builder } from "../../types/blocks/builder.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -7,34 +7,34 @@ import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";
 
 export type BuilderStanding =
   | { readonly type: "active" }
-  /** What it knows is not the chain's last word: nothing else can be told. */
+  /** The node is behind the chain, so its state says nothing reliable about the builder. */
   | { readonly type: "catchingUp" }
   | { readonly type: "notRegistered" }
-  /** `withdrawableAt`: the first height whose block may give the bond back. */
+  /** `withdrawableAt` is the first height at which the bond can be withdrawn. */
   | { readonly type: "unbonding"; readonly unbondingHeight: Height; readonly withdrawableAt: Height }
   | { readonly type: "bondTooLow"; readonly bond: bigint; readonly bondMin: bigint }
-  /** Too many of its bundles did not open: no block up to this height is its. */
+  /** Suspended up to this height, because too many of its bundles failed to decrypt. */
   | { readonly type: "boxed"; readonly until: Height }
-  /** The account is not open in the fee asset, so nothing that it builds would bring it anything. */
+  /** The fee recipient has no account in the fee asset, so building would earn nothing. */
   | { readonly type: "noFeeRecipient"; readonly feeRecipient: AccountId }
   /** No validator takes its bids. */
   | { readonly type: "notLinked" };
 
 export function standingOf(given: {
   readonly record: Builder | undefined;
-  /** Of the last executed block. */
+  /** The height of the last executed block. */
   readonly height: Height;
   readonly bondMin: bigint;
   readonly isCatchingUp: boolean;
-  /** Validators that take its bids now, and all nodes that it is connected with. */
+  /** The number of validators that accept its bids now, and of all connected peers. */
   readonly links: number;
   readonly peers: number;
-  /** Asked about the fee asset. */
+  /** Whether the account exists in the fee asset. */
   readonly isOpen: (account: AccountId) => boolean;
 }): BuilderStanding {
   const { record, height, bondMin, isCatchingUp, links, peers, isOpen } = given;
   if (isCatchingUp) return { type: "catchingUp" };
-  // Who hears nobody cannot tell whether it is registered by now.
+  // A node without peers cannot know whether the builder has registered in the meantime.
   if (record === undefined) return peers === 0 ? { type: "notLinked" } : { type: "notRegistered" };
   const { bond, feeRecipient, unbondingHeight, boxedUntil } = record;
   if (unbondingHeight !== undefined) return { type: "unbonding", unbondingHeight, withdrawableAt: withdrawableAt(unbondingHeight) };
@@ -44,7 +44,7 @@ export function standingOf(given: {
   return links === 0 ? { type: "notLinked" } : { type: "active" };
 }
 
-/** The first height whose block may give the bond back. */
+/** The first height at which the bond can be withdrawn. */
 export function withdrawableAt(unbondingHeight: Height): Height {
   return Height.plus(unbondingHeight, BUILDER_UNBONDING_HEIGHTS);
 }

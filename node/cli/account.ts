@@ -1,4 +1,4 @@
-/** Accounts on the command line: the one that signs, and those that are named. */
+/** Accounts on the command line: the signing account, and accounts given as arguments. */
 
 import process from "node:process";
 import { type Account, type AccountStatus, accountFromSeed } from "../../client/index.ts";
@@ -28,7 +28,7 @@ export function accountOfKeys({ ed25519Seed }: { readonly ed25519Seed: Uint8Arra
   return account;
 }
 
-/** The nonce above all that the account has used, and the height at which a command's transaction expires. */
+/** Returns a nonce above all that the account has used, and the expiry height for a command's transaction. */
 export function nextEnvelope({ nonces }: Pick<AccountStatus, "nonces">, finalHeight: Height) {
   const { base, used } = nonces ?? { base: 0, used: [] };
   return { nonce: (used.at(-1) ?? base - 1) + 1, expiryHeight: Height.plus(finalHeight, EXPIRES_AFTER_HEIGHTS) };

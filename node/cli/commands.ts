@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 
-/** An action sets the exit code here. */
+/** A command's action sets its exit code here. */
 export interface Ending {
   exitCode: number;
 }
@@ -36,7 +36,7 @@ export async function loadCommands(modules: readonly CommandsEntry[]): Promise<r
   return loaded.map(({ commands }) => commands);
 }
 
-/** The subcommand of a module that `name` names. Arguments that begin with an option run a node, which loads no commands. */
+/** Finds the module subcommand called `name`. Arguments that begin with an option run a node, which loads no commands. */
 export async function findSubcommand(
   modules: readonly CommandsEntry[],
   { program, name }: { readonly program: "validator" | "builder"; readonly name: string | undefined },

@@ -22,26 +22,27 @@ export interface NodeChoice {
 
 export const REQUEST_DEADLINE_MS = 10_000;
 
-/** Made anew for each command: an option belongs to one. */
+/** Each command needs its own instance, because a Commander option belongs to one command. */
 export const nodeOption = (): Option =>
   new Option("--node <url>", "address of a validator, builder or full node").env("SEALSTONE_NODE").default("http://127.0.0.1:8080");
 
-/** Throws CommandFailure "usage" for what is no address. */
+/** Throws CommandFailure "usage" for an invalid address. */
 export function rpcOf({ node }: NodeChoice): Rpc {
   return createRpc({ baseUrl: baseUrlOf(node), deadlineMs: REQUEST_DEADLINE_MS });
 }
 
-/** Follows the validator sets of the chain that the node has named. Its word was taken for the chain id, so no checkpoint would add anything. */
+/** A light client for the chain that the node reports. The node is already trusted for the chain id, so a checkpoint would add nothing. */
 export const lightClientOf = (rpc: Rpc, chainId: ChainId): LightClient => createLightClient({ rpc, chainId, checkpoint: "genesis" });
 
-/** What people paste behind the address of a node: one of its own routes. */
+/** Matches an RPC route that a user pasted along with the node's address. */
 const ROUTE =
   /\/(v1(\/(accounts|blocks|boundaries|builder|bundles|certificates|events|genesis|markets|members|modules|openapi\.json|sealing|status|transactions|views)(\/.*)?)?|health|ready|metrics|index\.html)\/*$/;
 
-/** People leave out the protocol, or paste the URL of a route. Any other path is kept, and so are user and password: show only `nameOf` it. */
+/** Accepts addresses without a protocol, or with a route appended. Any other path is kept, and so are user and password, so print the
+ *  result only through `nameOf`. */
 export function baseUrlOf(text: string): string {
   const url = httpUrlOf(/^[a-z]+:\/\//i.test(text) ? text : `http://${text}`);
-  // An @ behind the host is the end of a password whose / ? or # was not encoded.
+  // An @ after the host ends a password that contains an unencoded /, ? or #.
   if (url === undefined || /:[^/?#]*[/?#].*@/.test(text.replace(/^[a-z]+:\/\//i, ""))) {
     const encoding = text.includes("@") ? "; percent-encode / ? # in a password" : "";
     throw new CommandFailure(
@@ -58,7 +59,7 @@ export function baseUrlOf(text: string): string {
 /** A node's address for messages (CL12). */
 export const nameOf = withoutCredentials;
 
-/** What the node answers at `/v1/PATH`. Throws CommandFailure; `advice` is for a node that does not answer. */
+/** Fetches `/v1/PATH`. Throws CommandFailure; `advice` is shown if the node does not respond. */
 export async function requestJson(node: string, { path, advice }: { readonly path: string; readonly advice: string }): Promise<HttpAnswer> {
   const url = `${baseUrlOf(node)}/v1/${path}`;
   const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: REQUEST_DEADLINE_MS, signal: undefined });
@@ -67,7 +68,7 @@ export async function requestJson(node: string, { path, advice }: { readonly pat
   throw new CommandFailure("environment", `${nameOf(url)} does not answer; ${advice} (${why})`);
 }
 
-/** The value, or CommandFailure with what the node or the network said. */
+/** Returns the value, or throws CommandFailure with the node's or the network's error. */
 export function answered<T>(answer: Answer<T>, { node }: NodeChoice): T {
   if (answer.ok) return answer.value;
   throw new CommandFailure(answer.failure.type === "refused" ? "usage" : "environment", describeFailure(answer.failure, node));
@@ -97,7 +98,7 @@ export async function fetchJson({ node }: NodeChoice, path: string): Promise<unk
   throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);
 }
 
-/** E25: a user who names no chain trusts the node's genesis, and loses nothing by trusting all validator sets since. */
+/** E25: a user who names no chain already trusts the node's genesis, and loses nothing by also trusting all later validator sets. */
 export function checkpointOf({
   chain,
   checkpoint = chain === undefined ? "genesis" : undefined,

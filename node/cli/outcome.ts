@@ -39,7 +39,7 @@ export const warn = (message: string): void => void process.stderr.write(`${mess
 
 export const exitCodeOfStatus = ({ code }: { readonly code: number }): number => (code === 0 ? EXIT_CODES.ok : EXIT_CODES.usage);
 
-/** Asks until `isDone` accepts the value, at most `countMax` times. Returns the last value. */
+/** Polls until `isDone` accepts the value, at most `countMax` times. Returns the last value. */
 export async function poll<Value>(
   ask: () => Promise<Value>,
   { isDone, countMax, pauseMs }: { readonly isDone: (value: Value) => boolean; readonly countMax: number; readonly pauseMs: number },

@@ -1,12 +1,12 @@
-/** How a command fails: the exit code that scripts and supervisors see, and a message for people. It says what happened, whose move it is and
- *  what to do next. */
+/** How a command fails: an exit code for scripts and supervisors, and a message for people. The message says what happened, who has to
+ *  act, and what to do next. */
 
 import process from "node:process";
 import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 
-/** usage: arguments, configuration or files that were given. environment: disk, ports, missing native parts. crash: a fault of the program.
- *  liveness: the chain makes no progress. safety: going on could make a validator contradict itself or the chain; a supervisor must not restart
- *  such a process in a loop. */
+/** usage: bad arguments, configuration or input files. environment: disk, ports, missing native addons. crash: a bug. liveness: the chain
+ *  makes no progress. safety: continuing could make a validator contradict itself or the chain; a supervisor must not restart such a
+ *  process in a loop. */
 export const EXIT_CODES = { ok: 0, usage: 1, environment: 2, crash: 127, liveness: 128, safety: 129 } as const;
 
 export type FailureCode = Exclude<keyof typeof EXIT_CODES, "ok">;
@@ -28,7 +28,7 @@ export class CommandFailure extends Error {
 /** A mistake in what the user gave. */
 export const usageFailure = (message: string): CommandFailure => new CommandFailure("usage", message);
 
-/** Any thrown value as a failure. What is no CommandFailure is a fault of the program, told with its stack. */
+/** Converts any thrown value to a failure. Anything but a CommandFailure is a bug, and is reported with its stack. */
 export function failureOf(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
   if (error instanceof MissingModulesError) return new CommandFailure("usage", error.message, { cause: error });
@@ -50,7 +50,7 @@ export function systemCodeOf(error: unknown): string | undefined {
 /** The exit code for whatever ended a command. */
 export const exitCodeOf = (error: unknown): number => failureOf(error).exitCode;
 
-/** Tells people on standard error what ended a command, and returns its exit code. */
+/** Prints the error that ended a command on standard error, and returns its exit code. */
 export function reportFailure(error: unknown, name?: string): number {
   const { code, message, exitCode } = failureOf(error);
   process.stderr.write(`${name !== undefined && code === "usage" ? `${name}: ` : ""}${message}\n`);

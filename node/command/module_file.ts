@@ -2,5 +2,5 @@
 
 const ENDING = import.meta.url.slice(import.meta.url.lastIndexOf("."));
 
-/** The path of a module as it is here, named by its source. */
+/** Maps a TypeScript source path to the file that exists in this installation. */
 export const moduleFile = (source: string): string => source.replace(/\.ts$/, ENDING);

@@ -1,5 +1,5 @@
-/** Reads command lines and explains them: named options, each mistake a CommandFailure "usage" that says what is allowed and what may have been meant.
- *  One table is both what a command takes and its help. */
+/** Parses command lines and generates their help from one table of options. Each mistake is a CommandFailure "usage" that says what is
+ *  allowed and what may have been meant. */
 
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
@@ -12,9 +12,9 @@ interface OptionSpec {
   readonly type: "string" | "boolean";
   readonly short?: string;
   readonly multiple?: boolean;
-  /** What stands for its value in the help: "N", "FILE". */
+  /** The placeholder for the value in the help: "N", "FILE". */
   readonly value?: string;
-  /** For the help; left out: it is not in it. */
+  /** The description in the help. An option without one is hidden. */
   readonly about?: string;
 }
 
@@ -27,10 +27,10 @@ export type OptionValues<Table extends OptionTable> = {
       : string;
 };
 
-/** Whoever asks for help gets it, whatever else stands on the line and whichever command comes first. */
+/** A help flag wins over everything else on the line, including the command. */
 export const asksForHelp = (args: readonly string[]): boolean => args.includes("--help") || args.includes("-h");
 
-/** Options only: any other word is a mistake, such as a command that there is not. `commands`: those that there are. */
+/** Parses options only: any other word, such as an unknown command, is an error. `commands` lists the known commands. */
 export function readOptions<const Table extends OptionTable>(
   args: readonly string[],
   table: Table,
@@ -43,7 +43,7 @@ export function readOptions<const Table extends OptionTable>(
   throw usage(`${JSON.stringify(word)} is no command or option of this program${meant}; see --help.${npmHint(table)}`);
 }
 
-/** Words that are no options are names: of files, of tests. */
+/** Also accepts positional arguments, such as names of files or tests. */
 export function readOptionsAndWords<const Table extends OptionTable>(
   args: readonly string[],
   table: Table,
@@ -58,7 +58,7 @@ export function readOptionsAndWords<const Table extends OptionTable>(
     throw usage(`${text}; --help lists the options`, error);
   }
   const all = program.opts<Readonly<Record<string, unknown>>>();
-  // `--x` and `--no-x` share one value, and the later of them counts.
+  // `--x` and `--no-x` share one value, and the later one wins.
   const given = program.options.filter(
     (option) => program.getOptionValueSource(option.attributeName()) === "cli" && option.negate === (all[option.attributeName()] === false),
   );
@@ -66,7 +66,7 @@ export function readOptionsAndWords<const Table extends OptionTable>(
   return { values: Object.fromEntries(values) as OptionValues<Table>, words: program.args };
 }
 
-/** An option that lacks its value does not take the next option for it. */
+/** Keeps an option with a missing value from consuming the next option. */
 function requireValues(args: readonly string[], program: Command): void {
   for (let at = 0; at < args.length && args[at] !== "--"; at++) {
     const option = program.options.find(({ long, short }) => args[at] === long || args[at] === short);
@@ -81,12 +81,12 @@ function requireValues(args: readonly string[], program: Command): void {
 export function helpOf(
   table: OptionTable,
   text: {
-    /** How it is called, up to its options: "npm run testnet -- [options]". */
+    /** The usage line: "npm run testnet -- [options]". */
     readonly usage: string;
     readonly about: string;
-    /** Lines for a shell. */
+    /** Example shell commands. */
     readonly examples: readonly string[];
-    /** Behind the options: exit codes, and what else there is to know. */
+    /** Text printed after the options, such as exit codes. */
     readonly notes?: string;
   },
 ): string {
@@ -100,7 +100,7 @@ export function helpOf(
 
 const HELP_COLUMNS = 140;
 
-/** Commander does the reading; what it would print and where it would end the process is ours. */
+/** Commander only parses. We print its errors and end the process ourselves. */
 function commandOf(table: OptionTable): Command {
   const command = new Command()
     .helpOption(false)
@@ -110,7 +110,7 @@ function commandOf(table: OptionTable): Command {
   return withOptions(command, table);
 }
 
-/** Commander's own form of a table, for help and completion. */
+/** Adds a table's options to a Commander command, for help and completion. */
 export function withOptions(command: Command, table: OptionTable): Command {
   for (const [name, { type, short, multiple, value = "VALUE", about }] of Object.entries(table)) {
     const flags = `${short === undefined ? "" : `-${short}, `}--${name}${type === "string" ? ` <${value}>` : ""}`;
@@ -121,16 +121,16 @@ export function withOptions(command: Command, table: OptionTable): Command {
   return command;
 }
 
-/** As the table has it: commander takes `--no-x` for the opposite of `--x`. */
+/** The option's name in the table. Commander itself treats `--no-x` as the negation of `--x`. */
 const nameOf = (option: Option): string => option.long?.slice(2) ?? "";
 
-/** Npm takes options that do not stand behind " -- " for settings of its own, and hands on only their values. */
+/** npm treats options that do not follow " -- " as its own settings, and passes on only their values. */
 function npmHint(table: OptionTable): string {
   const taken = Object.keys(table).find((name) => process.env[`npm_config_${name.replaceAll("-", "_")}`] !== undefined);
   return taken === undefined ? "" : ` Npm took --${taken} for itself: put " -- " in front of the options.`;
 }
 
-/** An option that the command cannot do without. */
+/** Returns the value of a required option. */
 export function required(text: string | undefined, name: string): string {
   if (text === undefined || text === "") throw usage(`${name} is needed; see --help`);
   return text;
@@ -158,12 +158,12 @@ export function choiceOf<Choice extends string>(
   throw usage(`${name} must be one of ${allowed.join(", ")}, not ${JSON.stringify(text)}`);
 }
 
-/** Results of a command, as JSON for people and scripts. Amounts are strings of digits, as everywhere in JSON. */
+/** Prints a command's result as JSON. Amounts are decimal strings, as in all our JSON. */
 export function printResult(value: unknown): void {
   process.stdout.write(`${JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? each.toString() : each), 2)}\n`);
 }
 
-/** An error repeats the word that was wrong, which may be an address with `user:password@`. */
+/** An error message quotes the bad argument, which may be an address with `user:password@`. */
 export const withoutPasswords = (message: string): string => message.replace(/([a-z]+:\/\/)?[^\s"'=:]*:\S*@/gi, "$1");
 
 function usage(message: string, cause?: unknown): CommandFailure {

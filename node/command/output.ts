@@ -1,10 +1,10 @@
-/** What a run says: text for people, and with --json one event per line on standard output. With --json the text goes to
- *  standard error; on a terminal the live view is redrawn in place, elsewhere it is a line now and then. */
+/** The output of a run: text for people, and with --json one event per line on standard output. With --json the text goes to standard
+ *  error. A terminal redraws the live status in place; other streams get an occasional line. */
 
 export interface Output {
   /** A line for people. */
   say(text: string): void;
-  /** Where the cluster stands, on one line or a few. */
+  /** Shows the cluster's current status, on one line or a few. */
   live(text: string): void;
   /** An event for scripts; nothing without --json. */
   event(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
@@ -17,7 +17,7 @@ export interface TextStream {
   readonly columns?: number;
 }
 
-/** Where nobody redraws, a live line this often is enough. */
+/** The interval between status lines when the output is not a terminal. */
 const LIVE_LINE_INTERVAL_MS = 1_000;
 const COLUMNS_WITHOUT_TERMINAL = 120;
 
@@ -26,7 +26,7 @@ export function createOutput(options: {
   readonly stdout: TextStream;
   readonly stderr: TextStream;
   readonly nowMs: () => number;
-  /** Where nobody redraws, at most one live line in so long; left out: a second. */
+  /** The minimum interval between status lines when the output is not a terminal. Default: one second. */
   readonly liveLineEveryMs?: number;
 }): Output {
   const human = options.json ? options.stderr : options.stdout;

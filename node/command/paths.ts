@@ -1,4 +1,4 @@
-/** Where the project lies, and what runs it. */
+/** The paths of the project and its cache. */
 
 import { join } from "node:path";
 import process from "node:process";
@@ -11,5 +11,5 @@ export const OWN_RUNTIME: RuntimeName = "deno" in process.versions ? "deno" : "n
 /** The project's root: where scripts/ and node_modules/ are. */
 export const PROJECT_ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
-/** What only makes starts faster. It lies with the installed packages and goes away with them; Deno has a cache of its own. */
+/** A cache that only speeds up starts. It lives in node_modules and is removed with it; Deno has its own cache. */
 export const CACHE = join(PROJECT_ROOT, "node_modules", ".cache", "sealstone");

@@ -1,5 +1,6 @@
-/** Finds the prebuild of a checkout: its programs and their packages in a few files, from which Node starts sooner and in less memory than from 1,300
- *  modules. It is a cache. It is named by a hash of all that it was made of, so after any change there is none, and the sources run. Never makes one. */
+/** Finds the prebuild of a checkout: its programs and their packages bundled into a few files, from which Node starts faster and with
+ *  less memory than from 1,300 modules. It is a cache, named by a hash of all its inputs, so after any change there is none and the
+ *  sources run. This file never creates one. */
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -19,7 +20,7 @@ export const PREBUILT_PROGRAMS = [
 
 export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
-/** Whatever a prebuilt program imports of the project lies in these. */
+/** These folders hold all project code that a prebuilt program imports. */
 export const PREBUILT_FOLDERS: readonly string[] = [
   "types",
   "crypto",
@@ -42,8 +43,8 @@ export const PREBUILDS = join(CACHE, "prebuilds");
 const INSTALLED = join("node_modules", ".package-lock.json");
 const NAME_DIGITS = 32;
 
-/** Where the prebuild of the sources as they are now belongs, made or not. Undefined: the sources are to run, as on Deno, in the package, where npm
- *  installed nothing, and with SEALSTONE_SOURCES set. */
+/** The directory for the prebuild of the current sources, whether or not it exists. Undefined if the sources must run: on Deno, in the
+ *  package, without an npm installation, and with SEALSTONE_SOURCES set. */
 export function prebuildDirectory(): string | undefined {
   const isCheckout = moduleFile(".ts") === ".ts";
   if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
@@ -56,11 +57,11 @@ export function prebuildDirectory(): string | undefined {
   return current.name === undefined ? undefined : join(PREBUILDS, current.name);
 }
 
-/** Processes that are started together share one reading of the sources. */
+/** Processes that start together hash the sources only once. */
 let current: { readonly name: string | undefined } | undefined;
 
-/** Of the sources below `root`, of what is installed there, and of the place itself: a prebuild finds the files that it reads by their whole paths.
- *  Undefined where some of that cannot be read, as in an image that has only what a validator needs. */
+/** Hashes the sources below `root`, the installed packages, and the path of `root` itself, because a prebuild reads files by absolute
+ *  path. Undefined if some of these cannot be read, as in an image that has only what a validator needs. */
 export function prebuildNameOf(root: string): string | undefined {
   try {
     return hashOfSources(root).slice(0, NAME_DIGITS);
@@ -81,10 +82,10 @@ function hashOfSources(root: string): string {
   return hash.digest("hex");
 }
 
-/** Of a program's file in any prebuild, without its ending. */
+/** The name of a program's file in a prebuild, without the extension. */
 export const entryNameOf = (program: string): string => program.replace(/\.ts$/, "").replaceAll("/", "_");
 
-/** Undefined: this program, or the prebuild, is not there. */
+/** Undefined if the prebuild, or this program in it, does not exist. */
 export function findPrebuilt(program: string, place: string | undefined): string | undefined {
   const file = place === undefined ? undefined : join(place, `${entryNameOf(program)}.mjs`);
   return file !== undefined && existsSync(file) ? file : undefined;

@@ -1,5 +1,5 @@
-/** Where Node and Deno are, and the command line that runs a script of the project on one of them. The running runtime comes first, then the
- *  one that the project installs, then the PATH. One that is too old counts as absent. With `deno install` alone there is no Node. */
+/** Finds Node and Deno, and builds the command line that runs a project script on one of them. It prefers the current runtime, then the
+ *  one that the project installs, then the PATH. A version that is too old counts as absent. `deno install` alone does not provide Node. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -26,10 +26,11 @@ export interface CommandLine {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** What Node compiled at a first start serves all later ones. */
+/** Node's compile cache, filled at the first start. */
 export const COMPILE_CACHE = join(CACHE, "compile");
 
-/** Transactions wait for half a second: half of this space makes the main thread a sixth slower under load, and more of it costs memory only. */
+/** Transactions stay in memory for half a second. Half of this semi-space makes the main thread a sixth slower under load, and more of it
+ *  only costs memory. */
 const V8_FLAGS = "--max-semi-space-size=8";
 const MAJOR_VERSION_MIN = { node: 24, deno: 2 } as const;
 const VERSION_DEADLINE_MS = 20_000;
@@ -54,15 +55,15 @@ export function scriptArgs(runtime: RuntimeName, script: string, args: readonly 
   return runtime === "deno" ? ["run", "-A", "--no-prompt", script, ...args] : [script, ...args];
 }
 
-/** How to run `script` (relative to the project) as a validator is run. `checkout`: of another release, in place of this project. Throws CommandFailure
- *  "environment" without the runtime. */
+/** The command line that runs `script` (relative to the project) with a validator's runtime options. `checkout` selects another release's
+ *  checkout. Throws CommandFailure "environment" if the runtime is missing. */
 export function commandLineOf(name: RuntimeName, script: string, args: readonly string[], checkout?: string): CommandLine {
   const runtime = findRuntime(name);
   if (runtime === undefined) {
     const advice = "npm ci installs both runtimes, deno install only Deno; or add it to PATH";
     throw new CommandFailure("environment", `${name} was not found; ${advice}`);
   }
-  // Another checkout runs from its sources, wherever this runs from.
+  // Another checkout always runs from its sources, even if this process does not.
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
   if (name === "node") {
     const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
@@ -92,7 +93,7 @@ function versionOf(name: RuntimeName, executable: string): string | undefined {
     });
     return (name === "node" ? /^v(\d+\.\d+\.\d+)/ : /^deno (\d+\.\d+\.\d+)/).exec(text)?.[1];
   } catch {
-    // Not a runtime after all, for example a launcher that needs the other runtime: the next candidate may do.
+    // The file is not a working runtime, for example a launcher that needs the other runtime. The next candidate is tried.
     return undefined;
   }
 }

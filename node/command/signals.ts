@@ -25,7 +25,8 @@ export function disableDebuggerSignal(): void {
   if (OWN_RUNTIME === "deno") ignoreInKernel(constants.signals.SIGUSR1);
 }
 
-/** Node obeys SIGUSR1 before it runs our first line. Closes a debugger that no `--inspect` asked for, and returns whether there was one. */
+/** Node handles SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` did not request, and returns whether there was
+ *  one. */
 export async function closeUnaskedDebugger(): Promise<boolean> {
   const isAsked = [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes("--inspect"));
   if (OWN_RUNTIME !== "node" || !process.features.inspector || isAsked) return false;

@@ -1,4 +1,4 @@
-/** E25: the checkpoint of the configuration, held against what the store has as final already. */
+/** E25: checks the configured checkpoint against the final blocks that the store already has. */
 
 import type { BlockHash, Height } from "../../types/ids.ts";
 import { CommandFailure } from "../command/failure.ts";
@@ -8,7 +8,7 @@ export const OTHER_CHAIN =
   'the blocks in the data directory are not those of the "checkpoint" in the configuration; compare it with what `sealstone checkpoint` prints for a node that you trust: ' +
   "if it is right, keep the data directory as evidence and start with an empty one";
 
-/** Throws CommandFailure "safety". `hashAt`: undefined for heights that are pruned, or not final yet. */
+/** Throws CommandFailure "safety" on a mismatch. `hashAt` returns undefined for heights that are pruned or not final yet. */
 export function requireCheckpoint(checkpoint: NodeConfig["checkpoint"], hashAt: (height: Height) => BlockHash | undefined): void {
   if (checkpoint === undefined || checkpoint === "genesis") return;
   const stored = hashAt(checkpoint.height);

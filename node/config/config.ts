@@ -1,6 +1,6 @@
-/** The validator's configuration file. JSON; paths inside it are relative to the file, or begin with "~/"; unknown keys are mistakes.
- *  Nothing secret stands here: the passphrase of the key file comes from the environment variable named by `passphraseEnv`,
- *  or from a file named on the command line. */
+/** The validator's configuration file, in JSON. Paths are relative to the file, or begin with "~/"; unknown keys are errors. It holds no
+ *  secrets: the key file's passphrase comes from the environment variable named by `passphraseEnv`, or from a file named on the command
+ *  line. */
 
 import { isIPv4, isIPv6 } from "node:net";
 import * as z from "zod";
@@ -26,7 +26,7 @@ export interface NodeConfig {
   readonly keyFile: string;
   readonly passphraseEnv: string;
   readonly dataDirectory: string;
-  /** A second copy of the store's counter, outside the data directory: shows that the whole directory was rolled back. */
+  /** A second copy of the store's counter, outside the data directory. It reveals a rollback of the whole directory. */
   readonly counterFile: string | undefined;
   readonly listen: readonly string[];
   readonly announce: readonly string[];
@@ -34,36 +34,39 @@ export interface NodeConfig {
   readonly rpc: {
     readonly host: string;
     readonly port: number;
-    /** Of pages whose scripts may use the RPC; "*": any. */
+    /** The origins that CORS allows; "*" allows any. */
     readonly origins: readonly string[];
     /** Keeps and serves the history of accounts. */
     readonly history: boolean;
     /** Serves the dashboard at `/`. */
     readonly dashboard: boolean;
-    /** E36: where clients find what was pruned here. */
+    /** E36: URLs of archive nodes, for clients that ask for pruned history. */
     readonly archives?: readonly string[] | undefined;
   };
   readonly log: { readonly level: LogLevel };
-  /** A leader proposes no earlier than this long after its view began, so that blocks fill under load; undefined: as what views cost suggests (V1). */
+  /** The minimum time from the start of a view to our proposal, so that blocks fill under load. Undefined: derived from the measured cost
+   *  of views (V1). */
   readonly proposeDelayMs: number | undefined;
-  /** R15: from this height on this validator takes part in changing the chain to rules 2; undefined: it does not. */
+  /** R15: from this height on, this validator supports switching the chain to rules 2. Undefined: it does not. */
   readonly newRulesFromHeight: number | undefined;
-  /** SL6: sealed transactions of these heights can never be opened, and are given back; the same for all nodes of the chain. */
+  /** SL6: heights whose sealed transactions can never be decrypted, and are returned unopened. All nodes of the chain must agree on this. */
   readonly returnedLanes: ReturnedLanes | undefined;
-  /** E33: how much of the chain's history is kept, in GB (10^9 bytes) on disk; "all": an archive. */
+  /** E33: how much history to keep, in GB (10^9 bytes) on disk. "all" makes an archive node. */
   readonly history: "all" | number;
-  /** X8: when this chain, which began without markets, gets them, and which; the same for all nodes of the chain. */
+  /** X8: activates markets, with these parameters, on a chain that began without them. All nodes of the chain must agree on this. */
   readonly markets: Activation<MarketParameters> | undefined;
-  /** E38: from when on the validators of this chain, which began without members, can change, and how; the same for all nodes of the chain. */
+  /** E38: activates validator set changes, with these parameters, on a chain that began without members. All nodes of the chain must
+   *  agree on this. */
   readonly members: Activation<MembersParameters> | undefined;
-  /** E25: a final block of the chain, from somebody whom the operator trusts: what is loaded from peers has to be on its chain. "genesis": all that its
-   *  validators and their successors have signed is believed, however long ago they changed. */
+  /** E25: a weak subjectivity checkpoint, that is, a final block from a source that the operator trusts. Everything loaded from peers
+   *  must be on its chain. "genesis" trusts whatever the genesis validators and their successors have signed, however long ago the set
+   *  changed. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
   /** Follows the chain and serves RPC without signing anything. */
   readonly observer: boolean;
-  /** Does this validator take bids of builders for the blocks that it proposes? */
+  /** Whether this validator accepts builders' bids for the blocks that it proposes. */
   readonly bids: boolean;
-  /** Bids for blocks in the name of the key file's account; undefined: this node is no builder's. */
+  /** Makes this node a builder that bids with the key file's account. Undefined for other nodes. */
   readonly builder: BuilderConfig | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
@@ -76,7 +79,7 @@ export interface BuilderConfig {
 }
 
 export interface PeerConfig {
-  /** By its place in genesis; undefined: any node of the chain, which a chain needs whose validators change. */
+  /** The peer's validator index in genesis. Undefined: any node of the chain, as needed where the validator set changes. */
   readonly validator: number | undefined;
   readonly addresses: readonly string[];
 }
@@ -92,7 +95,7 @@ const multiaddr = z.string({ error: 'must be a multiaddr such as "/ip4/127.0.0.1
   error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0", "/dns4/host.example/tcp/4001" or one of these with "/ws"',
 });
 
-/** What is impossible in an address that has the form of a multiaddr. */
+/** Describes what is invalid in an address that has the form of a multiaddr. */
 function addressMistakeOf(address: string): string | undefined {
   if (!MULTIADDR.test(address)) return undefined;
   const [, kind, host = "", , port] = address.split("/");
@@ -107,12 +110,12 @@ const ownAddress = multiaddr.refine((address) => addressMistakeOf(address) === u
   error: ({ input }) => addressMistakeOf(String(input)),
 });
 
-/** The node serves no TLS: it has no place for a certificate, and its own connections are encrypted anyway. */
+/** The node serves no TLS: no certificate can be configured, and its connections are encrypted anyway. */
 const TLS_ADDRESS = /\/(wss|tls\/ws)(\/|$)/;
 const TLS_ADVICE =
   'cannot be listened on: this node serves no TLS itself. Listen on an address with "/ws", put a TLS proxy in front of it, and give peers the proxy\'s "/wss" address';
 
-/** As browsers send it: "https://wallet.example", "http://localhost:5173", "capacitor://localhost". */
+/** Accepts an origin as browsers send it: "https://wallet.example", "http://localhost:5173", "capacitor://localhost". */
 function isOrigin(text: string): boolean {
   if (text === "*") return true;
   return /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]+$/.test(text) && URL.canParse(text) && ["null", text].includes(new URL(text).origin);
@@ -149,7 +152,7 @@ const builder = strict({
   }).optional(),
 });
 
-/** Of new configurations. */
+/** The default for newly generated configurations. */
 export const HISTORY_GB_DEFAULT = 64;
 /** A few segments of each log. */
 const HISTORY_GB_MIN = 0.25;
@@ -223,7 +226,7 @@ export const configSchema = strict({
       error: `toHeight must be fromHeight or above it, by less than ${RETURNED_HEIGHTS_MAX}`,
     })
     .optional(),
-  // What was written before there was a choice keeps all.
+  // A configuration from before this key existed keeps all history.
   history: z
     .union([z.literal("all"), z.number().min(HISTORY_GB_MIN).max(1_000_000)], {
       error: `must be "all" or how many GB of history to keep, ${HISTORY_GB_MIN} or more`,
@@ -243,11 +246,12 @@ export const configSchema = strict({
 /** The file's content, as a tool that writes configurations produces it. */
 export type ConfigFile = z.input<typeof configSchema>;
 
-/** Reads and checks a configuration file. Throws CommandFailure "usage" naming every mistake by its path. `warn` hears of what should be mended. */
+/** Reads and validates a configuration file. Throws CommandFailure "usage" naming every mistake by its path. Non-fatal problems go to
+ *  `warn`. */
 export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig> {
   const parsed = await readJsonFile(file, "configuration", configSchema, warn);
   const pathOf = (key: string, path: string): string => resolveConfigPath(path, { file, key, warn });
-  // The node runs without that peer, so a configuration that worked is not refused.
+  // This is only a warning: the node can run without that peer, and a configuration that worked must keep working.
   for (const [peer, { addresses }] of parsed.peers.entries()) {
     for (const [index, mistake] of addresses.map(addressMistakeOf).entries())
       if (mistake !== undefined) warn?.(`configuration ${file}: peers[${peer}].addresses[${index}]: ${mistake}; it cannot be dialled`);

@@ -1,4 +1,4 @@
-/** What a path in a configuration means. No shell has seen it, so `~` and variables arrive as they were typed. */
+/** Resolves paths in a configuration. No shell has expanded them, so `~` and variables arrive as typed. */
 
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
@@ -20,7 +20,7 @@ export function resolveConfigPath(
   const where = `configuration ${file}: ${key}: ${JSON.stringify(path)}`;
   if (path !== path.trim()) warn?.(`${where} begins or ends with a space, which counts as part of the name`);
   if (!SHELL_WORD.test(path)) return literal;
-  // Earlier releases made a folder of that name. A validator that left its store there would forget what it has signed.
+  // Earlier releases created a folder with that literal name. A validator that left its store there would forget what it has signed.
   if (existsSync(literal)) {
     warn?.(`${where} is read as ${literal}, which exists; write ${JSON.stringify(`./${path}`)}, or stop the node and move it`);
     return literal;

@@ -38,11 +38,11 @@ const integer = (min: number, max: number) => {
 const UINT32_MAX = 2 ** 32 - 1;
 const uint32 = integer(0, UINT32_MAX);
 const amount = amountBelow(128);
-/** The chain id is the hash of the name's bytes, too, and each of them is one character. */
+/** The name's bytes go into the chain id, so each character must be exactly one byte. */
 const nameError = "must be 1 to 64 printable ASCII characters: letters without accents, digits, spaces and punctuation";
 export const chainName = z.string({ error: nameError }).regex(/^[ -~]{1,64}$/, { error: nameError });
 
-/** What a later release adds is unknown here, and left out it would make another chain. */
+/** Unknown fields are errors: ignoring one that a later release added would give a different chain id. */
 const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
   z.strictObject(shape, {
     error: (issue) => {
@@ -53,7 +53,7 @@ const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
     },
   });
 
-/** One validator as it publishes itself; `genesis` on the command line assembles a set of these. */
+/** The public description of one validator. The `genesis` command assembles a set of these. */
 export const validatorSchema = strict({
   blsPublicKey: hex(48),
   blsPossession: hex(96),
@@ -91,14 +91,14 @@ const laterParameterFields = {
 const deltaRule = ({ deltaMsMin, deltaMsMax }: Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">) => deltaMsMin <= deltaMsMax;
 const deltaError = { error: "deltaMsMin must not exceed deltaMsMax" };
 const formatError = { error: "accountDeposit, assetDeposit and feeBurnPercent need rules 2" };
-/** A chain that begins with the first rules of the protocol names none of the later parameters. */
+/** A chain that begins with protocol rules 1 has none of the later parameters. */
 const parametersSchema = strict({ ...parameterFields, ...z.strictObject(laterParameterFields).partial().shape })
   .transform((chosen) => ({ ...FIRST_RULES_PARAMETERS, ...definedOf(chosen) }) as ChainParameters)
   .refine(deltaRule, deltaError)
   .refine(areParametersOfOneFormat, formatError);
 
-/** Parameters of a chain whose operators choose nothing. Fees, their part that never comes back and deposits are those of an asset with some six decimals:
- *  little for who opens accounts, and much for who fills a table of the ledger, even if it builds and proposes itself (L23, L25). */
+/** The default chain parameters. Fees, their non-refundable part and deposits assume an asset with about six decimals: opening an account
+ *  is cheap, and filling a ledger table is expensive, even for an attacker who builds and proposes the blocks (L23, L25). */
 export const DEFAULT_PARAMETERS: ChainParameters = {
   deltaMsMin: 50,
   deltaMsMax: 10_000,
@@ -132,14 +132,14 @@ const marketsFields = {
     .min(1)
     .max(FEE_LEVELS_MAX),
 };
-/** All figures stand in the file: with defaults a later release could read another chain. */
+/** The file must state every value: with defaults, a later release could read it as a different chain. */
 export const marketsSchema = strict(marketsFields);
 
 export function marketsFromJson(json: z.output<typeof marketsSchema>): MarketParameters {
   return { ...json, venue: json.venue as AccountId };
 }
 
-/** Some ten times what an account costs by default. */
+/** About ten times the default cost of an account. */
 const DEFAULT_MARKETS = { subaccountFee: 10_000n, ...DEFAULT_MARKET_FIGURES };
 
 const timeSpan = integer(1, 10 * 365 * 86_400_000);
@@ -152,7 +152,7 @@ const membersFields = {
   evidenceMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs),
   jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs),
   finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent),
-  // Leaders that lost their turns in a halt pause for some hundred heights afterwards.
+  // Leaders that missed their turns during a halt are skipped for a few hundred heights afterwards.
   absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
   bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
   epochRules2FromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
@@ -170,7 +170,7 @@ const plannedModule = strict({
     .refine((text) => (tryFromHex(text)?.length ?? Infinity) <= PARAMETERS_BYTES_MAX, { error: parametersError }),
 });
 const zero = z.literal(0, { error: "must be 0 in a genesis" });
-/** UP8. */
+/** UP8: the upgrade plan that activates modules from genesis on. */
 const planSchema = strict({
   name: chainName,
   sequence: zero,
@@ -208,7 +208,7 @@ export const genesisSchema = strict({
   plan: planSchema.optional(),
 });
 
-/** What an operator may fix before the validators are known; everything has a default. */
+/** What an operator may decide before the validators are known. Everything has a default. */
 export const genesisTemplateSchema = strict({
   application: application.default("ledger"),
   timeMs: timeMs.optional(),
@@ -223,7 +223,7 @@ export const genesisTemplateSchema = strict({
   markets: strict({ ...strict(marketsFields).partial().shape, venue: marketsFields.venue })
     .transform((chosen): MarketParameters => ({ ...DEFAULT_MARKETS, ...definedOf(chosen), venue: chosen.venue as AccountId }))
     .optional(),
-  /** {}: the validator set can change, by the default figures. */
+  /** `{}` enables validator set changes with the default parameters. */
   members: strict(membersFields)
     .partial()
     .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
@@ -248,7 +248,7 @@ export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
   const decoded = genesisCodec.decode(genesisCodec.encode(genesis));
   if (!decoded.ok) throw new CommandFailure("usage", `genesis ${path} has no canonical encoding (${decoded.reason})`);
   requireDistinctKeys(path, genesis);
-  // E41: the encoding does not hold all that `members` says.
+  // E41: the encoding does not hold every field of `members`.
   return genesis.members === undefined ? decoded.value : { ...decoded.value, members: genesis.members };
 }
 
@@ -311,7 +311,7 @@ function definedOf<T extends object>(value: T): { [K in keyof T]?: Exclude<T[K],
   };
 }
 
-/** Two validators with one key would be one validator that seems to contradict itself. */
+/** Two validators with one key would look like one validator that equivocates. */
 function requireDistinctKeys(path: string, genesis: Genesis): void {
   const seen = new Map<string, number>();
   for (const [index, validator] of genesis.validators.entries()) {

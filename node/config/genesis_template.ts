@@ -4,7 +4,7 @@ import type { z } from "zod";
 import { genesisTemplateSchema } from "./genesis_file.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
 
-/** Throws CommandFailure "usage" naming every mistake by its path. `warn` is told of a time that is valid and probably has the wrong unit. */
+/** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
 export async function readTemplate(path: string, warn: Warn): Promise<z.output<typeof genesisTemplateSchema>> {
   const template = await readJsonFile(path, "template", genesisTemplateSchema, warn);
   const { timeMs = 0 } = template;

@@ -1,5 +1,5 @@
-/** Who this node is: its chain, its keys, and its place in the validator set. Checked before anything runs, so that a wrong file
- *  is named at start and not by a network that ignores us. */
+/** The node's identity: its chain, its keys, and its validator index. It is validated at startup, so that a wrong file causes a clear
+ *  error instead of a network that ignores us. */
 
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
@@ -25,15 +25,15 @@ export interface NodeIdentity {
   readonly chainId: ChainId;
   readonly bls: BlsSuite;
   readonly keys: ValidatorKeys;
-  /** At genesis. Undefined for an observer, and for a validator that gets its seat later. */
+  /** The validator index at genesis. Undefined for an observer, and for a validator that becomes active later. */
   readonly self: ValidatorIndex | undefined;
-  /** Signs in whatever epoch it has a seat. */
+  /** True if the node signs in every epoch in which it is active. */
   readonly isValidator: boolean;
-  /** The account that this node builds for: the key file's; undefined: it builds nothing. */
+  /** The key file's account if this node is a builder, otherwise undefined. */
   readonly builder: AccountId | undefined;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: NodeSealing | undefined;
-  /** What the store is bound to: the validator's Ed25519 key, or an observer's node key. */
+  /** The key that the store is bound to: the validator's Ed25519 key, or an observer's node key. */
   readonly storeKey: string;
 }
 
@@ -57,7 +57,7 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   return { genesis, chainId: chainIdOf(genesis), bls, keys, self, isValidator, builder, sealing, storeKey };
 }
 
-/** Undefined: the keys have no seat at genesis, and the chain may give them one later (E13). */
+/** Undefined if the keys are not in the genesis set, and may become active later (E13). */
 export function findValidatorIndex(options: {
   readonly keys: ValidatorKeys;
   readonly genesis: Genesis;
@@ -82,8 +82,8 @@ export function builderAccountOf(genesis: Genesis, keys: Pick<ValidatorKeys, "ed
   return toHex(ed25519PublicKeyOf(keys.ed25519Seed)) as AccountId;
 }
 
-/** Undefined on a chain without sealed transactions. Throws CommandFailure "usage" when genesis lists another sealing key for us than our seed
- *  gives: what is dealt to us could never be read. */
+/** Undefined on a chain without sealed transactions. Throws CommandFailure "usage" if genesis lists a sealing key for us that our seed
+ *  does not give, since we could never decrypt our DKG shares. */
 export async function sealingOf(
   genesis: Genesis,
   own: { readonly self: ValidatorIndex | undefined; readonly keys: ValidatorKeys; readonly keyFile: string },

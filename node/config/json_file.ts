@@ -6,10 +6,10 @@ import { CommandFailure } from "../command/failure.ts";
 import { readJson } from "./json_text.ts";
 import { readTextFile } from "./text_file.ts";
 
-/** Mistakes listed in one message; the rest is counted. */
+/** The number of mistakes listed in one message; the rest are only counted. */
 const ISSUES_SHOWN_MAX = 8;
 
-/** Told what should be mended and does not keep the program from working; without line end. */
+/** Receives a message, without a line end, about a problem that should be fixed but does not stop the program. */
 export type Warn = (message: string) => void;
 
 /** Reads `path` as JSON of `schema`. `what` names the file's role in messages ("configuration", "genesis"). */

@@ -1,25 +1,25 @@
-/** JSON as people write it. Beyond `JSON.parse`: comments and a comma after the last item are skipped, a mistake is named by line and column, a name
- *  that stands twice is reported, and whole numbers that no double holds stay exact, as a bigint. Only where texts and numbers begin and end is found
- *  here; the runtime's own parser reads them. */
+/** A lenient parser for hand-written JSON. Unlike `JSON.parse`, it skips comments and trailing commas, gives the line and column of a
+ *  mistake, reports duplicate keys, and returns integers that a double cannot hold as bigint. It only finds where strings and numbers
+ *  begin and end; the runtime's parser reads them. */
 
 export type JsonReading =
-  /** `repeated`: a sentence for each name that stands twice in one object. The last one counts, as everywhere in JSON. */
+  /** `repeated` has a message for each duplicate key in an object. The last value wins, as usual in JSON. */
   | { readonly ok: true; readonly value: unknown; readonly repeated: readonly string[] }
-  /** `message` begins with the place: "line 3, column 5: …". */
+  /** `message` begins with the position: "line 3, column 5: …". */
   | { readonly ok: false; readonly message: string };
 
 /** Nothing of ours nests deeper than 10. */
 export const DEPTH_MAX = 100;
 const REPEATED_MAX = 8;
 
-/** Between tokens. A no-break space, as in text copied from a page, is a space here. No pattern repeats a group: each repetition
- *  would take a place on the engine's stack, which a large file overflows. */
+/** Matches whitespace and comments. A no-break space, as in text copied from a web page, counts as a space. No pattern repeats a group,
+ *  because each repetition uses the regex engine's stack, which a large file would overflow. */
 const BLANK = /\s+|\/\/[^\r\n]*|\/\*.*?\*\//sy;
-/** Most texts: no quote, backslash or control character, so that nothing in them needs the parser. */
+/** Matches the common case: a string without quotes, backslashes or control characters, which needs no unescaping. */
 const PLAIN = /"[ !#-[\]-\uffff]*"/y;
 /** What looks like a number or a word. */
 const BARE = /[\w.+-]+/y;
-/** Longer ones are no amount of anybody. */
+/** No valid amount has more digits. */
 const DIGITS = /^-?[0-9]{1,40}$/;
 
 const [SPACE, SLASH, DELETE] = [0x20, 0x2f, 0x7f];
@@ -40,7 +40,7 @@ export function readJson(text: string): JsonReading {
     return text.slice(start, at);
   }
 
-  /** Up to the closing quote, or the end of the file. */
+  /** Consumes a string up to its closing quote, or to the end of the file. */
   function takeQuoted(): string {
     const start = at;
     for (at += 1; at < text.length && text[at] !== '"'; ) at += text[at] === "\\" ? 2 : 1;
@@ -48,7 +48,7 @@ export function readJson(text: string): JsonReading {
     return text.slice(start, at);
   }
 
-  /** The next character that means something; undefined at the end. */
+  /** The next character that is neither whitespace nor in a comment; undefined at the end. */
   function peek(): string | undefined {
     const next = text.charCodeAt(at);
     if (!(next > SPACE && next < DELETE && next !== SLASH)) while (take(BLANK) !== "");
@@ -73,7 +73,7 @@ export function readJson(text: string): JsonReading {
     return fail(text[at] === '"' ? "a text in quotes ends on its own line, with \\ only before what JSON knows" : needed);
   }
 
-  /** What stands between brackets, the opening one being next. */
+  /** Reads the items between two brackets. The opening bracket is the next character. */
   function items(closing: "]" | "}", readItem: () => void): void {
     at += 1;
     while (peek() !== closing) {
@@ -100,7 +100,7 @@ export function readJson(text: string): JsonReading {
       if (peek() !== ":") fail("a colon is needed here");
       at += 1;
       const item = value(depth + 1);
-      // By assignment this name would mean something else.
+      // Assigning to this key would set the prototype.
       if (name === "__proto__") Object.defineProperty(read, name, { value: item, enumerable: true, configurable: true, writable: true });
       else read[name] = item;
     });
@@ -141,7 +141,7 @@ function scalarOf(token: string): unknown {
   try {
     value = JSON.parse(token);
   } catch {
-    // The caller names the place.
+    // The caller reports the position.
     return undefined;
   }
   const isRounded = typeof value === "number" && !Number.isSafeInteger(value) && DIGITS.test(token);

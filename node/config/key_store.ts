@@ -1,4 +1,5 @@
-/** Key files on disk: encrypted by `crypto/key_file.ts`, mode 0600, never overwritten, refused when others could read them and the operator can mend that. */
+/** Key files on disk: encrypted by `crypto/key_file.ts`, mode 0600, and never overwritten. A file that others can read is rejected if the
+ *  operator is able to fix that. */
 
 import { randomBytes } from "node:crypto";
 import { access, chmod, constants, stat, writeFile } from "node:fs/promises";
@@ -63,7 +64,7 @@ export async function writeKeyFile(
   });
   try {
     await writeFile(path, text, { mode: MODE, flag: "wx", flush: true });
-    // The mode given at creation is narrowed by the umask only; this states it whatever the umask was.
+    // The umask may have narrowed the mode given at creation, so it is set again.
     await chmod(path, MODE);
   } catch (cause) {
     if (systemCodeOf(cause) === "EEXIST") {
@@ -75,8 +76,8 @@ export async function writeKeyFile(
   }
 }
 
-/** Reads and opens a key file with the first reading of the passphrase that fits. Throws CommandFailure "usage" with advice on a wrong passphrase, a damaged
- *  file or loose permissions; `warn` hears of permissions that a platform chose. */
+/** Reads and decrypts a key file with the first passphrase candidate that fits. Throws CommandFailure "usage" with advice on a wrong
+ *  passphrase, a damaged file or loose permissions. Loose permissions that a platform chose only go to `warn`. */
 export async function readKeyFile(path: string, passphrase: string | Passphrase, warn?: Warn): Promise<ValidatorKeys> {
   const json = readJson(await readTextFile(path, "key file"));
   await requirePrivate(path, warn);
@@ -108,12 +109,12 @@ function openWithAny(text: string, [first, ...others]: Passphrase): OpenedKeyFil
   return opened;
 }
 
-/** No number of a key file is that large. */
+/** A valid key file has no number that large. */
 const withoutBigint = (_: string, value: unknown): unknown => (typeof value === "bigint" ? null : value);
 
 const passphrasesOf = (given: string | Passphrase): Passphrase => (typeof given === "string" ? [given] : given);
 
-/** Container platforms mount secrets readable for a group, or for everybody but writable for nobody; there the mode is not the operator's to change. */
+/** Container platforms mount secrets as group-readable, or as world-readable and read-only. The operator cannot change the mode there. */
 async function requirePrivate(path: string, warn: Warn | undefined): Promise<void> {
   if (process.platform === "win32") return;
   const mode = (await stat(path)).mode & 0o777;
@@ -125,13 +126,13 @@ async function requirePrivate(path: string, warn: Warn | undefined): Promise<voi
 }
 
 async function canWrite(path: string, mode: number): Promise<boolean> {
-  // Root may write what nobody may.
+  // Root can write even a file without write permission, so the mode is checked first.
   if ((mode & 0o222) === 0) return false;
   try {
     await access(path, constants.W_OK);
     return true;
   } catch {
-    // Of another user, or on a file system that is read-only.
+    // The file belongs to another user, or is on a read-only file system.
     return false;
   }
 }

@@ -1,11 +1,12 @@
-/** Where the passphrase of a key file comes from, and what its source may mean. Editors, `echo` and secret stores add line ends and byte-order marks that
- *  nobody typed. */
+/** Reads the passphrase of a key file. Editors, `echo` and secret stores add line ends and byte-order marks that nobody typed, so one
+ *  source can give several candidates. */
 
 import process from "node:process";
 import { CommandFailure } from "../command/failure.ts";
 import { decodeText, readBytes } from "./text_file.ts";
 
-/** First what was probably typed: a new key file is sealed with it. Then other readings of the same source, under which earlier releases may have sealed one. */
+/** The first candidate is what was probably typed, and encrypts new key files. The others are how earlier releases may have read the same
+ *  source. */
 export type Passphrase = readonly [string, ...string[]];
 
 /** From `passphraseFile` (its first line) or the environment; never from the command line, which other users can read. */

@@ -1,5 +1,6 @@
-/** E16: the file beside a genesis that holds the state which it names as its origin. A line with its format, then the members, the manifest and each page behind their
- *  lengths, 4 bytes little-endian. It needs no checksum: the ledger holds all of it against the root in genesis. */
+/** E16: the file next to a genesis that holds its initial state. It has a format line, then the members, the manifest and each page, each
+ *  prefixed by its length in 4 bytes little-endian. It needs no checksum, because the ledger verifies all of it against the root in
+ *  genesis. */
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -11,7 +12,7 @@ import { CommandFailure, messageOf } from "../command/failure.ts";
 
 const FORMAT = asciiBytes("sealstone state 1\n");
 const LENGTH_BYTES = 4;
-/** More than any manifest has. */
+/** Larger than any manifest. */
 const PART_BYTES_MAX = 256 * 1024 * 1024;
 
 export const stateFileOf = (genesisFile: string): string => `${genesisFile}.state`;
@@ -58,7 +59,7 @@ function* partsOf(file: number): Generator<Uint8Array> {
   }
 }
 
-/** Fewer at the end of the file. */
+/** Reads `count` bytes, or fewer at the end of the file. */
 function take(file: number, count: number): Uint8Array {
   const bytes = new Uint8Array(count);
   return bytes.subarray(0, readSync(file, bytes, 0, count, null));

@@ -1,5 +1,5 @@
-/** Text files as people's editors save them: UTF-8, with or without a byte-order mark, and UTF-16. Bytes of another encoding are refused by their line,
- *  never read as other characters. Everything that reads a text file decodes it here. */
+/** Decodes text files as editors save them: UTF-8, with or without a byte-order mark, and UTF-16. Bytes of another encoding cause an
+ *  error with their line number, and are never read as other characters. Every text file is decoded here. */
 
 import { readFile, stat } from "node:fs/promises";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
@@ -19,7 +19,7 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    // What the bytes might have meant, nobody can tell; the first one that does not fit becomes U+FFFD here.
+    // The intended encoding is unknown. A lenient decoder turns the first invalid byte into U+FFFD, which gives its position.
     const [before = ""] = new TextDecoder(encoding).decode(bytes).split("\uFFFD");
     return { ok: false, message: `is not in UTF-8: line ${before.split(/\r\n?|\n/).length} holds other bytes; save it as UTF-8` };
   }
@@ -27,7 +27,7 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   return { ok: true, text };
 }
 
-/** Files of ours begin with a character below U+0080, which shows UTF-16 without a mark, too. */
+/** Our files begin with a character below U+0080, so UTF-16 can be detected without a byte-order mark too. */
 function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if (first === undefined || second === undefined) return "utf-8";
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
@@ -35,14 +35,14 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
   return "utf-8";
 }
 
-/** Reads a text file. Throws CommandFailure: one that is missing or no text is the operator's mistake. `what` names the file's role. */
+/** Reads a text file. Throws CommandFailure; a missing or undecodable file is a usage error. `what` names the file's role. */
 export async function readTextFile(path: string, what: string): Promise<string> {
   const decoded = decodeText(await readBytes(path, what));
   if (!decoded.ok) throw new CommandFailure("usage", `${what} ${path} ${decoded.message}`);
   return decoded.text;
 }
 
-/** The same for what is not read as text alone. */
+/** Like `readTextFile`, but returns the raw bytes. */
 export async function readBytes(path: string, what: string): Promise<Uint8Array> {
   try {
     if ((await stat(path)).size <= FILE_BYTES_MAX) return await readFile(path);

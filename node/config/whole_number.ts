@@ -1,11 +1,12 @@
-/** Amounts as people write them. What is read is exact or refused: a refusal shows the digits that were probably meant, since a genesis with one zero too
- *  many cannot be changed later. */
+/** Parses hand-written amounts exactly, or rejects them. The error shows the digits that were probably meant, since a genesis with one
+ *  zero too many cannot be changed later. */
 
 import * as z from "zod";
 
 const DIGITS = /^(0|[1-9][0-9]*)$/;
 const DECIMAL = /^([0-9]+)(?:\.([0-9]+))?(?:[eE]\+?([0-9]{1,3}))?$/;
-/** Between digits only: underscores, spaces, apostrophes. A comma or a point may group digits or begin a fraction, so neither is taken out. */
+/** Matches underscores, spaces and apostrophes between digits. A comma or a point may group digits or begin a fraction, so neither is
+ *  removed. */
 const GROUPING = /(?<=[0-9])[_\s'’](?=[0-9])/g;
 
 /** The whole number that `text` writes in any decimal notation: "1000000", "1_000_000", "1e6", "1.5e6". Undefined for everything else. */

@@ -1,4 +1,4 @@
-/** The built files of the dashboard, read once. In a checkout they are built when they are first asked for, and anew when a source is younger. */
+/** The dashboard's built files, read once. In a checkout they are built on the first request, and rebuilt if a source file is newer. */
 
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -14,17 +14,17 @@ export interface PageFile {
   readonly type: string;
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly gzip: Uint8Array<ArrayBuffer>;
-  /** Its name changes with its content. */
+  /** True if the file's name changes with its content, so that browsers may cache it. */
   readonly isLasting: boolean;
   readonly tag: string;
 }
 
-/** By path, without a slash in front. */
+/** Keyed by path, without a leading slash. */
 export type PageFiles = ReadonlyMap<string, PageFile>;
 
 const SOURCE = join(PROJECT_ROOT, "scripts", "dashboard");
 export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
-/** What the page is made of. */
+/** The folders with the dashboard's sources. */
 const PARTS = ["client", "crypto", "modules", "scripts/dashboard", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;
 const TYPES: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ const TYPES: Readonly<Record<string, string>> = {
 
 let loading: Promise<PageFiles> | undefined;
 
-/** Rejects with CommandFailure when they are not there and cannot be built; the next call tries again. */
+/** Rejects with CommandFailure if the files are missing and cannot be built. The next call tries again. */
 export function loadPage(): Promise<PageFiles> {
   loading ??= load().catch((error: unknown) => {
     loading = undefined;
@@ -66,7 +66,7 @@ function fileOf(name: string, bytes: Uint8Array<ArrayBuffer>): PageFile {
   };
 }
 
-/** The package has no sources, and brings the files. */
+/** The npm package has no sources and ships the built files. */
 function isStale(): boolean {
   if (!existsSync(join(SOURCE, "index.html"))) return false;
   const builtMs = statSync(join(BUILT, "index.html"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -77,11 +77,11 @@ function newestMs(path: string): number {
   const stats = statSync(path);
   if (!stats.isDirectory()) return stats.mtimeMs;
   const names = readdirSync(path).filter((name) => !name.startsWith("built"));
-  // The folder of the built files is younger than they are.
+  // The folder that contains the build output is always newer than that output, so its own time is ignored.
   return Math.max(path === dirname(BUILT) ? 0 : stats.mtimeMs, ...names.map((name) => newestMs(join(path, name))));
 }
 
-/** Several processes may build at once: each does so beside the place, and moves the whole there. */
+/** Several processes may build at once, so each builds in a temporary directory and then moves it to the target. */
 export async function buildPage(target: string): Promise<void> {
   const beside = `${target}-${process.pid}`;
   const vite = join(PROJECT_ROOT, "node_modules", "vite", "bin", "vite.js");

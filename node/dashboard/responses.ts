@@ -1,16 +1,16 @@
-/** The dashboard over HTTP: which file answers a request, and the headers that keep the page to itself: it runs its own scripts only, asks only the address
- *  that it came from, and stands in no frame. */
+/** Serves the dashboard's files over HTTP, with headers that isolate the page: it runs only its own scripts, connects only to its own
+ *  origin, and cannot be framed. */
 
 import { messageOf } from "../command/failure.ts";
 import { loadPage } from "./files.ts";
 
-/** Where the page finds the nodes that it shows. Told as `site.json`. */
+/** Lists the nodes that the page shows. Served as `site.json`. */
 export interface Site {
-  /** Paths in front of `/v1`, relative to the page, by validator; "." is the page's own node. */
+  /** For each validator, the path before `/v1`, relative to the page. "." is the node that serves the page. */
   readonly nodes: readonly string[];
-  /** live: it can be told to break things, by whoever has its token. run: it ends by itself, with a verdict. */
+  /** live: the testnet accepts fault injection from anyone with its token. run: it ends by itself, with a verdict. */
   readonly testnet: "live" | "run" | null;
-  /** What its Byzantine validators can do, as commands name it. */
+  /** The Byzantine strategies of the testnet, by the names that commands use. */
   readonly strategies?: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Adds the dashboard to the RPC of a node, which the page then asks at the same address. */
+/** Serves the dashboard from a node's RPC server, which the page then queries at the same address. */
 
 import type { Context, Hono } from "hono";
 import { answerPage, type Site } from "./responses.ts";

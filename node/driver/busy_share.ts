@@ -1,7 +1,7 @@
-/** E29: for what share of the last second or so the machine kept the main thread busy. It reads no clock. */
+/** E29: measures the share of about the last second in which the replica kept the main thread busy. It reads no clock. */
 
 export interface BusyShare {
-  /** A turn of so long has just ended. */
+  /** Records a driver turn of `ms` that has just ended. */
   note(ms: number, nowMs: number): void;
   /** From 0 to about 1. */
   at(nowMs: number): number;

@@ -1,5 +1,5 @@
-/** The driver's two clocks, in whole milliseconds. Durations are measured with the monotonic one. The wall clock dates blocks and nothing
- *  else (R14): it is read anew each time, so a wrong reading is forgotten with the next right one. */
+/** The driver's two clocks, in whole milliseconds. The monotonic clock measures durations. The wall clock only dates blocks (R14). It is
+ *  read afresh each time, so a wrong reading has no lasting effect. */
 
 import { type Moment, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 

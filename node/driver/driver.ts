@@ -1,10 +1,10 @@
-/** The driver loop around the pure machine (R9): inputs of one turn of the event loop are stepped in order, what they must make
- *  durable goes out in one write, and only when that write is safe are their effects performed, in order. So nothing is signed
- *  or sent that a restart could have forgotten.
+/** The driver loop around the pure replica state machine (R9). It steps the inputs of one event loop turn in order, saves their durable
+ *  data in one write, and performs their effects, in order, only once that write is on disk. So nothing is signed or sent that a restart
+ *  could forget.
  *
- *  While a write is in flight new inputs wait in the bounded queue and are stepped when it is done. Steps without durable whose
- *  turn comes before any waiting effect are performed at once. Signing happens while effects are performed; the signed vote
- *  is fed back ahead of the queue and stepped in the same turn. A write that fails, or a step that throws, halts the driver for good. */
+ *  During a write, new inputs wait in the bounded queue. A step without durable data is performed at once if no earlier effect is
+ *  waiting. Signing is an effect; the signed vote is fed back ahead of the queue and stepped in the same turn. A failed write, or a step
+ *  that throws, halts the driver permanently. */
 
 import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
@@ -18,17 +18,17 @@ export interface DriverOptions {
   readonly replica: Pick<Replica, "step">;
   readonly store: { save(durable: Durable): Promise<void> };
   readonly now: () => Moment;
-  /** Made before the parts that submit to it. Only this driver takes from it. */
+  /** Created before the parts that submit to it. This driver is its only consumer. */
   readonly inputs: InputQueue;
-  /** Performs one effect other than timers. Returns inputs to feed back at once: what was just signed. */
+  /** Performs one effect other than a timer. Returns newly signed messages, which are fed back as inputs at once. */
   readonly perform: (effect: DriverEffect) => ReplicaInput | undefined;
-  /** A turn is over; it took so long. */
+  /** Called after each turn with its duration. */
   readonly onTurn?: (ms: number) => void;
-  /** Called once, when the driver has stopped for good because of `error`. */
+  /** Called once, when the driver has halted permanently because of `error`. */
   readonly onHalt: (error: unknown) => void;
 }
 
-/** Effects that leave the driver; timers are its own. */
+/** The effects that the driver passes on. It handles timers itself. */
 export type DriverEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "cancelTimer" }>;
 
 export interface Driver {
@@ -47,7 +47,7 @@ export interface DriverStatistics {
   readonly droppedInputs: number;
 }
 
-/** Rounds of feeding back what was signed before the event loop gets its turn again. */
+/** The number of rounds in which signed messages are fed back before the driver yields to the event loop. */
 const FEEDBACK_ROUNDS_MAX = 16;
 
 interface Waiting {
@@ -100,7 +100,7 @@ export function createDriver(options: DriverOptions): Driver {
     }
   }
 
-  /** An expiry counts unless its timer was set or cancelled since, even by an earlier step of this very turn. */
+  /** An expiry is ignored if its timer has since been reset or cancelled, even by an earlier step of the same turn. */
   function stepOne({ input, ticket }: QueuedInput, waiting: Waiting): void {
     if (ticket !== undefined && !timers.isCurrent(ticket)) return;
     const step = replica.step(input, now());

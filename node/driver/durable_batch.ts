@@ -1,9 +1,9 @@
-/** Joins what several steps of one turn must make durable into the one write that their effects wait for (R9). */
+/** Merges the durable data of all steps of one turn into the single write that their effects wait for (R9). */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 
-/** Joins in order. Of several records of one (epoch, view) only the last is kept: it holds everything of the earlier ones. */
+/** Merges in order. Of several records for one (epoch, view) only the last is kept, since it includes the earlier ones. */
 export function mergeDurable(parts: readonly Durable[]): Durable | undefined {
   const [first] = parts;
   if (first === undefined || parts.length === 1) return first;

@@ -1,4 +1,4 @@
-/** Performs the machine's effects with the real parts of a node. Called by the driver in order, after the durable write. */
+/** Performs the replica's effects with the real parts of a node. The driver calls it in order, after the durable write. */
 
 import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
@@ -35,12 +35,12 @@ export interface EffectsOptions {
   readonly syncClient: Pick<SyncClient, "perform">;
   readonly store: Pick<Store, "saveSnapshot" | "boundary">;
   readonly log: Logger;
-  /** E8: after the signer. */
+  /** E8: called after the signer has entered the new epoch. */
   readonly onEpoch: (epoch: EpochBegan) => void;
   readonly onFinalized: (blocks: readonly FinalizedBlock[]) => void;
   /** We propose a block that a builder built. */
   readonly onProposed: (bid: Bid) => void;
-  /** A block may be built; without a builder nobody cares. */
+  /** Called when a block may be built. Only a builder acts on it. */
   readonly onBuildable: (opportunity: Opportunity) => void;
   readonly onDiverged: (message: string) => void;
 }
@@ -64,7 +64,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
   function noteFinal(blocks: readonly FinalizedBlock[]): void {
     const nowMs = performance.now();
     options.sealed.noteFinal(blocks);
-    // What a bundle has executed has left the pool, and is none of the work that the header counts.
+    // Transactions executed in a bundle have left the pool, but the header does not count them as work.
     for (const { hash } of blocks.flatMap(receiptsOfBundle)) options.admissionControl.noteDropped(hash);
     options.admissionControl.noteFinal(blocks);
     for (const block of blocks) tracker.noteFinal(executedIn(block), nowMs);
@@ -92,7 +92,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "sendDirect":
         if (effect.message.type === "list") options.sealed.noteListed(effect.message.list.entries, performance.now());
-        // Not among the latest messages: who was not linked gets by without it.
+        // This message is not kept for resending: a validator that had no link can do without it.
         if (effect.to === undefined) network.broadcast(effect.message);
         else network.send(effect.to, effect.message);
         return undefined;
@@ -170,7 +170,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
   };
 }
 
-/** All that has a receipt: of the block's own transactions each, of its bundle those whose group left a trace. */
+/** All transactions with a receipt: each of the block's own, and those of its bundle whose group had an effect. */
 function executedIn(block: FinalizedBlock): readonly TransactionHash[] {
   return [...block.receipts, ...receiptsOfBundle(block)].map(({ hash }) => hash);
 }
@@ -179,9 +179,9 @@ function receiptsOfBundle({ bundle = [] }: FinalizedBlock): FinalizedBlock["rece
   return bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 
-/** One snapshot is written at a time; of those that come due meanwhile only the newest waits, but one of a common height (E26) goes before the rest:
- *  newcomers load it, and pruning moves on with it. A failed one is retried by the next. E28: each may take half as long as the one before it was ago,
- *  so it is done long before the next; one that had to wait takes no time of its own. */
+/** Writes one snapshot at a time. Of those that come due meanwhile only the newest waits, but one at a common height (E26) has priority,
+ *  because state sync loads it and pruning depends on it. After a failure the next snapshot is tried. E28: a write is paced to take half
+ *  the time since the previous snapshot, so it ends long before the next. One that had to wait is written at full speed. */
 export function createSnapshotSaver(
   { store, log }: Pick<EffectsOptions, "store" | "log">,
   nowMs = (): number => performance.now(),

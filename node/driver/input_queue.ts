@@ -1,13 +1,13 @@
-/** Inputs that wait for the machine: one list in order of arrival, bounded for what peers send.
+/** The replica's input queue: one list in order of arrival, bounded for inputs from peers.
  *
- *  Never dropped: our own inputs (start, timers, signed votes and proposals, transactions of clients) and what we asked for
- *  (responses, failures, a peer's leaving); each of these is bounded where it is made. A newer status of a peer, or what it
- *  asks and tells of signatures (R16), replaces its older one.
+ *  Our own inputs (start, timers, signed votes and proposals, client transactions) and the results of our requests (responses, failures,
+ *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, or its newer request or response in
+ *  the startup double-sign check (R16), replaces the older one.
  *
- *  Where peers' inputs exceed their bound, in number or in bytes, the peer that has most of it waiting loses one: the oldest of its bids, else
- *  of its transactions, its messages of the sealed lane, its proposals, its certificates, and of its votes last. So nobody pushes out what
- *  others sent as long as they have no more than an equal share; and too many bytes never cost a vote or a certificate, which hold none to speak of.
- *  All but bids are repeated or fetched by the protocol; without a bid its proposer builds the block itself. */
+ *  When peers' inputs exceed their bound, in number or in bytes, the peer with the most queued loses its oldest input of the first kind
+ *  that it has: bids, transactions, sealing messages, proposals, certificates, votes. So a peer within an equal share loses nothing, and
+ *  the byte limit never drops a vote or a certificate, which are tiny. The protocol repeats or fetches everything but bids, and a
+ *  proposer without a bid builds the block itself. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
@@ -19,18 +19,18 @@ import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { TimerTicket } from "./timers.ts";
 
-/** How a peer's inputs leave when its share is the largest, first to last. */
+/** The order in which inputs are dropped from the peer that has the most queued. */
 const DROP_ORDER = ["bid", "transactions", "sealing", "proposal", "certificate", "vote"] as const;
 type DroppableType = (typeof DROP_ORDER)[number];
 
 export interface InputQueueLimits {
-  /** Peers' proposals, votes, certificates, bids, sealing messages and batches of transactions that may wait. */
+  /** The maximum number of queued proposals, votes, certificates, bids, sealing messages and transaction batches from peers. */
   readonly peerInputsMax: number;
-  /** What these hold besides votes and certificates, in bytes. */
+  /** The maximum total size of those inputs in bytes, not counting votes and certificates. */
   readonly peerBytesMax: number;
 }
 
-/** `ticket` is set for timers: which setting of the timer expired. */
+/** For timers, `ticket` identifies which setting of the timer expired. */
 export interface QueuedInput {
   readonly input: ReplicaInput;
   readonly ticket: TimerTicket | undefined;
@@ -40,13 +40,13 @@ export interface InputQueue {
   /** An input for the next turn, from any part of the node. */
   submit(input: ReplicaInput): void;
   push(queued: QueuedInput): void;
-  /** Puts inputs that result from the step just done before everything that waits. */
+  /** Puts inputs that result from the last step at the front of the queue. */
   pushFirst(inputs: readonly ReplicaInput[]): void;
   /** Empties the queue. */
   takeAll(): QueuedInput[];
-  /** Whoever takes from the queue hears of each push from now on. */
+  /** Registers the consumer's callback for every later push. */
   onPush(wake: () => void): void;
-  /** Nobody takes from it any more: what is pushed is ignored. */
+  /** Call when the consumer has stopped. Later pushes are ignored. */
   close(): void;
   readonly length: number;
   readonly droppedCount: number;
@@ -57,14 +57,14 @@ interface Droppable {
   readonly bytes: number;
 }
 
-/** What waits of one peer; each kind oldest first. */
+/** The queued inputs of one peer, each kind oldest first. */
 interface Share {
   inputs: number;
   bytes: number;
   readonly byType: Map<DroppableType, Set<Droppable>>;
 }
 
-/** `onDropped` hears of each input that had to make room. */
+/** `onDropped` is called for each input that is dropped because the queue is full. */
 export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: ReplicaInput) => void): InputQueue {
   let first: QueuedInput[] = [];
   const waiting = new Set<QueuedInput>();
@@ -100,7 +100,7 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
     peerBytes += change.bytes;
   }
 
-  /** Takes one input that holds some of it from the peer that has most of `resource`. */
+  /** Drops one input that uses `resource` from the peer that uses the most of it. */
   function dropOne(resource: "inputs" | "bytes"): void {
     let largest: Share | undefined;
     for (const share of shares.values()) if (largest === undefined || share[resource] > largest[resource]) largest = share;
@@ -167,7 +167,7 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
   };
 }
 
-/** Of these one of each peer waits at most. */
+/** Returns a key for inputs of which only the newest per peer is kept. */
 function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "peerStatus") return `status ${input.peer}`;
   if (input.type === "validatorLinks") return "links";
@@ -175,7 +175,7 @@ function newestOnly(input: ReplicaInput): string | undefined {
   return input.type === "signatures" && input.from.type !== "self" ? `told ${input.from.peer}` : undefined;
 }
 
-/** The peer that an input may be taken from; undefined: it is never dropped. */
+/** The peer that an input is charged to; undefined if the input is never dropped. */
 function originOf(input: ReplicaInput): { readonly type: DroppableType; readonly peer: PeerKey } | undefined {
   switch (input.type) {
     case "vote":

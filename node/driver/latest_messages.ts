@@ -1,5 +1,5 @@
-/** The last few consensus messages of our own, for a validator whose link has just come up: it missed them, and without them a
- *  young or healed network would wait for the repetition timer. Receivers drop what they hold already, before any signature. */
+/** Our last few consensus messages, resent to a validator whose link has just come up. Without them a new or healed network would wait
+ *  for the retransmission timer. Receivers drop duplicates before any signature check. */
 
 import type { Message } from "../../types/message.ts";
 

@@ -1,9 +1,8 @@
-/** Holds this validator's keys and signs what the machine asks for, after the driver has made the record durable.
+/** Holds this validator's keys and signs what the replica requests, after the driver has made the record durable.
  *
- *  A second guard, independent of consensus and of the store: within one process it never signs two ballots or proposals that
- *  contradict each other, whatever asks: two blocks in one view (R1, R2, R4), or a commit vote and a timeout of one view (R8).
- *  A vote and a timeout of one view are no contradiction: a restart sends both again, in any order. It remembers recent views
- *  only and refuses older ones. */
+ *  It is a second layer of slashing protection, independent of consensus and the store. Within one process it never signs two blocks in
+ *  one view (R1, R2, R4), or a commit vote and a timeout in one view (R8). A vote and a timeout in one view do not conflict: a restart
+ *  resends both, in any order. It remembers only recent views, and refuses to sign for older ones. */
 
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
@@ -21,15 +20,15 @@ export interface Signer {
   /** Throws CommandFailure "safety" when `ballot` contradicts what this process has signed, or after `stop`. */
   signVote(ballot: Ballot): SignedVote;
   signProposal(proposal: ProposalToSign): Proposal;
-  /** E8: from here on everything is signed for this epoch. Of those before nothing is signed any more. */
+  /** E8: from now on the signer signs only for this epoch, never for an earlier one. */
   enterEpoch(seating: SignerIdentity): void;
-  /** Nothing is signed any more. */
+  /** Stops all signing. */
   stop(): void;
 }
 
 export interface SignerIdentity {
   readonly domain: SigningDomain;
-  /** Undefined: none. */
+  /** Our validator index; undefined if we are not active in this epoch. */
   readonly self: ValidatorIndex | undefined;
 }
 
@@ -40,7 +39,7 @@ export interface SignerOptions extends SignerIdentity {
   readonly signEd25519: (seed: Uint8Array, message: Uint8Array) => Uint8Array;
 }
 
-/** Views whose signatures are remembered. */
+/** The number of views whose signatures are remembered. */
 const VIEWS_MAX = 1_024;
 
 /** What was signed in one view: by kind, the block (ZERO_HASH for a timeout) and the signature for repetitions. */
@@ -49,12 +48,12 @@ type SignedInView = Map<VoteKind | "proposal", { readonly blockHash: BlockHash; 
 export function createSigner(options: SignerOptions): Signer {
   const { bls } = options;
   let { domain, self } = options;
-  /** Of the present epoch: the views of tail blocks come again in the next one (E12). */
+  /** Holds the current epoch only, because the next epoch reuses the views of tail blocks (E12). */
   const views = new Map<View, SignedInView>();
   let floor = -1;
   let isStopped = false;
 
-  /** The seat that signs for this epoch. */
+  /** Our validator index in this epoch. */
   function indexIn(epoch: Epoch): ValidatorIndex {
     if (epoch !== domain.epoch)
       throw new CommandFailure("safety", `nothing is signed for epoch ${epoch} any more: this is epoch ${domain.epoch}`);
@@ -62,7 +61,7 @@ export function createSigner(options: SignerOptions): Signer {
     return self;
   }
 
-  /** The signature made earlier for the same bytes, or a new one; refuses contradictions. */
+  /** Returns the earlier signature for the same bytes, or a new one. Refuses to equivocate. */
   function signOnce(request: {
     readonly kind: VoteKind | "proposal";
     readonly view: View;
@@ -126,7 +125,7 @@ export function createSigner(options: SignerOptions): Signer {
   };
 }
 
-/** Names what was signed that forbids signing `kind` for `blockHash`; undefined when nothing does. */
+/** Describes the earlier signature that forbids signing `kind` for `blockHash`; undefined if there is none. */
 function conflictIn(signed: SignedInView, kind: VoteKind | "proposal", blockHash: BlockHash): string | undefined {
   const same = signed.get(kind);
   if (same !== undefined && same.blockHash !== blockHash) return `${kind} for block ${same.blockHash}`;

@@ -1,4 +1,4 @@
-/** What a store's refusal means for the process: its exit code, keeping the store's own words, which already carry the advice. */
+/** Maps store errors to exit codes. The store's messages are kept, since they already include advice. */
 
 import { StoreError, type StoreErrorCode } from "../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
@@ -21,7 +21,7 @@ const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
   invalidCall: undefined,
 };
 
-/** The error to end a start with. A bug in our own use of the store stays as it is: a crash. */
+/** The error that ends a failed start. A bug in our own use of the store is left unchanged, and counts as a crash. */
 export function openFailure(cause: unknown, directory: string): unknown {
   const raise = openFilesAdvice(cause);
   if (raise !== undefined)
@@ -36,7 +36,7 @@ export function openFailure(cause: unknown, directory: string): unknown {
   return code === undefined ? cause : new CommandFailure(code, `store ${directory} refused (${cause.code}): ${cause.message}`, { cause });
 }
 
-/** The error to halt with when a write failed: whatever was asked for was not made durable, so nothing may follow it. */
+/** The error to halt with after a failed write. The data is not durable, so no effect may follow it. */
 export function saveFailure(cause: unknown): unknown {
   const code = cause instanceof StoreError ? NODE_CODES[cause.code] : "environment";
   if (code === undefined) return cause;

@@ -1,5 +1,5 @@
-/** The machine's named timers. One timer per name; setting or cancelling one makes an expiry of the same name that is still
- *  queued worthless, so the machine never sees a timer it has already replaced (failure 8: timers armed twice). */
+/** The replica's named timers, one per name. Setting or cancelling a timer invalidates any queued expiry of the same name, so the replica
+ *  never sees a timer that it has replaced (failure 8: timers armed twice). */
 
 import type { ReplicaTimer } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
@@ -10,15 +10,15 @@ export interface TimerTicket {
 }
 
 export interface Timers {
-  /** The machine decided to set or cancel this timer: what was armed or has expired before no longer counts. */
+  /** Call when the replica sets or cancels this timer. Earlier settings and their expiries become invalid. */
   invalidate(timer: ReplicaTimer): void;
   arm(timer: ReplicaTimer, afterMs: number): void;
-  /** Is this expiry the latest word on its timer? */
+  /** Whether this expiry belongs to the latest setting of its timer. */
   isCurrent(ticket: TimerTicket): boolean;
   stop(): void;
 }
 
-/** setTimeout takes 32 bits; longer delays are cut, which only makes a timer fire early. */
+/** setTimeout takes 32 bits. Longer delays are clamped, which only makes a timer fire early. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function createTimers(onExpiry: (ticket: TimerTicket) => void): Timers {

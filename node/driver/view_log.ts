@@ -1,5 +1,5 @@
-/** What happened in the latest views, as this node saw it: who proposed, whose votes came when, who gave up. So a slow or missing height can be explained
- *  afterwards. Watches what goes into the machine; bounded, and lost when the node ends. */
+/** Records what this node saw in the latest views: who proposed, when each vote arrived, and who timed out. That explains a slow or
+ *  missing height afterwards. It observes the replica's inputs, is bounded, and is not persisted. */
 
 import type { FinalizedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -9,14 +9,14 @@ import type { VoteKind } from "../../types/votes/vote.ts";
 /** Times are milliseconds of the monotonic clock. */
 export interface ViewRecord {
   readonly view: View;
-  /** When the first message of the view came, and the time of day then. */
+  /** When the view's first message arrived, by the monotonic clock and by the wall clock. */
   readonly startMs: number;
   readonly startWallMs: number;
   proposal: { readonly atMs: number; readonly height: Height; readonly leader: ValidatorIndex } | undefined;
   readonly arrivals: Readonly<Record<VoteKind, Map<ValidatorIndex, number>>>;
-  /** Certificates that came ready from others. */
+  /** When complete certificates arrived from other nodes. */
   readonly certificates: Partial<Record<VoteKind, number>>;
-  /** Its block is final and was executed here; undefined: not yet, or never. */
+  /** Set once the view's block is final and executed here. */
   executed:
     | { readonly atMs: number; readonly transactionCount: number; readonly sealedCount: number; readonly isBuilt: boolean }
     | undefined;
@@ -25,29 +25,29 @@ export interface ViewRecord {
 export interface ViewLog {
   note(input: ReplicaInput, moment: Moment): void;
   noteExecuted(blocks: readonly Pick<FinalizedBlock, "header" | "receipts" | "built">[], nowMs: number): void;
-  /** Ascending, from the one after the block below on; undefined: forgotten, or never seen. */
+  /** The views that led to a height, ascending from the one after its parent's view. Undefined if forgotten or never seen. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
   readonly latest: ViewRecord | undefined;
-  /** The latest `count` views that were seen, as far as they are not below `from`; ascending. */
+  /** The latest `count` observed views that are not below `from`, ascending. */
   latestFrom(from: number, count: number): readonly ViewRecord[];
-  /** When a block was executed here last. */
+  /** When this node last executed a block. */
   readonly executedAtMs: number | undefined;
-  /** In all blocks that were executed since the start, without those of bundles. */
+  /** The number of transactions executed since startup, not counting those in bundles. */
   readonly transactionCount: number;
-  /** Of those, in sealed lanes. */
+  /** How many of those transactions were sealed. */
   readonly sealedCount: number;
 }
 
-/** Some minutes under load, hours on an idle chain. */
+/** Covers some minutes under load, and hours on an idle chain. */
 const VIEWS_MAX = 4_096;
-/** Votes may name any view; those far ahead are no news. */
+/** A vote may name any view, so votes further ahead than this are ignored. */
 const AHEAD_MAX = 64;
 
 export function createViewLog(): ViewLog {
   const views = createBoundedMap<View, ViewRecord>(VIEWS_MAX);
   const viewAt = createBoundedMap<Height, View>(VIEWS_MAX);
   let latest: ViewRecord | undefined;
-  /** The newest view that a proposal was seen of. */
+  /** The highest view for which a proposal was seen. */
   let led = 0;
   const executed = { transactionCount: 0, sealedCount: 0 };
   let executedAtMs: number | undefined;

@@ -1,29 +1,29 @@
-/** V1: how long a leader with work waits before it proposes, so that views leave time for everything else. What a view costs is measured where it runs:
- *  validators that share a machine, or have a slow one, make fewer and fuller blocks. A view that follows a pause waits for nothing, and neither does one for
- *  which waiting would gather nothing, nor one that sealed transactions wait for (E3): their pause lasts a number of blocks.
+/** V1: decides how long a leader with pending work waits before it proposes, so that views leave CPU time for everything else. The cost
+ *  of a view is measured locally, so validators on a shared or slow machine make fewer and fuller blocks. There is no delay after an
+ *  idle period, when waiting would gather nothing, or while the sealed lane is paused (E3), since that pause lasts a number of blocks.
  *
- *  It reads no clock. What consensus is told is fixed when a view begins (consensus/pacemaker.ts). */
+ *  It reads no clock. Consensus takes the delay once, when a view begins (consensus/pacemaker.ts). */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { View } from "../../types/ids.ts";
 
 export interface ViewPacing {
-  /** For a view that begins with the input noted last. */
+  /** The proposal delay for a view that begins with the last noted input. */
   readonly delayMs: number;
   /** Call before each step. */
   note(input: ReplicaInput, nowMs: number): void;
-  /** The main thread was busy with the machine for so long, waits for a core and for the disk included. */
+  /** Records time that the main thread spent on the replica, including waits for a core and for the disk. */
   noteBusy(ms: number): void;
 }
 
-/** Views may keep the machine busy for one part in so many of the time: messages, clients and the other threads need as much again, and the rest is room. */
+/** Views may use one part in this many of the time. Messages, clients and other threads need as much again, and the rest is headroom. */
 const TIME_PARTS = 3;
-/** How fast the cost of a view follows the last one. */
+/** The weight of the latest view in the moving average of view costs. */
 const COST_PART = 1 / 8;
-/** So many transactions must have come between a proposal and the next view for that one to wait: with fewer, views keep up with them. */
+/** A view waits only if this many transactions arrived since the previous proposal. With fewer, views keep up with the load. */
 const ARRIVALS_MIN = 2;
 
-/** `fixedMs`: what the operator wants instead. `delayMsMax`: what the timers of followers leave room for. */
+/** `fixedMs` is the operator's override. `delayMsMax` is the longest delay that the followers' timers allow. */
 export function createViewPacing({
   fixedMs,
   delayMsMax,
@@ -36,18 +36,18 @@ export function createViewPacing({
   let delayMs = fixedMs ?? 0;
   let busyMs = 0;
   let costMs: number | undefined;
-  /** Busy time that a view may use without waiting; grows with time up to the cost of one view, which each view takes from it. */
+  /** The busy time that a view may use without waiting. It refills over time up to the cost of one view, and each view spends that cost. */
   let creditMs = 0;
   let creditAtMs = 0;
   let lastView: View | undefined;
-  /** Transactions since the latest proposal, and since the latest one that we voted for: anybody may send a proposal. */
+  /** Transactions since the latest proposal, and since the latest one that we voted for. They differ because anybody may send a proposal. */
   let sinceProposal = 0;
   let arrivals = 0;
 
   function spend(nowMs: number): void {
     costMs = costMs === undefined ? busyMs : costMs + COST_PART * (busyMs - costMs);
     busyMs = 0;
-    // Never more than one view behind: the delay of a view is bounded, and what was too short does not add up.
+    // The debt never exceeds one view: a view's delay is bounded, and shortfalls do not accumulate.
     creditMs = Math.max(0, Math.min(costMs, creditMs + (nowMs - creditAtMs) / TIME_PARTS)) - costMs;
     creditAtMs = nowMs;
   }

@@ -1,5 +1,6 @@
-/** Sends events to followers. Each has its own next height and its own pace, so nothing is queued and no height is skipped. Followers are served in
- *  turn, a few milliseconds at a time with pauses between, so consensus never waits for them. With more followers, each write carries more blocks. */
+/** Sends events to followers (subscribers). Each has its own next height and its own pace, so nothing is queued and no height is skipped.
+ *  Followers are served in turn, a few milliseconds at a time with pauses between, so consensus never waits for them. With more
+ *  followers, each write carries more blocks. */
 
 import { nextTick } from "node:process";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -14,12 +15,12 @@ export interface Format {
 }
 
 export interface Connection {
-  /** Whether it has consumed all earlier writes. */
+  /** Whether the client has consumed all earlier writes. */
   readonly isReady: boolean;
   write(bytes: Uint8Array): void;
-  /** Nothing happened for a while. `upTo` as in `Format`. */
+  /** Sends a keep-alive after a quiet period. `upTo` is as in `Format`. */
   keepAlive(upTo: Height): void;
-  /** It is too slow, or what it needs next is no longer held. It may come again. */
+  /** Disconnects a follower that is too slow, or whose next height is no longer held. It may reconnect. */
   end(): void;
 }
 
@@ -43,22 +44,22 @@ export interface Following {
 }
 
 const LOOK_INTERVAL_MS = 20;
-/** A step ends after this time or so many writes; then it rests so many times as long as it took, the work of the sockets included. */
+/** A step ends after this time or this many writes. It then rests for a multiple of its duration, including the work of the sockets. */
 const STEP_MS = 2;
 const STEP_WRITES_MAX = 32;
 const REST_FACTOR = 6;
-/** A step that the system interrupted does not keep everybody waiting. */
+/** Caps the rest, so that a step that the operating system interrupted does not delay all followers. */
 const REST_MS_MAX = 100;
 /** Without new blocks, all followers are checked at this interval. */
 const IDLE_ROUND_MS = 1_000;
-/** Of one write, unless a single height has more. */
+/** The size limit of one write, unless a single height is larger. */
 const CHARACTERS_MAX = 64 * 1024;
 const HEIGHTS_MAX = 64;
-/** Proxies end a connection on which nothing happens. */
+/** Proxies close idle connections. */
 const SILENCE_MS_MAX = 15_000;
 /** A follower that consumes nothing for this long is disconnected. */
 const SLOW_MS_MAX = 30_000;
-/** Writes that others may need as well. */
+/** The number of encoded writes cached for other followers. */
 const WRITES_KEPT = 32;
 
 interface Subscription extends Follower {
@@ -78,7 +79,7 @@ export function createFollowers(options: {
   const { source, heights } = options;
   const subscriptions = new Set<Subscription>();
   const writes = createBoundedMap<string, Write>(WRITES_KEPT);
-  /** Those that this round has still to serve. */
+  /** The followers still to be served in this round. */
   let round: Iterator<Subscription> | undefined;
   let lastRound = { height: -1, startMs: 0 };
   let isScheduled = false;
@@ -110,7 +111,7 @@ export function createFollowers(options: {
     return write;
   }
 
-  /** True: something was written. */
+  /** Returns true if something was written. */
   function serve(subscription: Subscription, nowMs: number): boolean {
     const { connection } = subscription;
     const { executedHeight, oldestHeight } = heights();

@@ -1,4 +1,5 @@
-/** Followers over WebSocket. Each message is a JSON list of events with their `type`; `upTo` says up to which height that was all, where no block does. */
+/** Followers over WebSocket. Each message is a JSON list of events with their `type`. Where no block event does so, `upTo` gives the last
+ *  complete height. */
 
 import type { WebSocket } from "ws";
 import type { Connection, Following, Format } from "./followers.ts";
@@ -14,10 +15,10 @@ export const SOCKET_FORMAT: Format = {
   },
 };
 
-/** Of the protocol: what went wrong with whoever is disconnected. */
+/** The WebSocket close codes that say why a client is disconnected. */
 const CLOSE_CODES = { unsupported: 1003, tryAgainLater: 1013 } as const;
 
-/** It takes a write when the one before has left this process. Nobody has anything to say here but that he is still there. */
+/** The socket accepts a write once the previous one has left this process. Clients may send only pings and pongs. */
 export function followSocket(socket: WebSocket, join: (connection: Connection) => Following): void {
   let isReady = true;
   let isAlive = true;

@@ -31,7 +31,7 @@ export interface EventFilter {
   readonly account: AccountId | undefined;
   /** Keeps the events of modules whose fields have these values. */
   readonly filters: readonly (readonly [field: string, value: unknown])[];
-  /** Of its height, keeps only what follows this event of a module. */
+  /** Within its height, keeps only the events after this module event. */
   readonly after: EventPosition | undefined;
 }
 
@@ -52,7 +52,7 @@ interface HeightEvents {
 
 type ModuleEvent = ChainEvent & TopicEvent;
 
-/** Heights whose events are kept, for all who follow the newest blocks. */
+/** The number of heights whose events are cached for followers of the newest blocks. */
 const HEIGHTS_MAX = 64;
 const NONE: readonly ChainEvent[] = [];
 

@@ -16,7 +16,7 @@ export const STREAM_FORMAT: Format = {
   },
 };
 
-/** The body of an answer that goes on until its reader has enough. It takes a write when it has been read up to there. */
+/** A streaming response body that stays open until the client leaves. It accepts a write once the previous one has been read. */
 export function openStream(join: (connection: Connection) => Following): ReadableStream<Uint8Array> {
   let isReady = false;
   let following: Following | undefined;

@@ -1,25 +1,25 @@
-/** Work that follows execution and is never in its way: steps of a few milliseconds with long rests between them. */
+/** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them. */
 
 import { messageOf } from "../command/failure.ts";
 
 export interface BackgroundWork {
-  /** There is more to do. */
+  /** Signals that there is more work. */
   noteMore(): void;
   stop(): void;
 }
 
-/** A step ends after this time, or with the first piece beyond it; then it rests so many times as long. */
+/** A step ends with the first piece of work that exceeds this time. It then rests for a multiple of its duration. */
 const STEP_MS = 2;
 const REST_FACTOR = 19;
 /** Blocks that become final soon after each other are read together. */
 const FOLLOW_MS = 50;
-/** After a failure: a disk that is full, a file that somebody has to put back. */
+/** The delay after a failure, such as a full disk or a missing file. */
 const RETRY_MS = 30_000;
 
 export function createBackgroundWork(options: {
-  /** One short piece; false when nothing is left to do. */
+  /** Does one short piece of work. Returns false when nothing is left. */
   readonly proceed: () => boolean;
-  /** Told once for each reason; it is tried again. */
+  /** Called once for each distinct reason. The work is retried. */
   readonly onFailure: (reason: string) => void;
 }): BackgroundWork {
   const { proceed, onFailure } = options;

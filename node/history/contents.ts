@@ -1,7 +1,7 @@
-/** What the transactions of an executed block said, now that all of it is open: who sent them, whom they name, what they did. Read when it is asked for.
+/** Decodes the transactions of an executed block on demand: their senders, the accounts that they name, and their operations.
  *
- *  The operation log has what opens a sealed transaction, but not the validators' key that it was sealed to. Once there is another key, only the sender of
- *  an older one can still be told. */
+ *  The operation log has the opening of a sealed transaction, but not the validators' key that it was sealed to. After a key change,
+ *  only the sender of an older sealed transaction can be recovered. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
@@ -28,11 +28,11 @@ export interface ExecutedBlock {
 
 export interface TransactionContent {
   readonly sender: AccountId;
-  /** OPERATION_BYTES each; undefined: nobody can read them, or nobody can any more. */
+  /** The operations, OPERATION_BYTES each. Undefined if they cannot be decrypted, or no longer can. */
   readonly operations: Uint8Array | undefined;
 }
 
-/** By place, as `receiptAt` counts them; undefined: it has no sender, as messages of the key generation, or there is none. */
+/** Looks up a transaction by its index in `receiptAt`. Undefined if there is none, or if it has no sender, like a DKG message. */
 export type BlockContents = (index: number) => TransactionContent | undefined;
 export type ReadContents = (block: ExecutedBlock) => BlockContents;
 
@@ -93,7 +93,7 @@ function openContent(bytes: Uint8Array | undefined): TransactionContent | undefi
   return { sender: accountAt(bytes, PAYLOAD_AT + 32), operations: bytes.subarray(OPERATIONS_AT) };
 }
 
-/** The sender first, then whom its operations name, each once. `apis`: by which long operations are decoded. */
+/** The sender first, then each account that its operations name, once. `apis` decode long operations. */
 export function accountsOf({ sender, operations }: TransactionContent, apis?: readonly ModuleApi[]): ReadonlySet<AccountId> {
   const accounts = new Set([sender]);
   let hasLong = false;

@@ -1,5 +1,5 @@
-/** Keeps the history of accounts up to what is executed, behind it and never in its way: by steps of a few milliseconds with long rests between them.
- *  Whatever a crash or an older release left out is read from the store's blocks in the same way, the oldest first. */
+/** Indexes the history of accounts behind execution, in steps of a few milliseconds with long rests between them. Blocks that a crash or
+ *  an older release left unindexed are read from the store in the same way, oldest first. */
 
 import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -12,9 +12,9 @@ import { createBackgroundWork } from "./background.ts";
 import { accountsOf, type BlockContents, type ReadContents } from "./contents.ts";
 
 export interface HistoryIndexer extends Pick<HistoryRanges, "find" | "bytes"> {
-  /** Everything up to this height is in it. */
+  /** The index is complete up to this height. */
   readonly height: Height;
-  /** There is more to read. */
+  /** Signals that there are more blocks to index. */
   noteFinal(): void;
   stop(): void;
 }
@@ -32,7 +32,7 @@ export function startHistory(options: {
   readonly directory: string;
   readonly store: Pick<Store, "finality" | "blockAt" | "operation" | "oldestHeight">;
   readonly contents: ReadContents;
-  /** By which long operations are decoded, to find the accounts that they name. */
+  /** The declarations that decode long operations, to find the accounts that they name. */
   readonly declarations?: () => readonly ModuleApi[] | undefined;
   readonly log: Pick<Logger, "warn">;
 }): HistoryIndexer {
@@ -42,7 +42,7 @@ export function startHistory(options: {
   let reading: Reading | undefined;
   let isWriting = false;
 
-  /** False: there is none. */
+  /** Begins the next block. Returns false if there is none. */
   function beginNext(): boolean {
     const height = Height.of(Math.max(history.height + 1, store.oldestHeight));
     const operation = store.operation(height);
@@ -66,8 +66,8 @@ export function startHistory(options: {
     reading = undefined;
   }
 
-  /** One piece; false when nothing is left to do. A full run is written before more is read. Merging takes turns with reading, so that a long merge
-   *  does not keep out what is new. */
+  /** Does one piece of work, and returns false when nothing is left. A full run is written before more is read. Merging alternates with
+   *  reading, so that a long merge does not delay new blocks. */
   function proceed(): boolean {
     history.removeBelow(store.oldestHeight);
     isWriting = history.isBehind || (history.isWorkDue && !isWriting);

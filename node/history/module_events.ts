@@ -1,5 +1,5 @@
-/** Records the events of declared modules, behind execution: executing a block only queues its events, and a timer writes them. All are written before
- *  a snapshot is taken, so the blocks that are replayed after a crash bring whatever it lost. */
+/** Records the events of declared modules, behind execution: executing a block only queues its events, and a timer writes them. All are
+ *  written before a snapshot is taken, so replaying blocks after a crash restores whatever was lost. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { EventPosition, EventsOfBlock, ModuleEvents } from "../../storage/module_events.ts";
@@ -45,7 +45,7 @@ export interface ExecutedEvents {
 }
 
 export interface ModuleEventRecorder extends ModuleEventHistory {
-  /** On disk. */
+  /** The size on disk. */
   readonly bytes: number;
   /** Called for every executed block while a module is active, in order. */
   note(block: ExecutedEvents): void;

@@ -1,4 +1,4 @@
-/** Keeps the history within the room that the configuration gives it (E33), a step a second at most (E34), and removes evidence that has expired. */
+/** Prunes history to the configured size (E33), at most one step per second (E34), and removes expired evidence. */
 
 import type { Store } from "../../storage/interface.ts";
 import { messageOf } from "../command/failure.ts";
@@ -10,7 +10,7 @@ export interface Pruner {
 }
 
 const STEP_MS = 1_000;
-/** After a failure, and while there is nothing to do: a segment takes longer to fill. */
+/** The pause after a failure, or when there is nothing to prune. A segment takes longer than this to fill. */
 const REST_MS = 2_000;
 const GB = 1e9;
 const EVIDENCE_KEPT_MS_MIN = 14 * 86_400_000;
@@ -19,9 +19,9 @@ const EVIDENCE_LOOK_MS = 3_600_000;
 export function startPruner(options: {
   readonly store: Pick<Store, "prune" | "pruneEvidence">;
   readonly historyGb: number;
-  /** E21: for so long after its epoch evidence counts on this chain. Undefined: the chain has no members. */
+  /** E21: how long evidence stays valid after its epoch. Undefined on a chain without members. */
   readonly evidenceMs: number | undefined;
-  /** What is kept beside the store and forgets the same heights: the history of accounts, and the files of modules. */
+  /** Other data that is pruned to the same height: the history of accounts, and the files of modules. */
   readonly beside: readonly ({ readonly bytes: number } | undefined)[];
   readonly log: Pick<Logger, "info" | "warn">;
 }): Pruner {

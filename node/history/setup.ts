@@ -1,4 +1,4 @@
-/** What a node can tell of transactions after the fact, and the history of accounts that it keeps if its configuration says so. */
+/** Sets up the decoding of past transactions, and the history of accounts if the configuration enables it. */
 
 import { messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
@@ -36,7 +36,7 @@ export function startNodeHistory(options: {
   try {
     return { contents, indexer: startHistory({ directory: config.dataDirectory, store, contents, declarations, log }) };
   } catch (error) {
-    // A validator does without.
+    // A validator can run without this history.
     log.warn({ reason: messageOf(error) }, "no history of accounts is kept: its file cannot be made");
     return { contents, indexer: undefined };
   }

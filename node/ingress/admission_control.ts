@@ -1,9 +1,10 @@
-/** The door for our own clients' transactions of one lane: it refuses early and says when to come again, so that what is taken becomes final soon however much
- *  is offered. It never refuses what peers bring, and knows neither signatures nor state. Time and chance are arguments.
+/** Admission control for our own clients' transactions in one lane. It rejects early and says when to retry, so that admitted
+ *  transactions become final soon under any load. It never rejects transactions from peers, and knows neither signatures nor state. Time
+ *  and randomness are arguments.
  *
- *  W1 it closes when the work ahead takes longer than a bound. W2 every refusal says how long to wait. W3 from half the bound on, whoever has more
- *  than twice an equal part waiting is refused first; beyond the bound only those get in who offer much more than the others. W5 without finality
- *  it lets in one more second's worth, and then says what finality waits for. */
+ *  W1 it rejects when the backlog exceeds a time bound. W2 every rejection says how long to wait. W3 from half the bound on, it rejects
+ *  clients with more than twice an equal share; beyond the bound it admits only transactions that offer much more than the others. W5
+ *  while nothing becomes final it admits one more second of work, and then reports what finality waits for. */
 
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -12,14 +13,14 @@ import { createClientQueue, type Submission } from "./client_queue.ts";
 import { createWorkRate } from "./work_rate.ts";
 
 export interface AdmissionLimits {
-  /** W1: the longest that a newcomer should have to wait for what is ahead of it. */
+  /** W1: the longest backlog that a new transaction should wait behind. */
   readonly waitMsMax: number;
-  /** What the chain is believed to do at least. */
+  /** The assumed minimum throughput of the chain. */
   readonly workPerSecondMin: number;
   readonly rateWindowMs: number;
-  /** W5: so much more is let in while nothing becomes final. */
+  /** W5: the extra backlog that is admitted while nothing becomes final. */
   readonly standstillMs: number;
-  /** Transactions of our clients whose senders are remembered. */
+  /** The maximum number of client transactions whose senders are tracked. */
   readonly waitingMax: number;
 }
 
@@ -28,29 +29,29 @@ export type Lane = "open" | "sealed";
 export interface AdmissionControlOptions {
   readonly lane: Lane;
   readonly limits: AdmissionLimits;
-  /** Transactions of the lane that are not executed yet, whoever brought them. */
+  /** The lane's transactions that are not executed yet, from clients and from peers. */
   readonly waiting: () => { readonly count: number; readonly bytes: number };
   readonly validatorCount: number;
-  /** The delay of messages that consensus reckons with. */
+  /** The message delay that consensus assumes. */
   readonly deltaMs: () => number;
-  /** A sentence for people; null when nothing is known to be wrong. */
+  /** A diagnostic message; null if nothing is known to be wrong. */
   readonly whyNotFinal: () => string | null;
   readonly nowMs: () => number;
   /** From 0 to 1. */
   readonly random: () => number;
 }
 
-/** One request. */
+/** Admission control for the transactions of one RPC request. */
 export interface AdmissionRequest {
-  /** Undefined: it is in, and counts as ahead of others until `leave`. */
+  /** Returns undefined if the transaction is admitted. It then counts as backlog until `leave`. */
   enter(submission: Submission): Refusal | undefined;
 }
 
 export interface AdmissionControl {
   admissionRequest(): AdmissionRequest;
-  /** What was let in has its verdict: `hash` when the pool took it. */
+  /** Call when an admitted transaction has its verdict. `hash` is set if the pool accepted it. */
   leave(submission: Submission, hash: TransactionHash | undefined): void;
-  /** What a large request hears before it is read: it needs half of the room. Undefined: it is welcome. */
+  /** Rejects a large request before its body is read, once the backlog is at half its bound. Undefined if the request may be read. */
   readonly refusal: Refusal | undefined;
   noteDropped(hash: TransactionHash): void;
   noteFinal(blocks: readonly FinalWork[]): void;
@@ -61,23 +62,24 @@ export interface FinalWork {
   readonly receipts: readonly { readonly hash: TransactionHash }[];
 }
 
-/** Bytes that cost as much as a transaction. Seals and shares cost the same at any size. */
+/** The number of bytes that cost as much as one transaction. Seals and decryption shares cost the same at any size. */
 const WORK_UNIT_BYTES: Readonly<Record<Lane, number>> = { open: 256, sealed: 4_096 };
-/** A request that finds less than this part of the bound ahead is let in whole: nobody is kept waiting by a burst on an idle chain. */
+/** Below this fraction of the backlog bound a request is admitted whole, so a burst on an idle chain is not throttled. */
 const IDLE_PART = 0.1;
-/** W3: so many times an equal part; a few transactions more than others happen by chance. */
+/** W3: a client may have this multiple of an equal share, since small differences happen by chance. */
 const EQUAL_PARTS_MAX = 2;
-/** W3: what is offered beyond the bound, in means of what waits, and how far beyond it that leads. */
+/** W3: beyond the backlog bound, a transaction is admitted if it offers this multiple of the mean offer, up to the next constant times
+ *  the bound. */
 const OUTBID_MEANS_MIN = 2;
 const OUTBID_BOUND_PART = 1.5;
-/** W5, in delays of messages: longer than any view that succeeds. */
+/** W5: the chain counts as stalled after this many message delays, which is longer than any successful view. */
 const STANDSTILL_DELTAS = 3;
-/** W2: waits are spread by this part, so that those who are refused together do not come back together. */
+/** W2: the jitter of retry delays, so that clients rejected together do not retry together. */
 const SPREAD_PART = 0.25;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
-/** In transactions of little size; measured, a transaction costs far more than one more operation in it. */
+/** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
 export const workOf = (lane: Lane, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
   count + bytes / WORK_UNIT_BYTES[lane];
 
@@ -86,18 +88,19 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   const { waitMsMax } = limits;
   const rate = createWorkRate({ windowMs: limits.rateWindowMs, perSecondMin: limits.workPerSecondMin });
   const clients = createClientQueue(limits.waitingMax);
-  /** Let in, and not in the pool yet. */
+  /** Work that is admitted and not in the pool yet. */
   let entering = 0;
-  /** Since when there is a queue; undefined: there is none. */
+  /** When the current backlog began; undefined if there is none. */
   let queuedSinceMs: number | undefined;
   let lastQueueMs = Number.NEGATIVE_INFINITY;
-  /** Of the last finality, or of the last moment at which nothing waited. */
+  /** The last time that a block became final or the queue was empty. */
   let progressMs = nowMs();
 
-  /** W1. What other validators let in is seen late: while there is a queue, each keeps to its own part as well, which is an equal one at least. */
+  /** W1: estimates the backlog in ms. We see other validators' admissions late, so under load each validator also keeps to its own share
+   *  of the throughput, which is at least an equal share. */
   function waitMsAt(now: number): number {
     const all = entering + workOf(lane, options.waiting());
-    // What has left the pool without a word must not keep the door closed.
+    // Transactions that left the pool unreported must not keep admission closed.
     const own = Math.min(all, entering + clients.work);
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
     // W6: a faulty validator can fill our pool with sealed transactions that nobody else lists, and that are never ordered.
@@ -123,7 +126,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return Math.ceil(Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, ms)) * (1 - SPREAD_PART + 2 * SPREAD_PART * options.random()));
   }
 
-  /** Undefined: there is room for anybody. */
+  /** Returns undefined while the backlog is within its bound. */
   function closedAt(waitMs: number): Refusal | undefined {
     if (waitMs < waitMsMax) return undefined;
     if (!isStill()) return busy(waitMs);
@@ -144,7 +147,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return { code: "standstill", canRetry: true, advice, retryAfterMs };
   }
 
-  /** W3. */
+  /** W3: whether this client would exceed its fair share. */
   function hasTooMuch({ client, work }: Submission): boolean {
     const own = clients.workOf(client);
     if (own === 0) return false;
@@ -192,7 +195,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
         if (count > 0) work += workOf(lane, { count, bytes: (bodyBytes * count) / transactionCount });
         if (clients.clientCount > 0) for (const { hash } of receipts) ownWork += clients.remove(hash);
       }
-      // A standstill says nothing of what the chain can do.
+      // A stall says nothing about the chain's throughput.
       if (queuedSinceMs !== undefined && !isStill())
         rate.note({ count: blocks.length, work, ownWork, ms: Math.max(1, now - queuedSinceMs) });
       progressMs = now;

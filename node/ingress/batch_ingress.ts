@@ -1,7 +1,7 @@
-/** D6: a validator's batch of transactions, judged as a whole. Its author has checked what it sends: one transaction that is malformed or forged refuses all
- *  of it and costs the author's score. One that waits here already is passed over.
+/** D6: validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged
+ *  transaction rejects the whole batch and lowers the author's score. Transactions that are already pending are skipped.
  *
- *  What is sealed or belongs to the key generation depends on where a node stands, and goes the way of gossip, one by one. */
+ *  The validity of sealed and DKG transactions depends on a node's state, so they are validated one by one, like gossip. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParsedTransaction, ParseResult, SignatureCheck } from "../../types/application.ts";
@@ -11,15 +11,15 @@ import type { PenaltyReason, Sender } from "../../types/sender.ts";
 export interface BatchIngressOptions {
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly isPending: (hash: TransactionHash) => boolean;
-  /** All signatures at once; false when there is too much to check. */
+  /** Verifies all signatures together. Returns false if the verification queue is full. */
   readonly verify: (checks: readonly SignatureCheck[], done: (verdicts: readonly { readonly isValid: boolean }[]) => void) => boolean;
-  /** Takes what is not open. */
+  /** Handles sealed and DKG transactions. */
   readonly fromGossip: FromBatch;
   readonly submit: (input: ReplicaInput) => void;
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
 }
 
-/** `done` is called once, when all is judged: is all of it right? */
+/** Calls `done` once, after all transactions are validated, with whether the whole batch is valid. */
 export type FromBatch = (sender: Sender, transactions: readonly Uint8Array[], done: (isRight: boolean) => void) => void;
 
 interface Sorted {
@@ -29,7 +29,7 @@ interface Sorted {
 }
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
-  /** Undefined: something in it is malformed. */
+  /** Returns undefined if any transaction is malformed. */
   function sort(transactions: readonly Uint8Array[]): Sorted | undefined {
     const open: ParsedTransaction[] = [];
     const checks: SignatureCheck[] = [];
@@ -39,7 +39,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       if (!parsed.ok) return undefined;
       const { transaction, signature } = parsed;
       if (transaction.sealed !== undefined || transaction.keygen !== undefined) others.push(bytes);
-      // The machine knows what it has; asking first only spares the check of a signature.
+      // The replica detects duplicates itself, so the lookup is worthwhile only when it saves a signature check.
       else if (signature === undefined) open.push(transaction);
       else if (!options.isPending(transaction.hash)) {
         open.push(transaction);
@@ -64,7 +64,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     };
     if (checks.length === 0) return take();
     const isTaken = options.verify(checks, (verdicts) => (verdicts.every(({ isValid }) => isValid) ? take() : refuse()));
-    // Nothing is lost: what a block names is asked for by its hash.
+    // Dropping is safe: a transaction that a block names is fetched by its hash.
     if (!isTaken) done(false);
   };
 }

@@ -1,7 +1,7 @@
-/** The way of a searcher's bundle to the builder: every transaction is parsed here, its signature is checked on workers, for itself or for its group (B10),
- *  and only then does the builder see it. Private: nothing of a bundle goes to the pool, to peers or into the log.
+/** Passes a searcher's bundle to the builder. Every transaction is parsed here first, and workers verify that it is signed, alone or for
+ *  its group (B10). Bundles are private: nothing of them reaches the pool, peers or the log.
  *
- *  Bounded: bundles whose signatures are being checked, and bundles a second. A searcher always gets an answer. */
+ *  The number of bundles in verification and the number per second are bounded. A searcher always gets a response. */
 
 import { groupChecksOf } from "../../crypto/group.ts";
 import type { BundleId } from "../../engine/builder/bundle.ts";
@@ -19,7 +19,7 @@ export interface BundleRequest {
   readonly tip: bigint;
 }
 
-/** `position`: of the transaction that the refusal is about; undefined when it is about the bundle. */
+/** `position` is the index of the rejected transaction; undefined if the bundle as a whole is rejected. */
 export type SubmitBundleResult =
   | { readonly ok: true; readonly id: BundleId }
   | { readonly ok: false; readonly refusal: Refusal; readonly position: number | undefined };
@@ -54,22 +54,22 @@ const NOT_OPEN: Refusal = {
 
 export function createBundleIngress(options: {
   readonly parse: (bytes: Uint8Array) => ParseResult;
-  /** Why it can never run here, whatever stands before it and however long it waits. */
+  /** Why the transaction can never execute, whatever precedes it and however long it waits. */
   readonly lastingRefusal: (transaction: ParsedTransaction) => Refusal | undefined;
   readonly workers: Pick<SignatureWorkers, "verify">;
-  /** Of the block that comes next. */
+  /** The protocol rules of the next block. */
   readonly rules: () => ProtocolRules;
   readonly builder: Pick<BlockBuilder, "submit">;
-  /** The builder took one. */
+  /** Called when the builder has accepted a bundle. */
   readonly onTaken: () => void;
   readonly limiter: RateLimiter;
   readonly elapsedMs: () => number;
-  /** Bundles under way. */
+  /** The maximum number of bundles being verified at once. */
   readonly checkingMax: number;
 }): BundleIngress {
   let checking = 0;
 
-  /** Why not, and of which transaction; undefined: each is signed, for itself or for its group. */
+  /** Returns the rejection and the transaction's position, or undefined if each transaction is signed, alone or for its group. */
   function verify(checks: readonly SignatureCheck[]): Promise<{ readonly refusal: Refusal; readonly position?: number } | undefined> {
     return new Promise((resolve) => {
       const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (verdicts) => {

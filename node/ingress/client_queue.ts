@@ -1,20 +1,21 @@
-/** What our own clients have waiting, by client (W3). What is final or dropped leaves; beyond the bound the oldest is forgotten. */
+/** Tracks the pending transactions of our own clients, by client (W3). Final and dropped ones are removed; above the bound the oldest is
+ *  forgotten. */
 
 import type { TransactionHash } from "../../types/ids.ts";
 
-/** Of one transaction. */
+/** One client transaction, as admission control sees it. */
 export interface Submission {
   /** The sender; where the application has none, the connection. */
   readonly client: string;
   readonly work: number;
-  /** How many times what the chain takes it offers to pay, as far as its sender has that much. */
+  /** The offered fee as a multiple of the required fee, capped by the sender's balance. */
   readonly offer: number;
   readonly isSealed?: boolean;
 }
 
 export interface ClientQueue {
   add(hash: TransactionHash, submission: Submission): void;
-  /** Returns its work; 0: it is none of our clients'. */
+  /** Returns the transaction's work, or 0 if it is not from one of our clients. */
   remove(hash: TransactionHash): number;
   workOf(client: string): number;
   readonly work: number;
@@ -43,7 +44,7 @@ export function createClientQueue(countMax: number): ClientQueue {
     if (known === undefined) return 0;
     waiting.delete(hash);
     count(known, -1);
-    // Very large offers leave errors of rounding behind.
+    // Very large offers leave rounding errors behind.
     if (waiting.size === 0) offered = 0;
     return known.work;
   }

@@ -1,16 +1,16 @@
-/** Each peer's share of the checks of gossiped transactions: a peer may have at most as much under way as is free for all others. So one that floods
- *  holds half, two hold two thirds, and there is always room for the next peer and for clients. What does not fit is dropped: a transaction that is
- *  proposed is fetched by its hash. */
+/** Limits each peer's share of the verification queue for gossiped transactions: a peer may use at most as much as remains free for all
+ *  others. One flooding peer holds half, two hold two thirds, and there is always capacity for the next peer and for clients. The excess
+ *  is dropped, since a proposed transaction is fetched by its hash. */
 
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { TransactionIngress } from "./transaction_ingress.ts";
 
 type FromGossip = TransactionIngress["fromGossip"];
 
-/** What checking a signature costs besides the bytes, in bytes. */
+/** The fixed cost of a signature check, expressed in bytes. */
 const CHECK_BYTES = 1_024;
 
-/** `bytesMax`: of the queue of checks. */
+/** `bytesMax` is the capacity of the verification queue. */
 export function shareGossip(fromGossip: FromGossip, bytesMax: number): FromGossip {
   const underWay = new Map<PeerKey, number>();
   let total = 0;

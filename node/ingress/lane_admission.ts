@@ -1,4 +1,5 @@
-/** W6: open and sealed transactions have a door each, so that neither kind keeps the other out. To the rest of the node they are one. */
+/** W6: open and sealed transactions have separate admission control, so that neither kind starves the other. This joins both behind one
+ *  interface. */
 
 import type { AdmissionControl } from "./admission_control.ts";
 
@@ -17,7 +18,7 @@ export function joinAdmissionControls({
       };
     },
     leave: (submission, hash) => (submission.isSealed === true ? sealed : open).leave(submission, hash),
-    // What a request holds is not known before it is read, and large ones are mostly open.
+    // A request's lane is unknown before it is read, and large requests mostly hold open transactions.
     get refusal() {
       return open.refusal;
     },

@@ -1,4 +1,4 @@
-/** What the way in refuses by itself, and which refusals are the fault of a peer that sent the transaction. */
+/** The rejections that ingress produces itself, and which rejections are the fault of the peer that sent the transaction. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -20,13 +20,13 @@ export const BAD_SIGNATURE: Refusal = {
     "the Ed25519 signature does not fit sender and payload; sign tag and encoded payload with the sender's key (what was signed for a bundle runs in that bundle alone)",
 };
 
-/** Refusals that do not depend on where a node stands. */
+/** Rejections that do not depend on a node's height or state. */
 export const FAULT_CODES: ReadonlySet<string> = new Set([
   BAD_SIGNATURE.code,
   SEALED_REFUSALS.badSeal.code,
   SEALED_REFUSALS.wrongChain.code,
   SEALED_REFUSALS.unknownSuite.code,
   SEALED_REFUSALS.gasLimitOutOfRange.code,
-  // Asked of sealed ones alone, whose fee stands in the envelope; what a chain asks for is fixed in its genesis.
+  // Only sealed transactions are checked for this, since their fee is in the envelope. The required fee is fixed in genesis.
   "feeTooLow",
 ]);

@@ -1,20 +1,20 @@
-/** Transactions whose signature and seal are being checked: whoever brings one of them meanwhile waits for the same verdict. Without this
- *  a validator that falls behind gets further behind: peers and clients repeat what is not answered, and each repetition would be checked.
- *  Bounded in what those who wait hold; never checks anything itself. */
+/** Deduplicates running signature and seal checks: a transaction that arrives again during its check waits for the same verdict.
+ *  Otherwise a slow validator would fall further behind, because peers and clients retry and each retry would be checked. The memory of
+ *  waiting callers is bounded. This file checks nothing itself. */
 
 import { assert } from "../../types/assert.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 
 export interface RunningChecks<Verdict> {
   isRunning(hash: TransactionHash): boolean;
-  /** The caller checks it now and says so when it is done. */
+  /** Marks the check as running. The caller performs it and then calls `end`. */
   begin(hash: TransactionHash): void;
-  /** `done` is called once, with the verdict; false when too much waits. `bytes`: what the caller holds meanwhile. */
+  /** Calls `done` once with the verdict. Returns false if too much is waiting. `bytes` is the memory that the caller holds meanwhile. */
   join(hash: TransactionHash, bytes: number, done: (verdict: Verdict) => void): boolean;
   end(hash: TransactionHash, verdict: Verdict): void;
 }
 
-/** What waiting costs besides the bytes, in bytes. */
+/** The fixed cost of a waiting caller, in bytes. */
 const WAITING_BYTES = 1_024;
 
 export function createRunningChecks<Verdict>(bytesMax: number): RunningChecks<Verdict> {

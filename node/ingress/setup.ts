@@ -1,4 +1,4 @@
-/** Puts the way of transactions together for the node that it runs in: the threads that check signatures and seals, and the ingress above them. */
+/** Assembles a node's transaction ingress, and the worker threads that verify signatures and seals for it. */
 
 import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -92,7 +92,7 @@ export function createNodeIngress(parts: {
 
 export interface NodeBatches {
   readonly fromBatch: TransactionIngress["fromGossip"];
-  /** D11: the same client, which waits for batches before it asks for transactions. */
+  /** D11: wraps a sync client so that it waits for incoming batches before it requests transactions. */
   readonly patient: (client: SyncClient) => SyncClient;
 }
 
@@ -125,12 +125,13 @@ export function createNodeBatchIngress(parts: {
   };
 }
 
-/** L4: the application refuses whatever used its nonce, so that most questions need no disk. Without a sender there is no nonce. */
+/** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
+ *  sender has no nonce. */
 function mayBeFinal(application: Application, transaction: ParsedTransaction): boolean {
   return transaction.sender === "" || !application.check(transaction).ok;
 }
 
-/** What is offered beyond the fee counts as far as the sender has it. */
+/** An offer above the required fee counts only as far as the sender's balance covers it. */
 function submissionOf(application: Application, transaction: ParsedTransaction, connection: string): Submission | undefined {
   const { sender, bytes, sealed, keygen, seatAnswer } = transaction;
   if (keygen !== undefined || seatAnswer !== undefined) return undefined;

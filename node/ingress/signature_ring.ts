@@ -14,16 +14,18 @@ import { assert } from "../../types/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 
-/** A slot comes free when the main thread has read it. That may take a second on a busy machine, in which a worker must not run out of work. */
+/** A slot is freed when the main thread has read it. That may take a second on a busy machine, during which a worker must not run out of
+ *  work. */
 export const RING_SLOTS = 32;
-/** Posted once by a worker that is able to work; afterwards it posts numbers of slots. */
+/** A worker posts this once when it is ready. After that it posts slot numbers. */
 export const WORKER_READY = -1;
-/** Is a sealed part well-formed and proven under its label and this sealing key? */
+/** Checks that a sealed part is well-formed, and that its proof is valid for its label and this sealing key. */
 export interface SealedPartCheck {
   readonly publicKey: Uint8Array;
   readonly label: Uint8Array;
   readonly sealed: Uint8Array;
-  /** Our share of this key: with it a worker computes our share of a sealed part that passed. Undefined where only the verdict is wanted. */
+  /** Our secret key share, with which a worker computes our decryption share of a valid sealed part. Undefined if only the verdict is
+   *  wanted. */
   readonly secretShare: Uint8Array | undefined;
 }
 
@@ -32,7 +34,7 @@ export type WorkerCheck = SignatureCheck | SealedPartCheck;
 
 export const isSealCheck = (check: WorkerCheck): check is SealedPartCheck => "sealed" in check;
 
-/** `share` only of a sealed part that is valid, and only where it was asked for and a worker did the check. */
+/** `share` is set only for a valid sealed part, if it was requested and a worker did the check. */
 export interface CheckVerdict {
   readonly isValid: boolean;
   readonly share: Uint8Array | undefined;
@@ -41,13 +43,13 @@ export interface CheckVerdict {
 export const VALID: CheckVerdict = { isValid: true, share: undefined };
 export const INVALID: CheckVerdict = { isValid: false, share: undefined };
 
-/** What a check costs, in signatures of about 50 µs. */
+/** The cost of a check, in units of one signature check (about 50 µs). */
 export const costOf = (check: WorkerCheck): number =>
   isSealCheck(check) ? SEAL_COST + (check.secretShare === undefined ? 0 : SHARE_COST) : 1;
 const SEAL_COST = 8;
 const SHARE_COST = 3;
 
-/** Cost of the checks in one slot, which is as many signatures: large enough to hide the wake-up, small enough to bound the wait of the next batch. */
+/** The maximum cost of one slot, in signature checks: large enough to amortize the wake-up, small enough to bound the next batch's wait. */
 export const SLOT_CHECKS_MAX = 64;
 /** Bytes of checks in one slot. */
 export const SLOT_BYTES = 192 * 1024;
@@ -56,7 +58,7 @@ const CHECK_HEAD_BYTES = 3 * 4 + 32;
 const SIGNATURE_BYTES = 64;
 const SECRET_BYTES = SEALING_SIZES.scalar;
 const SHARE_BYTES = SEALING_SIZES.point;
-/** Label and sealed part of a check together. */
+/** The maximum size of a check's label and sealed part together. */
 export const SEALED_CHECK_BYTES_MAX = SLOT_BYTES - CHECK_HEAD_BYTES - SECRET_BYTES;
 const KINDS = { signature: 0, seal: 1, sealAndShare: 2 } as const;
 const VERDICTS = { invalid: 0, valid: 1, validWithShare: 2 } as const;
@@ -74,10 +76,10 @@ export const RING_BYTES = DATA_START + RING_SLOTS * SLOT_BYTES;
 export interface SignatureRing {
   /** Writes as many of `checks` as fit and returns how many; at least one. */
   fill(slot: number, checks: readonly WorkerCheck[]): number;
-  /** The checks of a filled slot, as views of one private copy: neither library nor rule is then looking at memory that another thread may write. */
+  /** The checks of a filled slot, as views of a private copy, so that no verifier reads memory that another thread may write. */
   read(slot: number): readonly WorkerCheck[];
   setVerdict(slot: number, index: number, verdict: CheckVerdict): void;
-  /** A share comes as a copy: the slot is filled again. */
+  /** The share is copied, because the slot will be reused. */
   verdict(slot: number, index: number): CheckVerdict;
   wake(): void;
   /** Blocks until the counter differs from `seen`; returns it. Workers only. */
@@ -171,7 +173,7 @@ export function hasCheckSizes(check: WorkerCheck): boolean {
   return check.publicKey.length === 32 && isSigned && bytesOf(check) <= SLOT_BYTES;
 }
 
-/** What a check takes in a slot. */
+/** The space that a check takes in a slot. */
 export function bytesOf(check: WorkerCheck): number {
   const [first, second] = partsOf(check);
   const secretBytes = kindOf(check) === KINDS.sealAndShare ? SECRET_BYTES : 0;

@@ -1,7 +1,7 @@
-/** A signature worker's thread: waits on the ring, checks batches in the order in which they were filled, posts each slot's number.
- *  Of a sealed part that passed it computes our share, where the check brings our share of the key; it keeps neither.
- *  The main thread fills slots round robin, so the next filled slot is always the one after the last. The sealing suite and its
- *  WebAssembly are loaded at the first seal: a chain without sealed transactions never pays for them. */
+/** A signature worker thread. It waits on the ring, checks batches in the order in which they were filled, and posts each slot's number.
+ *  For a valid sealed part it computes our decryption share if the check carries our key share, and it keeps neither. The main thread
+ *  fills slots round robin, so the next filled slot always follows the last. The sealing suite and its WebAssembly load at the first
+ *  seal, so a chain without sealed transactions never pays for them. */
 
 import { parentPort, workerData } from "node:worker_threads";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -29,7 +29,7 @@ async function validate(check: WorkerCheck): Promise<CheckVerdict> {
 async function validateSeal(check: SealedPartCheck): Promise<CheckVerdict> {
   suite ??= await (await import("../machine/sealing_suite.ts")).loadSealingSuite();
   if (!suite.check(check)) return INVALID;
-  // C1: after the check only.
+  // C1: a decryption share is computed only after the check has passed.
   return check.secretShare === undefined ? VALID : { isValid: true, share: suite.shareOf(check.secretShare, check.sealed) };
 }
 

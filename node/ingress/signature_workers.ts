@@ -1,11 +1,10 @@
-/** Checks of transactions, of Ed25519 signatures and of seals, on worker threads, off the consensus loop. V6: what arrives alone, a few signatures while the
- *  threads have nothing to do, is checked here, since waking a thread costs more. Threads start with the first larger arrival, so a quiet
- *  validator pays nothing. While a thread starts, or after it died, checks run here in small portions: slower, never wrong, and
- *  without shares, which the machine then computes when it needs them.
+/** Verifies transactions' Ed25519 signatures and seals on worker threads, off the consensus loop. V6: a few signatures that arrive while
+ *  the workers are idle are checked on the main thread, since waking a worker costs more. Workers start with the first larger arrival,
+ *  so a quiet validator pays nothing. While a worker starts, or after it has died, checks run on the main thread in small portions. That
+ *  is slower and computes no decryption shares, so the replica computes them when it needs them.
  *
- *  Queue: checks waiting for a thread, bounded in number and bytes; what does not fit is refused as a whole (`verify` returns
- *  false) and the caller tells its client "busy" or drops the gossip. A batch that is not done within its deadline counts as
- *  the death of its thread. */
+ *  The queue is bounded in number and bytes. Checks that do not fit are rejected as a whole (`verify` returns false), and the caller
+ *  responds "busy" or drops the gossip. A worker whose batch misses its deadline counts as dead. */
 
 import { Worker } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
@@ -39,7 +38,7 @@ export interface SignatureWorkersOptions {
   readonly batchDeadlineMs: number;
   /** Used on the main thread while no worker is ready. */
   readonly verifyEd25519: VerifyEd25519;
-  /** The same for seals; undefined where no transaction is sealed. */
+  /** Checks seals on the main thread; undefined on a chain without sealed transactions. */
   readonly checkSeal: ((check: SealedPartCheck) => boolean) | undefined;
   readonly onEvent: (event: SignatureWorkerEvent) => void;
   /** The thread's entry file. */
@@ -86,9 +85,9 @@ interface Thread {
   watchdog: ReturnType<typeof setTimeout> | undefined;
 }
 
-/** V6: signatures that arrived in one turn. */
+/** V6: up to this many signatures that arrive in one turn are checked on the main thread. */
 const ALONE_MAX = 6;
-/** Cost of the checks on the main thread in one turn: about 1.5 ms, or one seal more. */
+/** The cost budget for checks on the main thread in one turn: about 1.5 ms, which one seal may exceed. */
 const IN_LOOP_COST = 32;
 const RESTART_MS_MIN = 100;
 const RESTART_MS_MAX = 30_000;
@@ -98,7 +97,7 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 48, maxYoungGenerationSizeMb: 
 export function createSignatureWorkers(options: SignatureWorkersOptions): SignatureWorkers {
   const threads = new Set<Thread>();
   let waiting: Item[] = [];
-  /** From threads that died: checked here, in case the batch itself was the reason. */
+  /** Checks from threads that died. They run on the main thread, in case the batch itself killed the worker. */
   const orphans: Item[] = [];
   let waitingBytes = 0;
   let isFlushDue = false;
@@ -157,8 +156,8 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
     flush();
   }
 
-  /** (Re)arms the deadline of the oldest batch in flight. In parts: when the process stood still, the thread did so too, or its answer waits
-   *  behind this timer; however long that took, it counts as one part. */
+  /** (Re)arms the deadline of the oldest batch in flight. The deadline runs in several parts: if the process was paused, so was the
+   *  thread, or its result is queued behind this timer. A pause of any length counts as one part. */
   function watch(thread: Thread, parts = DEADLINE_PARTS): void {
     clearTimeout(thread.watchdog);
     thread.watchdog = undefined;
@@ -213,7 +212,8 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
     if (waiting.length > 0) scheduleFlush();
   }
 
-  /** V6. Threads alone compute shares, and seals cost as much as a wake-up. */
+  /** V6: whether the queue is small enough for the main thread. Seals never are: only workers compute shares, and a seal costs as much as
+   *  a wake-up. */
   function isAlone(): boolean {
     for (const { batches } of threads) if (batches.length > 0) return false;
     return waiting.length <= ALONE_MAX && !waiting.some(({ check }) => isSealCheck(check));

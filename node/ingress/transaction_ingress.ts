@@ -1,12 +1,13 @@
-/** The way of a transaction into the machine, cheap things first: parse, skip what is known, ask the machine what it would refuse anyway
- *  (sealed ones: chain, suite, key, expiry, nonce, fees), then on workers the signature, then the seal; hand over, with our share of what
- *  was sealed where a worker could compute it. Our share of the key goes nowhere but to these workers.
- *  Parsing stays on this thread (a few µs each); it is done in slices, so that a large batch never holds up consensus.
+/** Validates transactions on their way to the replica, cheapest checks first: parse; skip known ones; apply the replica's own checks
+ *  (for sealed ones: chain, suite, key, expiry, nonce, fees); then verify the signature and the seal on workers. A sealed transaction is
+ *  submitted with our decryption share if a worker could compute it. Our key share goes only to these workers. Parsing stays on this
+ *  thread (a few µs each), in slices, so that a large batch never delays consensus.
  *
- *  A client always gets an answer: accepted, or a refusal with a code. What a peer sends and is refused is neither kept nor passed on:
- *  gossip that others need is judged here first. It costs the peer score when no honest node could have sent it (`isPeersFault`):
- *  validators at other heights, with other transactions waiting, rightly refuse other things, and a hostile client must not turn them
- *  against each other. Clients alone pass the door (W1). Gossip beyond the bound is dropped, since a proposed transaction that is missing is fetched by its hash. */
+ *  A client always gets a response: accepted, or a rejection with a code. Gossip is validated here before it is forwarded, and a
+ *  rejected transaction is neither kept nor forwarded. It lowers the peer's score only if no honest node could have sent it
+ *  (`isPeersFault`): validators with different heights and pools rightly reject different things, and a hostile client must not turn
+ *  them against each other. Admission control applies only to clients (W1). Gossip beyond the bound is dropped, since a proposed
+ *  transaction that is missing is fetched by its hash. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { ReplicaInput, TransactionSource } from "../../engine/replica/interface.ts";
@@ -27,41 +28,42 @@ import type { SignatureWorkers } from "./signature_workers.ts";
 import type { Arrival } from "./transaction_tracker.ts";
 
 export interface TransactionIngressOptions {
-  /** Of any kind. */
+  /** Parses a transaction of any kind. */
   readonly parse: (bytes: Uint8Array) => ParseResult;
-  /** What the machine would answer whatever signature and seal are; asked before either is checked. */
+  /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
-  /** What seals are checked with; undefined when this key is not live here. */
+  /** The key that seals are checked with; undefined if it is not the live key here. */
   readonly sealingKey: (keyId: KeyId) => SealingKeyInUse | undefined;
-  /** E19: a fresh key may take the place of the live one, and honest peers know of it sooner or later than we do. */
+  /** E19: a fresh key may replace the live one, and honest peers may learn of it earlier or later than we do. */
   readonly canKeyChange?: boolean;
   readonly finalHeight: () => Height;
-  /** The highest final height that a peer has told; undefined before any has. */
+  /** The highest final height that a peer has reported; undefined before the first report. */
   readonly peerHeight: () => Height | undefined;
   readonly workers: Pick<SignatureWorkers, "verify">;
   readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
-  /** Undefined: it does not pass the door. */
+  /** Returns undefined if the transaction is exempt from admission control. */
   readonly submissionOf: (transaction: ParsedTransaction, connection: string) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
   readonly isFinal: (transaction: ParsedTransaction) => boolean;
   readonly submit: (input: ReplicaInput) => void;
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
-  /** The machine took a client's transaction that came in at `arrivedAtMs` of the monotonic clock. */
+  /** Called when the replica has accepted a client's transaction, with its arrival time on the monotonic clock. */
   readonly onAccepted: (hash: TransactionHash, arrival: Arrival) => void;
   readonly limits: TransactionIngressLimits;
 }
 
 export interface TransactionIngress {
-  /** One result for each, in order. Never rejects. `connection` tells clients apart where transactions have no sender. */
+  /** Returns one result per transaction, in order. Never rejects. `connection` identifies the client where transactions have no sender. */
   fromClient(transactions: readonly Uint8Array[], connection?: string): Promise<readonly SubmitResult[]>;
-  /** Gossip: what is pending or final is skipped, and what was verified lately is not verified again. Resolves to whether all of it may be passed on: nothing in it costs the
-   *  peer score, everything was judged, and something in it is right or known. Never rejects. */
+  /** Handles gossip. Pending and final transactions are skipped, and recently verified ones are not verified again. Resolves to whether
+   *  the message may be forwarded: nothing in it lowers the peer's score, everything was validated, and at least one transaction is valid
+   *  or known. Never rejects. */
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): Promise<boolean>;
-  /** An answer to a body request: handed over even when seen before, since a proposal waits for it. */
+  /** Handles the response to a body request. Transactions are passed on even if seen before, since a proposal waits for them. */
   fromRequest(source: TransactionSource, transactions: readonly Uint8Array[]): void;
-  /** The machine's verdict on a client's transaction. */
+  /** Receives the replica's verdict on a client's transaction. */
   onAdmitted(hash: TransactionHash, refusal: Refusal | undefined): void;
-  /** Answers everything that still waits: the node stops. */
+  /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;
   readonly droppedBatches: number;
 }
@@ -81,7 +83,7 @@ type ClientRequest = { readonly arrivedAtMs: number; readonly admissionRequest: 
 
 type Candidate = Extract<ParseResult, { readonly ok: true }>;
 
-/** What became of a candidate: the transaction, with our share where it was computed. */
+/** The result of checking a candidate: the transaction, with our decryption share if one was computed. */
 interface Checked {
   readonly transaction: ParsedTransaction;
   readonly refusal: Refusal | undefined;
@@ -89,7 +91,8 @@ interface Checked {
 
 type Judge = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
 
-/** Of transactions of a peer taken together. `wrong`: one of them is a fault or was not judged. `useless`: refused for reasons of our own. */
+/** The verdict on a peer's transactions together. `wrong`: one is the peer's fault or was not validated. `useless`: all were rejected for
+ *  local reasons. */
 type PeerVerdict = "wrong" | "useful" | "useless";
 
 function together(left: PeerVerdict, right: PeerVerdict): PeerVerdict {
@@ -97,7 +100,7 @@ function together(left: PeerVerdict, right: PeerVerdict): PeerVerdict {
   return left === "useful" ? left : right;
 }
 
-/** Heights that are final within the time that news of a peer's height may take. */
+/** The number of heights that may become final while a peer's status update is on its way. */
 const HEIGHTS_APART_MAX = 64;
 
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
@@ -109,7 +112,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   let droppedBatches = 0;
   let isStopped = false;
 
-  /** `done` gets what became of each, in order. What is being checked already is not checked again; busy ones are refused as such. */
+  /** Calls `done` with each result, in order. A transaction that is already being checked is not checked again. Those that do not fit are
+   *  rejected as busy. */
   function check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): void {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
     if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
@@ -144,7 +148,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     if (!checkNew(own, conclude)) conclude(own.map(({ transaction }) => ({ transaction, refusal: BUSY })));
   }
 
-  /** Checks signatures, then seals, of what is not known to be valid. False when the workers take nothing more. */
+  /** Checks signatures, then seals, of candidates not known to be valid. Returns false if the workers' queue is full. */
   function checkNew(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): boolean {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
     const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !options.isPending(transaction.hash));
@@ -183,7 +187,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const { transaction, seal } = candidates[position] as Candidate;
         if (!isValid) return refuse(position, SEALED_REFUSALS.badSeal);
         if (seal === undefined || share === undefined) return;
-        // The check carried our share of the key that the seal names, whatever key and epoch there are by now.
+        // The share belongs to the key that the seal names, even if the live key or the epoch has changed since.
         const ownShare = { keyId: seal.keyId, epoch: keys[position]?.epoch, share };
         checked[position] = { transaction: { ...transaction, ownShare }, refusal: undefined };
       };
@@ -273,7 +277,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     });
   }
 
-  /** True when the machine is to be asked; false when it is asked about the same transaction already. */
+  /** Returns true if the transaction must be submitted to the replica, and false if it already awaits a verdict there. */
   function awaitVerdict({ hash, sealed }: ParsedTransaction, settle: Settle, atMs: number): boolean {
     admissionCount += 1;
     const admission = admissions.get(hash);
@@ -283,7 +287,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     return admission === undefined;
   }
 
-  /** `judge`: undefined takes it, "known" passes it over, a refusal drops it. Resolves as `fromGossip` says. */
+  /** `validate` returns undefined to accept a transaction, "known" to skip it, or a refusal to drop it. Resolves like `fromGossip`. */
   async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: Judge): Promise<boolean> {
     const verdicts: Promise<PeerVerdict>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
@@ -322,11 +326,12 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     });
   }
 
-  /** Would an honest node have refused it as well, wherever it stands? */
+  /** Whether any honest node would have rejected the transaction too, whatever its height. */
   function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction): boolean {
     if (refusal === undefined) return false;
     if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
-    // Whoever was cut off holds what has expired meanwhile; and it is we who are behind when all others' heights are too far.
+    // A peer that was partitioned may hold recently expired transactions. An expiry that is too far ahead may only mean that we are
+    // behind, so it is compared with our peers' heights too.
     if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
     if (refusal.code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(refusal.code);
     const nearMax = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
@@ -344,12 +349,13 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     fromGossip(sender, encoded) {
       return fromPeer({ type: "peer", sender }, encoded, (transaction) => {
         const { hash } = transaction;
-        // What was verified and is not held was refused for lack of room, or overtaken: a repetition must reach the machine.
+        // A verified transaction that is not pending was rejected by a full pool, or superseded. If it arrives again, it must reach the
+        // replica.
         return options.isPending(hash) || (verified.has(hash) && options.isFinal(transaction)) ? "known" : options.refusalOf(transaction);
       });
     },
     fromRequest(source, encoded) {
-      // A proposal waits for it, whatever the pool would say.
+      // A proposal waits for these transactions, so the pool's rules do not apply.
       void fromPeer(source, encoded, () => undefined);
     },
     onAdmitted(hash, refusal) {

@@ -1,7 +1,7 @@
-/** Follows transactions that clients gave this node, from acceptance to final: latency, waits, and why one was dropped.
- *  Latency ends when the order is certain, waits end when the result is known: a sealed lane is opened in between, which
- *  `sealed_progress.ts` measures. Everything is bounded; the oldest entries are forgotten first. Where a transaction is final is the
- *  store's knowledge. */
+/** Tracks client transactions from acceptance to finality: their latency, clients that wait for them, and why one was dropped. Latency
+ *  ends when the order is final, and waits end when the result is known. A sealed lane is decrypted in between, which
+ *  `sealed_progress.ts` measures. Everything is bounded, and the oldest entries are forgotten first. Only the store knows where a final
+ *  transaction is. */
 
 import type { Refusal } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -9,11 +9,11 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
 export interface TransactionTrackerLimits {
-  /** Accepted transactions whose latency is still to be measured. */
+  /** The maximum number of accepted transactions whose latency is still to be measured. */
   readonly acceptedMax: number;
-  /** Remembered reasons of dropped transactions, and arrivals of final ones. */
+  /** The maximum number of remembered drop reasons, and of arrival times of final transactions. */
   readonly droppedMax: number;
-  /** Waits for finality at once. */
+  /** The maximum number of concurrent waits for finality. */
   readonly waitersMax: number;
 }
 
@@ -26,16 +26,16 @@ export interface TransactionTracker {
   /** Call when the client's transaction came in; the latency counts from `atMs` on the monotonic clock. */
   noteAccepted(hash: TransactionHash, arrival: Arrival): void;
   noteDropped(hash: TransactionHash, refusal: Refusal): void;
-  /** Their place is final. */
+  /** Call when the transactions' position is final. */
   noteOrdered(hashes: readonly TransactionHash[], nowMs: number): void;
-  /** They are executed. */
+  /** Call when the transactions are executed. */
   noteFinal(hashes: readonly TransactionHash[], nowMs: number): void;
-  /** When its latency began to count; of the latest transactions, final ones too. */
+  /** When a recent transaction arrived, even if it is already final. */
   acceptedAtMs(hash: TransactionHash): number | undefined;
   droppedBecause(hash: TransactionHash): Refusal | undefined;
   /** Resolves when the transaction is final or dropped, after `waitMs`, or on abort; undefined when too many wait. */
   wait(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
-  /** Of open transactions. */
+  /** The latency of open transactions. */
   readonly finality: HistogramSnapshot;
   readonly sealedFinality: HistogramSnapshot;
   /** Ends all waits. */
@@ -44,7 +44,7 @@ export interface TransactionTracker {
 
 export function createTransactionTracker(limits: TransactionTrackerLimits): TransactionTracker {
   const acceptedAt = createBoundedMap<TransactionHash, Arrival>(limits.acceptedMax);
-  /** Of those whose latency is measured. */
+  /** The arrival times of transactions whose latency has been measured. */
   const measuredSince = createBoundedMap<TransactionHash, number>(limits.droppedMax);
   const dropped = createBoundedMap<TransactionHash, Refusal>(limits.droppedMax);
   const waiters = new Map<TransactionHash, Set<() => void>>();

@@ -1,10 +1,11 @@
-/** What does more work cost the chain? A block takes some time even when it is empty, and more for what it carries: only the second part is a reason
- *  to keep anybody out. Measured while a queue stands, since an idle chain waits for its clients. Time is an argument. */
+/** Estimates the chain's marginal throughput. A block takes a fixed time even when empty, plus time for its transactions, and only the
+ *  second part is a reason to reject clients. It is measured only during a backlog, since an idle chain waits for its clients. The time
+ *  is an argument. */
 
 export interface WorkRate {
-  /** Work that takes a millisecond more. */
+  /** The work that adds one millisecond. */
   readonly perMs: number;
-  /** Of all that became final, the part that our clients brought. */
+  /** Our clients' share of all finalized work. */
   readonly ownPart: number;
   note(blocks: FinalBlocks): void;
 }
@@ -14,18 +15,18 @@ export interface FinalBlocks {
   readonly count: number;
   readonly work: number;
   readonly ownWork: number;
-  /** Since the time before, or since the queue began. */
+  /** The time since the previous sample, or since the backlog began. */
   readonly ms: number;
 }
 
-/** How far the time of an empty block follows the shortest times, and creeps up otherwise. */
+/** The estimated time of an empty block falls quickly towards shorter samples, and rises slowly otherwise. */
 const FALL = 1 / 4;
 const RISE = 1 / 1_024;
-/** Where all blocks are alike, nobody can tell the two parts of their time apart. */
+/** Caps the fixed part of the block time, which cannot be separated from the rest when all blocks are alike. */
 const EMPTY_PART_MAX = 0.7;
 
-/** `windowMs`: so much of the latest time counts. `perSecondMin`: believed at first, and at least: a door that lets in less would see less done, and could
- *  close for ever. */
+/** `windowMs` is the length of the sliding window. `perSecondMin` is the initial estimate and its floor: admitting less would lower the
+ *  measured rate, and admission could close for ever. */
 export function createWorkRate({ windowMs, perSecondMin }: { readonly windowMs: number; readonly perSecondMin: number }): WorkRate {
   const perMsMin = perSecondMin / 1_000;
   const samples: FinalBlocks[] = [];

@@ -49,7 +49,7 @@ export interface ApplicationChain {
   readonly chainId: ChainId;
   /** X8, E38: the modules that the configuration activates. */
   readonly switches: Switches;
-  /** E16: read where genesis has an origin. */
+  /** E16: the file with the initial state, read if genesis has an origin. */
   readonly stateFile: string;
   readonly modules: readonly NodeModuleEntry[];
 }
@@ -91,7 +91,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
   }
 }
 
-/** Throws CommandFailure "usage" for a genesis that the application which it names refuses. */
+/** Throws CommandFailure "usage" if the application rejects the genesis. */
 export function requireStartable(genesis: Genesis, modules: readonly ModuleState[]): void {
   requireValidMembers(genesis);
   if (genesis.origin !== undefined && genesis.balances.length > 0) {

@@ -1,4 +1,4 @@
-/** What a node of a chain whose validator set can change has beside the machine: where the change of epochs stands, the numbers of links, its own keys. */
+/** The extra state of a node on a chain whose validator set can change: the epoch state machine, the link numbers, and its own keys. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
@@ -20,12 +20,12 @@ export interface NodeEpochs extends EpochOptions {
   readonly links: NumberBook;
 }
 
-/** At genesis. Undefined: the chain has one validator set for good. */
+/** Creates the epoch state machine at genesis. Undefined if the validator set is fixed. */
 export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet, custody?: Custody): EpochMachine | undefined {
   return members && createEpochMachine({ genesis, timeMs, parameters: members, custody });
 }
 
-/** `machine`: brought to the final head. */
+/** `machine` must already be at the final head. */
 export function createNodeEpochs(
   machine: EpochMachine | undefined,
   parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id" | "evidence"> },

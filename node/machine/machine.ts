@@ -1,4 +1,4 @@
-/** Everything below the driver: keys, store, the application at the final head, and the machine itself. */
+/** Builds everything below the driver: keys, store, the application at the final head, and the replica state machine. */
 
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
@@ -42,22 +42,22 @@ export interface MachineOptions {
   readonly modules: readonly NodeModuleEntry[];
   readonly passphrase: string | Passphrase;
   readonly log: Logger;
-  /** The operator vouches that the data directory is the newest: its missing counter is written again. */
+  /** The operator confirms that the data directory is the newest, so its missing counter is written again. */
   readonly acceptMissingCounter: boolean;
-  /** R17: the operator vouches that no other process has this key, and wants it to sign again. */
+  /** R17: the operator confirms that no other process has this key, and wants it to sign again. */
   readonly resumeSigning: boolean;
-  /** Replaceable by tests and testnets: how the store is opened, and what stands around the parts of the finished machine. */
+  /** Tests and testnets can replace how the store is opened, and can wrap the finished parts. */
   readonly openStore: OpenStore;
   readonly wrapMachine: (machine: Machine) => Machine;
-  /** Left out: those of all nodes. */
+  /** Default: the production values. */
   readonly distances?: HeightDistances;
-  /** Left out: the network of `p2p/` itself. */
+  /** Default: `createNetwork` of `p2p/`. */
   readonly openNetwork?: typeof createNetwork;
-  /** Stands around what performs the machine's effects; left out: nothing does. */
+  /** Wraps the function that performs the replica's effects. */
   readonly wrapPerform?: (perform: DriverOptions["perform"]) => DriverOptions["perform"];
 }
 
-/** What a process may have in place of the production parts. */
+/** The production parts that a process may replace. */
 export type ReplaceableParts = Pick<MachineOptions, "openStore" | "wrapMachine" | "openNetwork" | "wrapPerform" | "distances">;
 
 export interface Machine {
@@ -67,14 +67,14 @@ export interface Machine {
   readonly application: NodeApplication;
   readonly store: Store;
   readonly replica: Replica;
-  /** The machine's own, to be looked at only. Undefined on a chain without sealed transactions. */
+  /** The replica's DKG state, for reading only. Undefined on a chain without sealed transactions. */
   readonly keygen: Pick<Keygen, "live" | "secretShare" | "status" | "custody"> | undefined;
   /** Undefined for an observer. */
   readonly signer: Signer | undefined;
-  /** Undefined on a chain with one validator set for good. */
+  /** Undefined on a chain with a fixed validator set. */
   readonly epochs: NodeEpochs | undefined;
   readonly modules: ModuleHost;
-  /** The driver tells it what views cost, and the machine proposes accordingly. */
+  /** The driver reports the cost of views to it, and the replica delays its proposals accordingly. */
   readonly pacing: ViewPacing;
   readonly meters: Meters;
 }
@@ -110,7 +110,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const pacing = createViewPacing({
     fixedMs: config.proposeDelayMs,
     delayMsMax: genesis.parameters.deltaMsMin / 2,
-    // The block that brings the lane back names the first height after the pause: sealed transactions wait for that one too.
+    // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
     isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
   const replica = createReplica({
@@ -128,7 +128,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   });
   store.releaseRecovered();
   modules.startDue();
-  // Not before: what a start executes again would look like a burst.
+  // Metering starts only now, because replayed blocks would look like a burst.
   application.listen(meters.execution);
   application.listen(createFailureLog(log));
   const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
@@ -164,7 +164,7 @@ function startModules(
   return modules;
 }
 
-/** Brings application and key generation to the store's final head. */
+/** Brings the application and the DKG to the store's final head. */
 async function recover(
   parts: Pick<Machine, "identity" | "application" | "store" | "validators"> & {
     readonly config: NodeConfig;
@@ -192,7 +192,7 @@ async function recover(
     directory,
     log,
   }).catch((cause: unknown) => {
-    // Damage that only shows when the final blocks are read again is a refusal of the store like any other.
+    // Damage that shows only during replay is reported like any other store error.
     throw cause instanceof StoreError ? openFailure(cause, directory) : cause;
   });
   requireUnopened(config.returnedLanes, (height) => store.operation(height));

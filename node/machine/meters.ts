@@ -1,4 +1,4 @@
-/** What a node counts of its own disk and ledger since it has started, for metrics. It costs a few additions for each write and each receipt, and steers nothing. */
+/** Disk and ledger counters since startup, for metrics only. They cost a few additions for each write and each receipt. */
 
 import type { Files, OpenFile } from "../../storage/files/files.ts";
 import type { ExecutionResult, TransactionReceipt } from "../../types/application.ts";
@@ -6,11 +6,11 @@ import type { ExecutionListener } from "../modules/service.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
 export interface MeterReadings {
-  /** Of each write that a turn of the driver waits for, with its syncs. */
+  /** The duration of each write that a driver turn waits for, including its fsyncs. */
   saves(): HistogramSnapshot;
-  /** Of each sync of a log. */
+  /** The duration of each fsync of a log. */
   syncs(): HistogramSnapshot;
-  /** To logs and snapshots. What SQLite writes is not seen. */
+  /** Bytes written to logs and snapshots. SQLite's writes are not counted. */
   writtenBytes(): number;
   executions(): HistogramSnapshot;
   /** How many ended with each code; only codes that occurred, and success. */
@@ -18,7 +18,7 @@ export interface MeterReadings {
 }
 
 export interface Meters extends MeterReadings {
-  /** The same files, measured. */
+  /** Wraps the file system so that it is measured. */
   around(files: Files): Files;
   timeSave(save: () => Promise<void>): Promise<void>;
   readonly execution: ExecutionListener;

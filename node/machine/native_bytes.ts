@@ -1,5 +1,5 @@
-/** Y1: the runtime's own routines for bytes and hashes, four to twenty times as fast as those that run anywhere. Y2: they give the same results. Call once, before anything is
- *  hashed in earnest. */
+/** Y1: installs the runtime's native routines for bytes and hashes, which are four to twenty times as fast as the portable ones. Y2: they
+ *  give the same results. Call once, before any heavy hashing. */
 
 import { Buffer } from "node:buffer";
 import { hash, randomInt } from "node:crypto";
@@ -7,7 +7,7 @@ import { useHashRoutines } from "../../crypto/hashes.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
 import { useBucketSecret } from "../../types/collections/hash_list.ts";
 
-/** Not yet in the types of the language version that we write in, nor in Node 24. */
+/** These methods are missing from our TypeScript target's types, and from Node 24. */
 interface HexMethods {
   readonly fromHex?: (text: string) => Uint8Array;
   readonly prototype: { readonly toHex?: (this: Uint8Array) => string };
@@ -23,7 +23,7 @@ export function useNativeBytes(): void {
   });
   useBucketSecret(randomInt(2 ** 32));
   useHashRoutines({
-    // A copy: small buffers of Node are parts of a larger one.
+    // The result is copied, because Node's small buffers are slices of a shared pool.
     sha256: (bytes) => new Uint8Array(hash("sha256", bytes, "buffer")),
     sha256Hex: (bytes) => hash("sha256", bytes, "hex"),
   });
@@ -31,7 +31,7 @@ export function useNativeBytes(): void {
 
 const bufferToHex = ({ buffer, byteOffset, length }: Uint8Array): string => Buffer.from(buffer, byteOffset, length).toString("hex");
 
-/** A Buffer stops silently at what is no digit, and takes some letters beyond ASCII for digits. */
+/** Buffer stops silently at an invalid digit, and accepts some non-ASCII letters as digits. */
 function bufferFromHex(text: string): Uint8Array {
   if (/[^0-9a-f]/.test(text)) throw new SyntaxError("no hex digit");
   return new Uint8Array(Buffer.from(text, "hex"));

@@ -1,6 +1,6 @@
-/** Opens the store and brings a fresh application to its final head, checking every stored state root on the way (R9). The operation
- *  log may end before the final head, since it is not synced with each block: what is executed again is written again. Results that were never
- *  certified are replaced where they differ: a validator that had other markets than the rest (X8) recovers once its configuration is right. */
+/** Opens the store and replays it into a fresh application up to the final head, checking every stored state root (R9). The operation log
+ *  is not synced with each block, so it may end early; the missing entries are written again. Uncertified results are replaced if they
+ *  differ, so a validator that was configured with different markets (X8) recovers once its configuration is fixed. */
 
 import {
   certifiedHeightOf,
@@ -27,9 +27,9 @@ export interface OpenStoreOptions {
   readonly identity: StoreIdentity;
   readonly counterFile: string | undefined;
   readonly acceptMissingCounter: boolean;
-  /** R17: an old copy opens too, with signing stopped. */
+  /** R17: also opens an outdated copy of the store, with signing stopped. */
   readonly acceptOldCopy: boolean;
-  /** Left out: the real ones, unmeasured. */
+  /** Default: the real file system, unmetered. */
   readonly files?: Files | undefined;
 }
 
@@ -44,7 +44,7 @@ export async function openStoreAt(openStore: OpenStore, options: OpenStoreOption
   }
 }
 
-/** The suite, and a fresh key generation that is brought to the final head beside the application. */
+/** The sealing suite, and a fresh DKG state that is brought to the final head along with the application. */
 type RecoveredSealing = NonNullable<Parameters<typeof recoverReplica>[0]["sealing"]>;
 
 export async function recoverFromStore(options: {
@@ -64,7 +64,7 @@ export async function recoverFromStore(options: {
 }): Promise<RecoveredReplica> {
   const { store, application, log, directory } = options;
   const { finalHead } = store.recovered;
-  // A snapshot above may be of a state that nobody else has.
+  // A snapshot above the certified height may hold a state that no other node has.
   if (finalHead !== undefined) store.recoverBelow(certifiedHeightOf({ finalHead, blockAt: (height) => store.blockAt(height) }));
   for (const repair of store.recovered.repairs) log.warn({ repair }, "store repaired");
   const { snapshot } = store.recovered;
@@ -90,8 +90,8 @@ export async function recoverFromStore(options: {
   return result.recovered;
 }
 
-/** The part of a recovery that neither writes nor waits: replays the store's final blocks. `derived` are the operations that the
- *  log lacks; they are to be saved before the machine starts. */
+/** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,
+ *  which must be saved before the replica starts. */
 export function replayStore(options: {
   readonly store: Pick<Store, "recovered" | "finality" | "blockAt" | "operation">;
   readonly application: Application;
@@ -123,7 +123,7 @@ async function written(saving: Promise<void>): Promise<void> {
 
 function failureText(failure: RecoveryFailure): string {
   const restore = "restore a backup or begin with an empty data directory, as docs/operate/restore.md says";
-  // X8, E38, E41: with other markets or members, or none, a good store looks damaged.
+  // X8, E38, E41: with different or missing markets or members, a healthy store looks damaged.
   const compare = 'see whether "members" and "markets" in the configuration and in the genesis file are as on the other nodes; only then';
   switch (failure.reason) {
     case "snapshotRefused":

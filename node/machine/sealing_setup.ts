@@ -1,7 +1,8 @@
-/** Sealing as one node runs it: the suite that genesis names, our secret sealing key, and what the machine needs of both. Checks at
- *  start what a genesis with sealed transactions asks for, so that a wrong one is named before anything runs.
+/** Sets up sealing (the encrypted mempool, against MEV and front-running) for one node: the suite that genesis names, our secret sealing
+ *  key, and the replica's options. It validates the sealing parameters of genesis at startup, before anything runs.
  *
- *  The secret sealing key is derived from the validator's Ed25519 seed: one key file guards all. It never leaves this process. */
+ *  The secret sealing key is derived from the validator's Ed25519 seed, so one key file protects everything. It never leaves this
+ *  process. */
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
@@ -16,19 +17,19 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { SEALING_CONFIG } from "../limits.ts";
 
-/** What is fixed for the life of a node; the key generation's own state is made at each recovery. */
+/** The sealing setup that is fixed for a node's lifetime. The DKG state is created at each recovery. */
 export interface NodeSealing {
   readonly suite: SealingSuite;
-  /** Undefined without a seat at genesis. */
+  /** Undefined if the node is not a validator at genesis. */
   readonly secretKey: Uint8Array | undefined;
 }
 
-/** What seals are checked with, and our shares computed. Our share of the key never leaves this process. */
+/** The keys for checking seals and computing our decryption shares. Our key share never leaves this process. */
 export interface SealingKeyInUse {
   readonly publicKey: Uint8Array;
-  /** Undefined when we hold no share of it: an observer, or a validator that a dealer cheated while it was away. */
+  /** Undefined if we hold no key share: on an observer, or on a validator that a dealer cheated while it was offline. */
   readonly secretShare: Uint8Array | undefined;
-  /** Of that share, as in `OwnShare`. */
+  /** The epoch of the key share, as in `OwnShare`. */
   readonly epoch?: Epoch;
 }
 
@@ -96,13 +97,13 @@ export function requireSealable(genesis: Genesis, suite: Pick<SealingSuite, "sui
   }
 }
 
-/** What the machine runs with, its key generation at genesis: `recoverReplica` brings it to the final head. */
+/** The replica's sealing options, with the DKG at genesis. `recoverReplica` brings it to the final head. */
 export function createSealingOptions(given: {
   readonly sealing: NodeSealing;
   readonly genesis: Genesis;
   readonly domain: SigningDomain;
   readonly self: ValidatorIndex | undefined;
-  /** It has a seat at genesis, or may get one. Left out: as `self` says. */
+  /** Whether the node is a validator at genesis or may become one. The default follows from `self`. */
   readonly isValidator?: boolean;
   readonly ed25519Seed: Uint8Array;
 }): SealingOptions {

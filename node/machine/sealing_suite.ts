@@ -1,4 +1,4 @@
-/** The sealing suite as nodes run it: TDH2-R255-FO on libsodium. Apart from the rest, so that a signature worker loads nothing else. */
+/** The production sealing suite: TDH2-R255-FO on libsodium. It is a separate file so that a signature worker loads nothing else. */
 
 import { createSodiumGroup } from "../../crypto/sealing/sodium_group.ts";
 import { createSealingSuite } from "../../crypto/sealing/suite.ts";

@@ -1,5 +1,5 @@
-/** Tells the operator what declared modules need of them: a version that a plan names and this node lacks (UP7), and handlers that
- *  have failed (MK8). */
+/** Warns the operator about declared modules: a version that an upgrade plan names and this node lacks (UP7), and handlers that have
+ *  failed (MK8). */
 
 import type { Application } from "../../types/application.ts";
 import { CommandFailure } from "../command/failure.ts";
@@ -29,7 +29,7 @@ export function startUpgradeCheck(application: Pick<Application, "query" | "heig
 }
 
 export function createFailureLog(log: Pick<Logger, "warn">): ExecutionListener {
-  /** By module and handler, of which the declarations have a fixed number. */
+  /** Keyed by module and handler, so the declarations bound its size. */
   const logged = new Map<string, { readonly timeMs: number; skipped: number }>();
   return {
     onExecuted({ height, timeMs }, { moduleFailures = [] }) {

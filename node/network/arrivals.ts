@@ -1,19 +1,19 @@
-/** What the network brings, on its way to the parts that take it. These need the network, which listens and dials from its first moment: until the
- *  last of them is made, a few milliseconds later, everything waits here in order.
+/** Buffers network events, in order, until their consumers exist. The consumers need the network, which listens and dials as soon as it
+ *  is created, a few milliseconds before the last of them.
  *
- *  Bound: messages beyond `MESSAGES_WAITING_MAX` are dropped; the protocol repeats or fetches all that matters. The rest is news of links
- *  and requests, which the network bounds. */
+ *  Messages beyond `MESSAGES_WAITING_MAX` are dropped; the protocol repeats or fetches all that matters. The other events are link
+ *  updates and requests, which the network bounds. */
 
 import type { NetworkHandlers } from "../../p2p/interface.ts";
 import { assert } from "../../types/assert.ts";
 
-/** All but what the network has to know at once. */
+/** All handlers except the queries that the network needs answered synchronously. */
 export type ArrivalHandlers = Omit<NetworkHandlers, "isBuilder" | "currentStatus">;
 
 export interface Arrivals {
-  /** For the network. */
+  /** The handlers to pass to the network. */
   readonly handlers: ArrivalHandlers;
-  /** What waits goes to `receiver` before anything newer. Called once. */
+  /** Delivers the buffered events to `receiver`, before any newer ones. Call once. */
   deliverTo(receiver: ArrivalHandlers): void;
 }
 
@@ -51,7 +51,7 @@ export function createArrivals(): Arrivals {
     },
     deliverTo(handlers) {
       assert(receiver === undefined, "the network has one receiver");
-      // What a handler brings about meanwhile comes last in the list.
+      // Events that a handler causes meanwhile are appended to the list.
       for (const act of waiting) act(handlers);
       waiting.length = 0;
       receiver = handlers;

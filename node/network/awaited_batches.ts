@@ -1,20 +1,21 @@
-/** D11: under load a proposal overtakes the batches that it names, which are on the wire or wait for their signatures to be checked. Asking for them at once
- *  has the busiest node receive and check them twice. So while batches arrive, a request for transactions waits a little, and asks only for what has not come. */
+/** D11: under load a proposal overtakes the batches that it names, which are still in transit or in signature verification. Requesting
+ *  them at once would make the busiest node receive and verify them twice. So while batches are arriving, a request for transactions
+ *  waits briefly, and then asks only for what is still missing. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { RequestEffect } from "./sync_client.ts";
 
 export interface AwaitedBatches {
-  /** A batch has arrived. `judged` never rejects, and is returned. */
+  /** Records an arrived batch. `verdict` never rejects, and is returned. */
   note(judged: Promise<boolean>): Promise<boolean>;
-  /** Resolves when the request is passed on, or is answered since nothing is missing any more. */
+  /** Resolves when the request is passed on, or is completed locally because nothing is missing any more. */
   perform(effect: RequestEffect, ask: (effect: RequestEffect) => void): Promise<void>;
 }
 
-/** So often in a wait it is seen what has come. */
+/** How many times during a wait the missing transactions are looked up again. */
 const LOOKS = 5;
-/** Checks of what has arrived by the end of a wait get so many times as long again. */
+/** Checks still running at the end of a wait get this many further waits. */
 const CHECKS_WAITS_MAX = 4;
 
 export function createAwaitedBatches(options: {
@@ -37,7 +38,7 @@ export function createAwaitedBatches(options: {
       missing = missing.filter((hash) => !options.isPending(hash));
     };
     while (missing.length > 0 && nowMs() < endMs && areArriving()) await look();
-    // An answer would be checked behind these anyway. Later ones are not waited for.
+    // A response would be verified after these batches anyway. Later batches are not waited for.
     const ahead = [...checking];
     while (missing.length > 0 && ahead.some((batch) => checking.has(batch)) && nowMs() < endMs + CHECKS_WAITS_MAX * waitMsMax) await look();
     return missing;

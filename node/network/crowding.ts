@@ -1,11 +1,11 @@
-/** Validators that share one machine also share its cores for their handshakes, of which there are n². With the usual deadlines, 32 of them on two cores
- *  give up most handshakes half-way, begin again, and never have a quorum of links. */
+/** Stretches network deadlines for validators on one machine, whose n² handshakes share its cores. With the usual deadlines, 32
+ *  validators on two cores abort most handshakes, retry, and never reach a quorum of links. */
 
 import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 
-/** So many validators link on two cores within the usual deadlines. */
+/** This many validators connect on two cores within the usual deadlines. */
 const ROOMY_VALIDATORS = 12;
-/** Addresses of this machine may also be the near ends of tunnels. */
+/** The factor is capped, because local addresses may also be tunnels to other machines. */
 const STRETCH_MAX = 8;
 
 /** The limits of the network for each of `validatorCount` validators on one machine. */
@@ -17,9 +17,9 @@ export function crowdedLimits(validatorCount: number): NetworkLimits {
     ...NETWORK_LIMITS,
     handshakeDeadlineMs: stretched(handshakeDeadlineMs),
     dialDeadlineMs: stretched(dialDeadlineMs),
-    // The other side's dial may take that long, and a second one would double the work.
+    // The other side's dial may take that long, and a second dial would double the work.
     dialYieldMs: stretched(dialDeadlineMs),
-    // Gossip around links that are still being made would take their time.
+    // Gossiping around links that are still being set up would slow them down.
     gapDelayMs: stretched(gapDelayMs),
   };
 }

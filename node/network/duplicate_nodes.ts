@@ -1,32 +1,32 @@
-/** A second process with this validator's key. Validators keep whoever was linked with them first, as long as he lives (p2p/peers/peer_table.ts): that one
- *  is told that another came, and the other that it came too late. Who is refused by more weight than is linked with him ends: he can hear no
- *  quorum, so if he has just started he has signed nothing (R16). One liar cannot end a validator: it takes more than a third. */
+/** Detects a second process with this validator's key. Validators keep the first link for as long as it lives (p2p/peers/peer_table.ts),
+ *  and notify both processes. A process exits if the validators that reject it outweigh those linked with it. It cannot reach a quorum,
+ *  so if it has just started it has signed nothing (R16). One lying validator cannot stop it: that takes more than a third of the weight. */
 
 import type { DuplicateNode } from "../../p2p/interface.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Logger } from "../operator/logger.ts";
 
-/** A rival that comes again and again is named once in so long. */
+/** A duplicate node that keeps reconnecting is logged once in this interval. */
 const REPEAT_MS = 60_000;
-/** Hosts that one validator may name in that time: a liar can make up any number. */
+/** The number of hosts that one validator may report in that interval, since a Byzantine one can invent any number. */
 const HOSTS_MAX = 4;
 
 export interface DuplicateNodes {
   onDuplicate(rival: DuplicateNode): void;
-  /** The validator took us after all: the other process has gone. */
+  /** The validator has accepted us after all, so the other process is gone. */
   onLinkUp(validator: ValidatorIndex): void;
 }
 
 export function createDuplicateNodes(options: {
-  /** By link, in the present epoch. */
+  /** The weights in the current epoch, by link number. */
   readonly weights: () => readonly number[];
   /** Validators at the other ends of our links. */
   readonly linked: () => readonly ValidatorIndex[];
-  /** May this process have signed (R16)? */
+  /** Whether this process has passed its startup double-sign check, and so may have signed (R16). */
   readonly hasHeard: () => boolean;
   readonly elapsedMs: () => number;
   readonly log: Pick<Logger, "warn">;
-  /** Another process was first: this one must end. Called at most once. */
+  /** Called at most once, when another process was first and this one must exit. */
   readonly onTaken: (message: string) => void;
 }): DuplicateNodes {
   const { log } = options;
@@ -35,7 +35,7 @@ export function createDuplicateNodes(options: {
   let isTaken = false;
 
   function warn(by: ValidatorIndex, address: string | undefined): void {
-    // The port is another one with each attempt.
+    // The port changes with each attempt.
     const host = hostOf(address);
     const atMs = options.elapsedMs();
     for (const [old, entry] of named) if (atMs - entry.atMs >= REPEAT_MS) named.delete(old);
@@ -56,7 +56,7 @@ export function createDuplicateNodes(options: {
     isTaken = true;
     const hosts = [...new Set([...refused.values()].map(hostOf))].join(" and ");
     const names = [...refused.keys()].sort((left, right) => left - right).map((index) => `v${index}`);
-    // Whoever lost its links for a while may find another process in its place.
+    // A node that lost its links for a while may find that another process has replaced it.
     const end = options.hasHeard()
       ? "this one ends; keep its data directory, which knows what it has signed"
       : "this one ends and has signed nothing";

@@ -1,5 +1,5 @@
-/** What the node does with what the network brings: messages of consensus, of the sealed lane and of builders go to the machine, transactions to
- *  the ingress, requests to the sync server. Never throws and never blocks. */
+/** Routes network events: consensus, sealing and builder messages go to the replica, transactions to the ingress, and requests to the
+ *  sync server. Never throws and never blocks. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DuplicateNode } from "../../p2p/interface.ts";
@@ -19,7 +19,7 @@ import type { ArrivalHandlers } from "./arrivals.ts";
 export function createNetworkHandlers(parts: {
   readonly submit: (input: ReplicaInput) => void;
   readonly ingress: Pick<TransactionIngress, "fromGossip">;
-  /** The same for what a validator sends of its own clients' transactions. */
+  /** Handles a validator's batch of its own clients' transactions. */
   readonly fromBatch: TransactionIngress["fromGossip"];
   readonly answer: (request: SyncRequest) => Promise<SyncResponse>;
   readonly activity: Pick<ActivityLog, "onNetworkEvent" | "onUnreadable">;
@@ -34,7 +34,7 @@ export function createNetworkHandlers(parts: {
 }): ArrivalHandlers {
   const { submit, ingress, activity } = parts;
   const fromPeer = shareGossip(
-    // What comes over a validator's own link is its author's word; by gossip nobody knows who the author is.
+    // On a validator's direct link the sender is the author. With gossip the author is unknown.
     (sender, transactions) => (sender.type === "validator" ? parts.fromBatch : ingress.fromGossip)(sender, transactions),
     SIGNATURE_QUEUE_LIMITS.bytesMax,
   );

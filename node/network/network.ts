@@ -29,10 +29,10 @@ interface NetworkParts {
 /** Listens and dials when the promise resolves. Throws CommandFailure "environment" when an address cannot be listened on. */
 export const startNetwork = (parts: NetworkParts): Promise<RenewableNetwork> => openRenewable(() => openNetwork(parts));
 
-/** Our number among the validators, where it can change. */
+/** Our link number, on a chain whose validator set can change. */
 const ownNumberOf = ({ links, own }: NodeEpochs): ValidatorIndex | undefined => own && links.numberOf(own.ed25519PublicKey);
 
-/** Keeps the network in step with who is a validator. The result is called after blocks were executed; undefined: they stay who they are. */
+/** Keeps the network in step with the validator set. Call the result after executing blocks. Returns undefined if the set is fixed. */
 export function followValidators(
   { config, machine }: Pick<NetworkParts, "config" | "machine">,
   {
@@ -46,7 +46,7 @@ export function followValidators(
   let own = ownNumberOf(epochs);
   let members = machine.application.application.query("candidates").all;
   return () => {
-    // E13: an address counts at once. The table is the same object until it changes.
+    // E13: a new address takes effect at once. The table is the same object until it changes.
     const before = members;
     members = machine.application.application.query("candidates").all;
     if (!epochs.links.refresh() && members === before) return;
@@ -57,12 +57,14 @@ export function followValidators(
   };
 }
 
-/** Whom we dial: the validators that the configuration names, and where the chain says that they are (E13). Whoever has lost its seat dials us.
- *  A node that needs links (E2) also lists validators without a known address, so that they count as unreachable until they dial it. */
+/** The peers to dial: the configured validators, and the addresses that validators have published on chain (E13). A former validator
+ *  dials us. A node that needs links (E2) also lists validators without a known address, so that they count as unreachable until they
+ *  dial it. */
 function peersOf(config: NodeConfig, { epochs, identity, application }: Machine): readonly PeerAddresses[] {
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
-  // A member tells its address while it is a full node, whose peer id does not last. The handshake proves who answers.
+  // A member publishes its address while it is a full node, whose peer id is temporary, so the id is removed. The handshake
+  // authenticates the peer.
   const reported = new Map(
     application.application.query("candidates").all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]),
   );
@@ -90,7 +92,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
   const { identity, validators, application, epochs } = machine;
   const { keys, chainId, genesis } = identity;
   const self = epochs === undefined ? identity.self : ownNumberOf(epochs);
-  // Who came after genesis proves its key as an account.
+  // A validator that joined after genesis proves its key as an account, like a builder.
   const builder = self !== undefined && self >= genesis.validators.length ? epochs?.own?.ed25519PublicKey : identity.builder;
   const hasClaim = self !== undefined || builder !== undefined;
   const peers = peersOf(config, machine);
@@ -102,14 +104,15 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       ...(epochs === undefined ? {} : { numbers: epochs.links, nameOf: (link) => nameOfLink(epochs, link) }),
       self,
       builder: builder as AccountId | undefined,
-      // A full node's is new with each process: nobody dials it, and two processes with one key file must not displace each other.
+      // A full node gets a new node key in each process: nobody dials it, and two processes with one key file must not displace each
+      // other.
       nodeSeed: self === undefined ? new Uint8Array(randomBytes(32)) : keys.nodeSeed,
       signHandshake: hasClaim ? (message) => signEd25519(keys.ed25519Seed, message) : undefined,
       verifyEd25519,
       listen: config.listen,
       announce: config.announce,
       peers: peers.filter(({ validator }) => validator !== self),
-      // Today's validators may be others than those that the configuration was written for.
+      // The current validators may differ from those that the configuration was written for.
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       handlers: {
@@ -135,7 +138,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
   }
 }
 
-/** All addresses are of this machine: many nodes share one address, so bounds for each address make no sense. */
+/** Whether all addresses are local. Many nodes then share one IP address, so per-address limits do not apply. */
 function isLocal(config: NodeConfig): boolean {
   const addresses = [...config.listen, ...config.peers.flatMap((peer) => peer.addresses)];
   return addresses.every((address) => /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/.test(address));

@@ -1,4 +1,4 @@
-/** What peers are told of this node: where its chain stands, and how far back it can serve it. */
+/** The status that this node reports to peers: its chain head, and how far back it can serve blocks. */
 
 import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { Machine } from "../machine/machine.ts";

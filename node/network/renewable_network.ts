@@ -1,10 +1,10 @@
-/** A network that can be opened anew while all who use it go on. A node does so when its own place among the validators changes: it proves another key from
- *  then on, or none. */
+/** A network that can be reopened while its users keep running. A node reopens it when its own link number changes, because it must then
+ *  prove a different key, or none. */
 
 import type { Network } from "../../p2p/interface.ts";
 
 export interface RenewableNetwork extends Network {
-  /** Resolves when it listens and dials again. */
+  /** Resolves when the network listens and dials again. */
   renew(): Promise<void>;
 }
 

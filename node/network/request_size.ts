@@ -1,16 +1,16 @@
-/** How much to ask for at once. A line that is too slow for what was asked gives nothing, so after each deadline that is missed requests
- *  ask for half as much, down to one thing; after each answer for twice as much again. */
+/** Adapts the size of sync requests. A connection that is too slow for a request delivers nothing, so each missed deadline halves the
+ *  size, down to one item, and each response doubles it again. */
 
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 
 export interface RequestSize {
-  /** The request, cut to the first part of what it names. */
+  /** Truncates the request to the current size. */
   fit(request: SyncRequest): SyncRequest;
   onAnswer(): void;
   onDeadline(): void;
 }
 
-/** 256 blocks in a range need no more. */
+/** Enough to reduce a range of 256 blocks to one. */
 const HALVINGS_MAX = 8;
 
 export function createRequestSize(): RequestSize {

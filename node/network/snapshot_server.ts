@@ -1,4 +1,4 @@
-/** Snapshots for whoever begins with one (E26 to E29): which there is, what proves it, and its parts. */
+/** Serves state sync (E26 to E29): the available snapshot, its proof, and its parts. */
 
 import type { Store, StoredSnapshot } from "../../storage/interface.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -16,28 +16,28 @@ export interface SnapshotServerOptions {
   readonly commonHeightsApart: number;
 }
 
-/** An answer in slices: yields where the event loop may have its turn, and returns the answer. */
+/** A response computed in slices. It yields where the event loop may run, and returns the response. */
 export type SlicedResponse = Generator<undefined, SyncResponse, undefined>;
 
 type Asked = Extract<SyncRequest, { readonly type: "snapshot" | "parts" | "keygen" }>;
 
 const NONE: SyncResponse = { type: "snapshot", headers: [], certificate: undefined, manifest: [] };
 
-/** The answer to a request for pages where promises may be used: the disk is asked off the main thread. */
+/** Serves a request for pages asynchronously, so that disk reads stay off the main thread. */
 export async function servePages({ snapshots }: Pick<Store, "snapshots">, names: readonly string[]): Promise<SyncResponse> {
   const parts = await snapshots.parts(names);
   const end = parts.findIndex((part) => !isPage(part));
   return { type: "parts", parts: end < 0 ? parts : parts.slice(0, end) };
 }
 
-/** E29: each name was counted as a page. */
+/** E29: the rate limit charged each requested name as one page, so larger parts are not served as pages. */
 const isPage = (part: Uint8Array): boolean => part.length <= PIECE_BYTES;
 
-/** An answer yields after each page: the disk may have to be asked for it. */
+/** A response yields after each page, since each may need a disk read. */
 export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedResponse {
   const headerAt = (height: number): BlockHeader | undefined => store.blockAt(Height.of(height))?.header;
 
-  /** The first header that names as much. Executed heights never fall along the chain. */
+  /** The first header whose executed height is at least `executed`. Executed heights never decrease along the chain. */
   function firstNaming(executed: Height): BlockHeader | undefined {
     let [low, high]: [number, number] = [executed + 1, store.finalHeight + 1];
     while (low < high) {
@@ -48,7 +48,7 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
     return headerAt(low);
   }
 
-  /** The first from there on that is of a final block: to one of a tail block (E5) no headers lead. */
+  /** The first certificate from `height` on that is for a final block. No chain of headers leads to the certificate of a tail block (E5). */
   function proofFrom(height: Height): Certificate | undefined {
     for (let at = height; at < height + PAGE_HEADERS_MAX; at = Height.next(at)) {
       const certificate = store.finality(at)?.certificate;
@@ -59,7 +59,7 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
     return undefined;
   }
 
-  /** Undefined: no header names it, or none that is proved near enough. */
+  /** Undefined if no header names the snapshot's height, or no certificate is near enough to that header. */
   function offerOf({ height, manifest, keygenName }: StoredSnapshot): SyncResponse | undefined {
     const naming = firstNaming(height);
     const certificate = naming?.executedHeight === height ? proofFrom(naming.height) : undefined;

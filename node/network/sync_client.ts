@@ -1,5 +1,6 @@
-/** Performs the machine's requests to peers: asks one candidate after the other within one deadline, the next also while an answer takes longer than
- *  its part of it, and feeds back the first answer that holds something. Every request ends in exactly one `response` or `requestFailed`. */
+/** Performs the replica's requests to peers. It asks candidates in turn within one deadline, asks the next one in parallel if a response
+ *  exceeds its share of the time, and feeds back the first non-empty response. Every request ends in exactly one `response` or
+ *  `requestFailed`. */
 
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { NetworkError } from "../../p2p/errors.ts";
@@ -16,7 +17,7 @@ export type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>
 export interface SyncClientOptions {
   readonly network: Pick<Network, "request" | "peers">;
   readonly submit: (input: ReplicaInput) => void;
-  /** For the log at debug: a peer did not answer. */
+  /** Called when a peer did not respond, for the debug log. */
   readonly onFailure: (detail: string) => void;
   readonly nowMs?: () => number;
 }
@@ -36,7 +37,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
   const size = createRequestSize();
   let turn = 0;
 
-  /** Validators, each request starting at another one; without any, whoever tells us where it stands. */
+  /** The validators, rotated for each request. If none is connected, any peer that has reported its status. */
   function anyValidators(): PeerKey[] {
     const known = network.peers.filter(({ status }) => status !== undefined);
     const validators = network.peers.filter(({ validator }) => validator !== undefined);
@@ -45,7 +46,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
     return [...linked.slice(start), ...linked.slice(0, start)];
   }
 
-  /** In the words that the peer knows. */
+  /** Translates the request for peers of an older release. */
   async function ask(peer: PeerKey, request: SyncRequest, bounds: { readonly deadlineMs: number; readonly signal: AbortSignal }) {
     const send = (wanted: SyncRequest) => network.request(peer, size.fit(wanted), bounds);
     try {
@@ -64,7 +65,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
     const answered = new AbortController();
     const signal = AbortSignal.any([controller.signal, answered.signal]);
     let empty: { readonly from: PeerKey; readonly response: SyncResponse } | undefined;
-    /** Asked in vain, or longer than their time. */
+    /** Peers that failed, had nothing, or exceeded their time. */
     const unhelpful = new Set<PeerKey>();
 
     async function attempt(peer: PeerKey, deadlineMs: number): Promise<void> {
@@ -72,7 +73,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
       try {
         const response = await ask(peer, request, { deadlineMs, signal });
         if (answered.signal.aborted) return;
-        // What came late was too much for the line.
+        // A late response means that the request was too large for the connection.
         if (nowMs() <= dueMs) size.onAnswer();
         else size.onDeadline();
         unhelpful.add(peer);
@@ -103,7 +104,8 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
       const deadlineMs = Math.max(1, Math.ceil(isLast ? remainingMs : remainingMs / 2));
       const asked = attempt(peer, deadlineMs);
       attempts.push(asked);
-      // An answer that makes progress earns more time. That may be a slow line, or a liar who lets it trickle: the next is asked beside it.
+      // A response that makes progress gets more time. The peer may be slow, or may be stalling on purpose, so the next one is asked in
+      // parallel.
       if (!isLast && !(await isOverWithin(asked, deadlineMs))) unhelpful.add(peer);
     }
     await Promise.all(attempts);

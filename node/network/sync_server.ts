@@ -1,8 +1,8 @@
-/** Answers what peers ask: headers and blocks from the store, with what their sealed lanes and bundles turned out to be, and from the machine's
- *  memory what is not final.
+/** Serves peers' sync requests: final headers and blocks from the store, with the openings of their sealed lanes and bundles, and
+ *  non-final ones from the replica's memory.
  *
- *  Nodes of release 35ac78c ask for ranges (`finalBlocks`): each ends at the block that its commit certificate is of; where that one lies beyond
- *  what a range may hold, bare headers lead up to it, up to their limit. */
+ *  Nodes of release 35ac78c request ranges (`finalBlocks`). A range ends at the block of its commit certificate. If that block is beyond
+ *  the range's limit, bare headers lead up to it, within their own limit. */
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -26,7 +26,7 @@ export interface SyncServerOptions {
   readonly commonHeightsApart: number;
   readonly replica: Pick<Replica, "answer" | "heldBlock" | "isJustified">;
   readonly currentStatus: () => PeerStatus;
-  /** Blocks of one answer with their openings, in bytes. One block and one opening always go. */
+  /** The size limit of a response's blocks and openings, in bytes. One block and one opening are always sent. */
   readonly answerBytesMax: number;
 }
 
@@ -34,14 +34,15 @@ export interface SyncServerOptions {
 const SLICE = 8;
 /** What a block's encoding holds besides its transactions and lists, at most. */
 const BLOCK_OVERHEAD_BYTES = 512 + 17 * CERTIFICATE_BYTES;
-/** What one list holds besides its entries, and an entry when no two lists share it. */
+/** The fixed size of an inclusion list, and the size of an entry that no two lists share. */
 const LIST_OVERHEAD_BYTES = 96;
 const LISTED_BYTES = LIST_ENTRY_BYTES + 2;
-/** What a bid takes besides its bundle. */
+/** The size of a bid without its bundle. */
 const BID_OVERHEAD_BYTES = BID_BYTES_MAX - BUNDLE_BYTES_MAX;
-/** What the openings of a block take besides each of them: offsets and the version. */
+/** The fixed size of a block's openings: offsets and the version. */
 const OPENINGS_OVERHEAD_BYTES = 32;
-/** Final headers remembered: those who catch up below one far certificate ask for the same ones range after range. */
+/** The size of the cache of final headers. Peers that catch up below one distant certificate request the same headers for range after
+ *  range. */
 const HEADERS_CACHED_MAX = 2 * RANGE_HEADERS_MAX;
 const NOTHING: SyncResponse = { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined };
 
@@ -72,7 +73,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     const endHeight = certificate.ballot.height;
     const provenCount = endHeight - fromHeight + 1;
     const trailingHeaders = yield* readHeaders(Height.next(lastHeight), endHeight);
-    // While we catch up ourselves we lack blocks below the certificate's; others have them.
+    // While we are catching up ourselves, we may lack blocks below the certified one. Other peers have them.
     if (trailingHeaders === undefined) return NOTHING;
     return {
       type: "finalBlocks",
@@ -83,7 +84,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     };
   }
 
-  /** As many blocks as fit, with what their sealed lanes and bundles turned out to be and the certificate of each. */
+  /** Reads as many blocks as fit, each with its certificate and the openings of its sealed lane and bundle. */
   function* readRange(fromHeight: Height, count: number): Generator<undefined, ReadRange, undefined> {
     const range: ReadRange = { blocks: [], openings: [], certificates: [] };
     let bytes = 0;
@@ -117,7 +118,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return { type: "headers", headers: found.reverse(), certificate: found.length === 0 ? undefined : certificate };
   }
 
-  /** E11: as many as there are, one after the other. */
+  /** E11: the consecutive epoch boundary proofs that the store has. */
   function boundariesFrom(fromEpoch: Epoch): readonly BoundaryProof[] {
     const proofs: BoundaryProof[] = [];
     for (let epoch = fromEpoch; proofs.length < BOUNDARIES_MAX; epoch = Epoch.next(epoch)) {
@@ -128,8 +129,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return proofs;
   }
 
-  /** The certificate of the highest block that it proves within a page from `fromHeight` on; if there is none, the nearest beyond. All of one epoch, whose
-   *  set the asker knows (E11). */
+  /** The certificate of the highest certified block within a page from `fromHeight`, or else the nearest one beyond. It stays within one
+   *  epoch, whose validator set the requester knows (E11). */
   function proofOf(fromHeight: Height): Certificate | undefined {
     const last = Math.min(store.finalHeight, fromHeight + PAGE_HEADERS_MAX - 1);
     if (last < fromHeight) return undefined;
@@ -146,15 +147,15 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return best;
   }
 
-  /** Final ones are remembered by height. `child`: the header above, where it is known. */
+  /** Final headers are cached by height. `child` is the next header, if known. */
   function headerOf(hash: BlockHash, child: BlockHeader | undefined): BlockHeader | undefined {
     const height = child === undefined ? store.heightOf(hash) : Height.previous(child.height);
     if (height !== undefined && height > 0 && store.finality(height)?.blockHash === hash) return finalHeader(height);
     return (replica.heldBlock(hash) ?? store.blockByHash(hash))?.header;
   }
 
-  /** As many of the named blocks as fit, each with its openings; those of the last may go on in the next answer. At least one of them comes with its
-   *  block: none would say that it is not open here. */
+  /** Reads as many of the named blocks as fit, each with its openings. The last block's openings may continue in the next response. A
+   *  block comes with at least one opening, because none would mean that it is not decrypted here. */
   function* blocksOf({ fromHeight, hashes, openingsFrom }: Extract<SyncRequest, { type: "blocks" }>): SlicedResponse {
     const blocks: Block[] = [];
     const openings: Opening[][] = [];
@@ -183,7 +184,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return { type: "blocks", blocks, openings };
   }
 
-  /** Undefined: too many, or not all of them are here. */
+  /** Undefined if the range is too long, or some headers are missing here. */
   function* readHeaders(first: Height, last: Height): Generator<undefined, readonly BlockHeader[] | undefined, undefined> {
     if (last - first >= RANGE_HEADERS_MAX || last > store.finalHeight) return undefined;
     const found: BlockHeader[] = [];
@@ -214,8 +215,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return header;
   }
 
-  /** Who asks for one block by hash checks its justification as well, which the hash does not cover, and blames us for it. What catch-up brought
-   *  carries what others said. */
+  /** The requester also verifies the block's justification, which the hash does not cover, and blames us if it is invalid. A block from
+   *  catch-up carries the justification that another peer sent. */
   function block(hash: BlockHash): SyncResponse {
     const found = replica.heldBlock(hash) ?? store.blockByHash(hash);
     return { type: "block", block: found !== undefined && replica.isJustified(found) ? found : undefined };
@@ -247,8 +248,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
   };
 }
 
-/** Which of the certificates of consecutive final blocks, the last at `lastHeight`, does the answer end with?
- *  The highest that is of a block among them; if all are of later ones, the nearest, which bare headers have to lead up to. */
+/** Chooses the certificate that ends the response, from those of consecutive final blocks up to `lastHeight`: the highest that certifies
+ *  one of these blocks. If all certify later blocks, it is the nearest, and bare headers must lead up to it. */
 export function certificateToEndWith(certificates: readonly Certificate[], lastHeight: Height): Certificate | undefined {
   let within: Certificate | undefined;
   let beyond: Certificate | undefined;
@@ -260,7 +261,7 @@ export function certificateToEndWith(certificates: readonly Certificate[], lastH
   return within ?? beyond;
 }
 
-/** At most what the block's encoding takes. */
+/** An upper bound on the block's encoded size. */
 function bytesOf({ header, lists, bid }: Block): number {
   const listed = lists.reduce((total, { entries }) => total + LIST_OVERHEAD_BYTES + LISTED_BYTES * entries.length, 0);
   const bidBytes = bid === undefined ? 0 : BID_OVERHEAD_BYTES + bid.bundle.length;

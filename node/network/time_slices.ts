@@ -1,7 +1,7 @@
-/** Long work beside the event loop. It gives way by the time that it has taken, not by what it has done: on a busy node each turn of the loop is tens of
- *  milliseconds, so a hundred short slices would take seconds. */
+/** Runs long work in slices on the event loop. It yields by elapsed time, not by work done: on a busy node each turn of the loop takes
+ *  tens of milliseconds, so a hundred short slices would take seconds. */
 
-/** Holds up a vote about as long as checking a certificate does. */
+/** One slice delays a vote about as long as verifying a certificate does. */
 export const SLICE_MS = 2;
 
 /** Runs `work` to its end; where it yields, the event loop may have its turn. */

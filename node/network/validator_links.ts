@@ -1,4 +1,4 @@
-/** E12: people count seats, links have numbers of their own. */
+/** E12: maps link numbers to validator indices, which are what operators see. */
 
 import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
@@ -16,7 +16,7 @@ interface ValidatorSetSource {
 export interface CurrentValidators {
   readonly validators: readonly Validator[];
   readonly self: number | undefined;
-  /** Validators among them by their seats. */
+  /** The connected peers, with validators identified by their validator index. */
   readonly peers: readonly PeerInfo[];
 }
 
@@ -28,7 +28,7 @@ export function currentValidators({ identity, epochs }: ValidatorSetSource, peer
   return { validators, self: self < 0 ? undefined : self, peers: seated };
 }
 
-/** Undefined: whoever is behind this link has no seat now. */
+/** Undefined if the peer on this link is not an active validator. */
 export function indexOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex | undefined): ValidatorIndex | undefined {
   if (epochs === undefined || link === undefined) return link;
   const key = epochs.links.keyOf(link);
@@ -36,7 +36,8 @@ export function indexOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex
   return validatorIndex < 0 ? undefined : ValidatorIndex.of(validatorIndex);
 }
 
-/** For the log. Seats are counted anew in each epoch, so the member stands beside its seat, by the first digits that `validator approve` takes. */
+/** Names a peer for the log. Validator indices change with each epoch, so the name includes the first digits of the member id, which
+ *  `validator approve` accepts. */
 export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
   const key = epochs.links.keyOf(link);
   const validator = epochs.links.sets.flatMap(({ validators }) => validators).find(({ ed25519PublicKey }) => ed25519PublicKey === key);
@@ -49,7 +50,7 @@ export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
 }
 
 export interface UnreachableValidator extends Omit<UnreachablePeer, "validator"> {
-  /** Null: it is about to get a seat. */
+  /** Null if the validator is about to become active. */
   readonly validator: ValidatorIndex | null;
   /** Its Ed25519 public key, on a chain with members. */
   readonly key?: string | undefined;
@@ -64,7 +65,7 @@ export function unreachableValidators(epochs: NodeEpochs | undefined, peers: rea
   }));
 }
 
-/** By the numbers of links; 0 for those without a seat. */
+/** The weights by link number; 0 for peers that are not active validators. */
 export function weightsOfLinks(machine: ValidatorSetSource): readonly number[] {
   const { validators } = currentValidators(machine, []);
   const length = machine.epochs?.links.end ?? validators.length;

@@ -1,8 +1,8 @@
-/** E12: by which number links know each validator, while the sets change. Every key of the present set, of the one before and of the next one has a number: so
- *  newcomers are linked before they begin, and who goes can still tell how its epoch ended.
+/** E12: assigns link numbers to validators while the set changes. Every key of the previous, current and next set has a number, so new
+ *  validators connect before their epoch begins, and departing ones can still serve the end of their epoch.
  *
- *  Validators of genesis have their places there. Others take the lowest free numbers behind these, in the order of the sets, so nodes that have executed the same
- *  blocks agree. */
+ *  Genesis validators keep their genesis index. Others take the lowest free numbers after those, in the order of the sets, so nodes that
+ *  have executed the same blocks agree. */
 
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { LinkNumbers } from "../../engine/replica/epochs/epochs.ts";
@@ -13,9 +13,9 @@ import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 
 export interface NumberBook extends LinkNumbers, ValidatorNumbers {
   readonly numberOf: LinkNumbers["numberOf"];
-  /** Of the three sets, each once. */
+  /** The previous, the current and, if known, the next validator set. */
   readonly sets: readonly ValidatorSet[];
-  /** After blocks were executed. True: somebody has another number, or one at all, or none any more. */
+  /** Call after executing blocks. Returns true if the sets have changed, so that numbers may have changed too. */
   refresh(): boolean;
 }
 
@@ -28,7 +28,7 @@ export function createNumberBook(options: {
 }): NumberBook {
   const { genesis, machine } = options;
   const first: Numbers = new Map(genesis.validators.map(({ ed25519PublicKey }, index) => [ed25519PublicKey, ValidatorIndex.of(index)]));
-  /** As of the present epoch, and the set before it. */
+  /** The link numbers as of the current epoch, with the previous and the current set. */
   let standing = { numbers: first, before: genesis, present: genesis };
   let next: ValidatorSet | undefined;
   let numbers: Numbers = first;
@@ -52,7 +52,7 @@ export function createNumberBook(options: {
     return assigned;
   }
 
-  /** Over all epochs that have ended since. */
+  /** Advances over all epochs that have ended since the last call. */
   function goOn(): void {
     for (let proof = options.boundaryOf(standing.present.epoch); proof !== undefined; proof = options.boundaryOf(standing.present.epoch)) {
       if (standing.present.epoch >= machine.validators.set.epoch) return;

@@ -1,4 +1,4 @@
-/** What the log says at `info` while a node runs: a summary line at intervals, connection news, convictions, and why nothing is final. */
+/** The `info` log of a running node: periodic summaries, connection updates, slashings, and why nothing becomes final. */
 
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
@@ -9,7 +9,7 @@ import type { Logger } from "./logger.ts";
 export interface ActivityLog {
   onFinalized(blocks: readonly FinalizedBlock[]): void;
   onNetworkEvent(event: NetworkEvent): void;
-  /** Something old could not be read for a peer: damage in the store, which nobody else would tell the operator. */
+  /** Old data could not be read for a peer. The store is damaged, and the operator would not learn of it otherwise. */
   onUnreadable(error: unknown): void;
   stop(): void;
 }
@@ -31,13 +31,13 @@ export interface ActivityLogOptions {
     readonly p50Ms: number | undefined;
     readonly p99Ms: number | undefined;
   };
-  /** How the sealing key and the seats stand, in sentences. */
+  /** Messages that describe the sealing key and the validator set. */
   readonly standing: () => readonly string[];
-  /** E22: those that the state holds. */
+  /** E22: the slash records in the state. */
   readonly convictions: () => readonly SlashRecord[];
 }
 
-/** A refusal of one kind is shown once in so long: who is refused tries again, and strangers must not fill the log. */
+/** Each kind of rejected connection is logged once in this interval, because rejected peers retry and must not fill the log. */
 const REFUSED_REPEAT_MS = 60_000;
 
 const REFUSAL_ADVICE: readonly (readonly [reason: string, advice: string])[] = [
@@ -64,7 +64,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   let wasCatchingUp = false;
   let wasUnlinked = false;
   let said: readonly string[] = [];
-  /** When a refusal was shown last, by what the network says about it, of which there are a dozen sentences. */
+  /** When each kind of rejection was last logged, keyed by the network's message, of which there are about a dozen. */
   const refusedMs = new Map<string, number>();
 
   function summarize(): void {
@@ -84,7 +84,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     transactions = 0;
   }
 
-  /** Each sentence once, when it becomes true. */
+  /** Logs each message once, when it becomes true. */
   function sayHowThingsStand(): void {
     const before = said;
     said = standing();
@@ -104,7 +104,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   return {
     onFinalized(finalized) {
       blocks += finalized.length;
-      // A start tells no block that it executes again, so each is said once.
+      // Blocks replayed at startup are not reported here, so each slashing is logged once.
       for (const slashRecord of convictions()) {
         const { height } = slashRecord;
         if (finalized.some(({ header }) => header.height === height)) log.warn({ height }, slashMessage(slashRecord));

@@ -42,7 +42,8 @@ export function activityState(parts: {
   };
 }
 
-/** How sealing key and seats stand, as sentences that the log says once each. Called after every block, so it reads nothing costly. */
+/** Describes the sealing key and the validator set in messages that are logged once each. It is called after every block, so it must be
+ *  cheap. */
 export function standingOf({ keygen, epochs, application }: Pick<Machine, "keygen" | "epochs" | "application">): readonly string[] {
   const sentences = [keygen && describeKeygen(keygen.status)];
   if (epochs !== undefined) {

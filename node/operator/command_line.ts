@@ -214,7 +214,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const modules = await withApplication(builtIn, values.application);
   if (values.application !== undefined && template.application === "null")
     throw new CommandFailure("usage", '--application runs in the ledger; remove "application": "null" from the template');
-  // A successor inherits the modules of the old chain, and needs the file only to read that chain's store.
+  // A successor chain inherits the old chain's modules, and needs the file only to read that chain's store.
   const isNew = values.application !== undefined && configFile === undefined;
   const plan = isNew ? { plan: genesisPlanOf(await loadApplication(values.application as string), template.plan) } : {};
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
@@ -247,7 +247,7 @@ async function readSuccessor(given: {
   const { configFile, templateFile, path } = given;
   if (templateFile !== undefined)
     throw new CommandFailure("usage", "--from-store keeps the parameters of the old chain; leave --template out");
-  // It may be the old genesis, without which no old store can be read.
+  // The file may be the old genesis, without which the old store cannot be read.
   if (existsSync(path)) throw new CommandFailure("usage", `${path} exists, and --from-store replaces no genesis; name another file`);
   const { successorOf } = await import("./successor.ts");
   return successorOf(await readConfig(configFile), given.modules);

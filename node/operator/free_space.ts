@@ -1,4 +1,5 @@
-/** A validator whose disk is full keeps its place: it serves nothing and signs nothing, says why to whoever asks, and resolves when there is room again. */
+/** Waits for free disk space. Meanwhile the validator keeps its RPC address, serves and signs nothing, and responds to every request with
+ *  the reason. */
 
 import { open, readdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -20,7 +21,7 @@ const LOOK_INTERVAL_MS = 1_000;
 const REMIND_INTERVAL_MS = 60_000;
 
 export async function waitForFreeSpace(options: {
-  /** The file that found no room, or the data directory where the system named none. */
+  /** The file whose write failed, or the data directory if the system named no file. */
   readonly path: string;
   readonly dataDirectory: string;
   readonly rpc: NodeConfig["rpc"];
@@ -52,7 +53,7 @@ export async function waitForFreeSpace(options: {
   }
 }
 
-/** A start on a full disk would end with its first write. Throws CommandFailure "environment", which whoever starts the node sees at once. */
+/** Fails early, since a start on a full disk would end at its first write. Throws CommandFailure "environment". */
 export async function requireFreeSpace(directory: string): Promise<void> {
   const freeSpaceMib = await freeSpaceMibFor(directory);
   const failure = await tryFreeSpace(directory, freeSpaceMib);
@@ -61,7 +62,7 @@ export async function requireFreeSpace(directory: string): Promise<void> {
   throw new CommandFailure("environment", `${what}; free them and start again: nothing else is to be done`, { cause: failure });
 }
 
-/** V10: an opening writes the journal and the ends of epochs anew. One MiB more is for its first saves. */
+/** V10: opening the store rewrites the journal and the epoch boundaries. One more MiB is for the first saves. */
 async function freeSpaceMibFor(dataDirectory: string): Promise<number> {
   const journals = segmentsAmong(await readdir(dataDirectory).catch(() => []), "journal").slice(-1);
   let bytes = 0;
@@ -70,7 +71,7 @@ async function freeSpaceMibFor(dataDirectory: string): Promise<number> {
   return Math.max(FREE_SPACE_MIB_MIN, Math.ceil(bytes / MIB) + 1);
 }
 
-/** Tried, not computed: quotas and reserved blocks count as well. Returns what went wrong. */
+/** Tests free space by writing, so that quotas and reserved blocks count too. Returns the error, if any. */
 async function tryFreeSpace(directory: string, freeSpaceMib: number): Promise<unknown> {
   const path = `${directory}/room.tmp`;
   try {

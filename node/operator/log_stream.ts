@@ -1,11 +1,11 @@
-/** Where log lines go: standard error, whatever stands behind it. A full disk, a reader that stops or goes away costs lines, never the
- *  node: writing does not wait, what waits is bounded, and what was lost is counted and said as soon as there is room again. */
+/** Writes log lines to standard error. A full disk, or a reader that stalls or disappears, loses lines but never stops the node: writes
+ *  do not block, the buffer is bounded, and the number of lost lines is logged once writing works again. */
 
 import fs from "node:fs";
 import { Socket } from "node:net";
 
 export interface LogStream {
-  /** One line with its end. Never throws, never waits. */
+  /** Writes one line, including its line end. Never throws, never blocks. */
   write(line: string): void;
   /** Resolves when nothing waits any more, or after `withinMs`. */
   flush(withinMs: number): Promise<void>;
@@ -15,11 +15,11 @@ export interface LogStreamOptions {
   readonly descriptor: number;
   /** Bytes that may wait for a reader. */
   readonly waitingBytesMax: number;
-  /** Lines are written again, after so many were lost; it may write. */
+  /** Called with the number of lost lines when writing works again. The callback may write. */
   readonly onResumed: (lostLines: number) => void;
 }
 
-/** What one line came to. */
+/** The outcome of writing one line. */
 type Attempt = "written" | "lost";
 
 export function createLogStream(options: LogStreamOptions): LogStream {
@@ -51,7 +51,7 @@ function isReadByProcess(descriptor: number): boolean {
   return stat.isFIFO() || stat.isSocket();
 }
 
-/** A pipe or socket: the runtime writes when the reader is ready, so that a reader that stops never stops us. */
+/** For a pipe or socket. The runtime writes when the reader is ready, so a stalled reader never blocks us. */
 function toReader({ descriptor, waitingBytesMax }: LogStreamOptions): Target {
   const socket = new Socket({ fd: descriptor, readable: false, writable: true });
   // The reader is gone: the node goes on without a log.
@@ -75,7 +75,7 @@ function toReader({ descriptor, waitingBytesMax }: LogStreamOptions): Target {
   };
 }
 
-/** A file or terminal takes a line at once or refuses it; the last line before a crash is there. */
+/** For a file or terminal, which accepts or rejects a line synchronously. So the last line before a crash is not lost. */
 function toFile(descriptor: number): Target {
   const target = withoutWaiting(descriptor);
   let isTorn = false;
@@ -88,7 +88,7 @@ function toFile(descriptor: number): Target {
         isTorn = false;
         return "written";
       } catch {
-        // No room on the disk, or a terminal that was stopped: counted by the caller.
+        // The disk is full, or the terminal is stopped. The caller counts the lost line.
         isTorn ||= written > 0;
         return "lost";
       }
@@ -97,13 +97,13 @@ function toFile(descriptor: number): Target {
   };
 }
 
-/** A terminal opened anew refuses instead of waiting while it is stopped. A file is written where its descriptor stands. */
+/** Reopens a terminal as non-blocking, so that writes fail while it is stopped. A file keeps its descriptor, and so its offset. */
 function withoutWaiting(descriptor: number): number {
   if (!fs.fstatSync(descriptor).isCharacterDevice()) return descriptor;
   try {
     return fs.openSync(`/proc/self/fd/${descriptor}`, fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
   } catch {
-    // Not on Linux, or not ours to open: it is written as it is.
+    // This is not Linux, or we may not open the terminal. The original descriptor is used.
     return descriptor;
   }
 }

@@ -1,5 +1,5 @@
-/** Structured logs: pino, one JSON object a line, on stderr; stdout belongs to the `ready` line and to command output.
- *  At `info` only what an operator acts on or dates things by; never a line for each block. */
+/** Structured logs with pino: one JSON object per line, on stderr. Stdout is for the `ready` line and command output. `info` has only
+ *  events that an operator acts on or dates things by, never a line per block. */
 
 import { type Logger, pino } from "pino";
 import type { LogLevel } from "../config/config.ts";

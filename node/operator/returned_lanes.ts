@@ -1,10 +1,10 @@
-/** SL6 at the start of a node: lanes that operators give back unopened must not be open here already. */
+/** SL6: checks at startup that lanes which the configuration returns unopened are not already decrypted here. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { Height } from "../../types/ids.ts";
 import { CommandFailure } from "../command/failure.ts";
 
-/** Heights that one configuration may name: more than a chain orders while its lanes are not opened. */
+/** The maximum number of heights in one configuration. It exceeds what a chain orders while its lanes stay unopened. */
 export const RETURNED_HEIGHTS_MAX = 1_024;
 
 export interface ReturnedLanes {
@@ -12,7 +12,7 @@ export interface ReturnedLanes {
   readonly toHeight: number;
 }
 
-/** Throws CommandFailure "usage" when this node has read one of them: others can have its openings instead. */
+/** Throws CommandFailure "usage" if this node has decrypted one of the lanes, since other nodes can fetch its openings instead. */
 export function requireUnopened(returned: ReturnedLanes | undefined, operation: (height: Height) => OperationEntry | undefined): void {
   if (returned === undefined) return;
   for (let height = returned.fromHeight; height <= returned.toHeight; height++) {

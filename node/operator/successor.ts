@@ -1,5 +1,6 @@
-/** E16: `genesis --from-store`, for a chain that has lost its quorum for good. Executes what one node holds as final, and describes a new chain that begins with
- *  the result. Needs no key and reads no clock, so operators whose stores end at one height get the same chain id. */
+/** E16: `genesis --from-store`, for a chain that has lost its quorum permanently. Executes one node's final blocks, and describes a new
+ *  chain that begins with the resulting state. It needs no key and reads no clock, so operators whose stores end at the same height get
+ *  the same chain id. */
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
@@ -31,7 +32,7 @@ export interface Successor {
   readonly state: Inheritance;
 }
 
-/** `config`: of a node of the old chain that does not run. Throws CommandFailure. */
+/** `config` belongs to a stopped node of the old chain. Throws CommandFailure. */
 export async function successorOf(config: NodeConfig, modules: readonly NodeModuleEntry[]): Promise<Successor> {
   const old = await readGenesis(config.genesis);
   if (old.application !== "ledger") throw new CommandFailure("usage", "only a ledger has a state to begin with; make a plain genesis");
@@ -76,7 +77,7 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
   throw new CommandFailure("usage", `there is no store in ${directory}; name the configuration of a node that has run`);
 }
 
-/** As a full node does at its start. */
+/** Replays the store as a full node does at startup. */
 async function execute(store: Store, genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): Promise<Application> {
   const { log } = createLogger({ level: "warn", name: config.dataDirectory });
   const { application } = await createApplication(chainOf(genesis, config, modules), log);

@@ -45,7 +45,7 @@ async function run(options: ValidatorProcessOptions): Promise<number> {
   const { warning: ofFiles } = socketBudget(config.listen);
   if (ofFiles !== undefined) warnings.push(ofFiles);
   for (const warning of warnings) log.warn(warning);
-  // Whoever waited for the ready line may be gone, or its disk full: that is no reason to stop.
+  // The reader of the ready line may be gone, or its disk full. That is no reason to stop.
   process.stdout.on("error", () => undefined);
   for (const signal of IGNORED_SIGNALS) process.on(signal, () => log.info({ signal }, "signal ignored"));
   try {
@@ -57,12 +57,12 @@ async function run(options: ValidatorProcessOptions): Promise<number> {
 
 async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: Logger): Promise<number> {
   const crashed = watchForCrash(log);
-  // Listened for from the beginning: a stop that is asked for during the start is obeyed after it.
+  // Signals are handled from the beginning, so a stop requested during startup takes effect after it.
   const asked = nextSignal();
   const passphrase = await readPassphrase(config.passphraseEnv, options.passphraseFile);
   const { acceptMissingCounter, resumeSigning, parts, modules } = options;
   const vouched = { acceptMissingCounter, resumeSigning };
-  // What the operator vouched for was true of the store that was there then.
+  // The operator's confirmations apply only to the store as it was at the first start.
   const start = (port: number, vouchedFor = { acceptMissingCounter: false, resumeSigning: false }): Promise<RunningNode> =>
     startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
@@ -75,7 +75,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
       log.info("stopped");
       return EXIT_CODES.ok;
     }
-    // Whoever asks this node finds it at the same address when it is back.
+    // The node keeps its RPC port across an internal restart.
     const port = Number(new URL(node.rpcUrl).port);
     if (end.startsAgain) {
       node = await start(port);
@@ -90,7 +90,8 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   }
 }
 
-/** A node that a full disk ended, as soon as there is room. Undefined: something else ended it, or we are asked to end before. */
+/** Restarts a node that a full disk stopped, as soon as there is free space. Undefined if it stopped for another reason, or is asked to
+ *  stop meanwhile. */
 async function startWithFreeSpace(
   end: NodeExit,
   given: {
@@ -124,15 +125,16 @@ export function readyLine({ rpcUrl, addresses, validator, builder, height, view 
   return JSON.stringify({ type: "ready", rpc: rpcUrl, addresses, validator: validator ?? null, builder, height, view });
 }
 
-/** Z5. npm and Deno pass on a Ctrl-C that the terminal has sent to all, so it comes twice. Only the first counts, and none may end us halfway
- *  through the stop, which has a deadline of its own. SIGQUIT would otherwise leave a core dump with the keys in it. */
+/** Z5: npm and Deno forward a Ctrl-C that the terminal has already sent to the whole group, so it arrives twice. Only the first counts,
+ *  and none may kill us during shutdown, which has its own deadline. SIGQUIT is handled because it would leave a core dump with the keys
+ *  in it. */
 function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM", "SIGQUIT"] as const) process.on(signal, () => resolve(signal));
   });
 }
 
-/** An error that nobody handled is a bug of ours: the state of the process is unknown, so nothing more is done with it. */
+/** An unhandled error is a bug. The state of the process is then unknown, so it does no further work. */
 function watchForCrash(log: Logger): Promise<NodeExit> {
   return new Promise((resolve) => {
     const onCrash = (error: unknown): void => {

@@ -65,7 +65,8 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   return app;
 }
 
-/** This is no Hono middleware, because one would pass every response through a promise, and most are ready at once. */
+/** Limits concurrent requests. It is not a Hono middleware, because that would pass every response through a promise, and most are ready
+ *  at once. */
 function bounded(answer: Hono["fetch"], requestsMax: number): Hono["fetch"] {
   let requests = 0;
   return (...request) => {
@@ -82,5 +83,5 @@ function bounded(answer: Hono["fetch"], requestsMax: number): Hono["fetch"] {
 /** The paths that the response to an unknown route suggests, before and after those of modules. */
 const FIRST_PATHS = ["/v1/status", "/v1/transactions", "/v1/blocks", "/v1/certificates", "/v1/accounts"];
 const LAST_PATHS = ["/v1/sealing", "/v1/genesis", "/v1/events", "/v1/views", "/v1/openapi.json"];
-/** Of a builder's node only. */
+/** Only a builder's node serves these. */
 const BUILDER_PATHS = ["/v1/bundles", "/v1/builder"];

@@ -101,7 +101,7 @@ export interface NodeCore {
   sealing(): SealingAnswer;
   /** Undefined on a chain that takes no builders. */
   readonly builtBlocks: BuiltBlockTotals | undefined;
-  /** Undefined where this node is no builder's. */
+  /** Undefined if this node is not a builder. */
   readonly builder: BuilderCore | undefined;
   readonly replica: ReplicaStatus;
   readonly oldestHeight: Height;

@@ -1,4 +1,4 @@
-/** The node as the RPC sees it, put together from the parts that know. */
+/** Implements `NodeCore`, the RPC's view of the node, from the node's parts. */
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
@@ -41,7 +41,7 @@ interface NodeParts {
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
   readonly views: ViewLog;
-  /** Of the files of modules. */
+  /** The kinds of files that modules keep. */
   readonly fileKinds: readonly string[];
   readonly epochs: NodeEpochs | undefined;
   readonly summaries: RecentSummaries;
@@ -60,7 +60,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
 
   function transaction(hash: TransactionHash): TransactionStatus {
-    // The store first: the machine keeps bodies of the newest final blocks for a while, too.
+    // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
     const location = store.locate(hash);
     const finality = location === undefined ? undefined : store.finality(location.height);
     const operation = location === undefined ? undefined : store.operation(location.height);

@@ -1,4 +1,4 @@
-/** What runs here: the runtime, and the release of this software. */
+/** The versions of the runtime and of this software. */
 
 import { readFileSync } from "node:fs";
 import process from "node:process";

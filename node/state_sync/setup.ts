@@ -39,7 +39,7 @@ export function startNodeStateSync(
   };
   const onLoaded = async (history: LoadedHistory): Promise<void> => {
     await driving.stop();
-    // Adopting closes the store: nothing may be left that reads it.
+    // Adopting a snapshot closes the store, so all its readers must stop first.
     await runCleanups(cleanups, log, "store");
     if (isAdoptable(history, own())) await store.adopt(history);
     ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
@@ -68,5 +68,5 @@ export function startNodeStateSync(
   return joining;
 }
 
-/** How many of so many validators with equal weights may be faulty. */
+/** The number of faults that `count` validators of equal weight tolerate. */
 const faultsOf = (count: number): number => Math.floor((count - 1) / 3);

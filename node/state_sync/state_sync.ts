@@ -1,5 +1,5 @@
-/** Drives the joiner (engine/replica/state_sync) in a node: what peers say and answer goes to it as well, parts go to the store, and when everything is there the store
- *  begins anew and the node starts again from it. */
+/** Drives state sync (engine/replica/state_sync) in a node. It passes on peers' statuses and responses, and writes snapshot parts to the
+ *  store. When all parts are there, the store adopts the snapshot and the node restarts from it. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import {
@@ -23,12 +23,12 @@ import { runInSlices } from "../network/time_slices.ts";
 import type { Logger } from "../operator/logger.ts";
 
 export interface Joining {
-  /** Takes what is for the joiner; true: and for nobody else. */
+  /** Offers an input to state sync. Returns true if the input was meant only for it. */
   take(input: ReplicaInput): boolean;
-  /** For the replica, which does not fetch what it will never need. */
+  /** Performs the replica's requests, except for blocks that the snapshot makes unnecessary. */
   perform(effect: RequestEffect): void;
   readonly progress: StateSyncProgress;
-  /** By a certificate, not by what a peer claims: nothing that is proposed now can be of use. */
+  /** Proved by a certificate, not by a peer's claim. Current proposals are useless to a node this far behind. */
   readonly isFarBehind: boolean;
   stop(): void;
 }
@@ -36,7 +36,7 @@ export interface Joining {
 /** The replica counts its requests from 1 in each process. */
 const FIRST_REQUEST_ID = 2 ** 40;
 const TICK_MS = 500;
-/** E25. */
+/** E25: messages that explain why no snapshot can be trusted. */
 const REFUSALS = {
   checkpointNeeded:
     'no snapshot is loaded: validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint"',
@@ -58,7 +58,8 @@ export function startStateSync(options: {
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
-  /** A part could not be written or read, or the snapshot needs a module that this node lacks (UP7). The next start goes on with what is there. */
+  /** A part could not be written or read, or the snapshot needs a module that this node lacks (UP7). The next start resumes with the
+   *  parts on disk. */
   readonly onFailure: (error: unknown) => void;
 }): Joining {
   const { store, own, network, log } = options;
@@ -85,14 +86,15 @@ export function startStateSync(options: {
     const { progress } = stateSync;
     if (progress.phase === phase) return;
     phase = progress.phase;
-    // While another snapshot is sought, what came of the last one may still serve.
+    // While another snapshot is being sought, the parts of the last one may still be useful.
     if (phase === "following") hold([]);
     if (progress.phase === "loading")
       log.info(progress, "loading a snapshot from peers: this node is far behind, or nobody has the blocks any more");
     if (progress.phase === "refusing") log.warn(progress, REFUSALS[typeof progress.obstacle === "object" ? "twoEnds" : progress.obstacle]);
   }
 
-  /** Our own snapshots remove what they do not name. Every part of the one that is loaded is looked for first, and is held from then on. */
+  /** Saving our own snapshots deletes unreferenced parts. Each part of the incoming snapshot is looked up first, and is protected from
+   *  then on. */
   function hold(more: readonly string[]): void {
     const { progress } = stateSync;
     const height = progress.phase === "loading" ? progress.height : undefined;

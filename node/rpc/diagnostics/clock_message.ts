@@ -1,16 +1,16 @@
-/** Whose clock is off, and by how much, from what the validators' clocks said last. */
+/** Diagnoses whose clock is wrong, and by how much, from the times that validators last reported. */
 
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 
 export interface ClockView {
   /** Our own index; undefined for an observer. */
   readonly self: number | undefined;
-  /** How far each validator's clock is ahead of ours, in ms; those that did not say are missing. */
+  /** How far each validator's clock is ahead of ours, in ms. Validators that have not reported are missing. */
   readonly clocks: ReadonlyMap<number, number>;
 }
 
-/** A sentence when clocks are further apart than blocks may be dated (R14). The middle one of all clocks counts as right: less than a third of
- *  the validators can lie, and most machines ask a time server. */
+/** Returns a message if clocks differ by more than block timestamps may drift (R14). The median clock counts as correct: less than a
+ *  third of the validators can lie, and most machines use a time server. */
 export function clockMessage({ self, clocks }: ClockView): string | undefined {
   const readings = new Map(clocks);
   if (self !== undefined) readings.set(self, 0);

@@ -1,4 +1,4 @@
-/** Why a node with a validator's keys does not sign on a chain with members, and the way back (E22 to E24). */
+/** Explains why a node with a validator's keys does not sign on a chain with members, and how to recover (E22 to E24). */
 
 import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
@@ -9,12 +9,12 @@ import type { EpochsCore } from "../../machine/epochs.ts";
 
 const ROTATE = "`sealstone validator rotate`, with the owner's key";
 
-/** Undefined: it signs, or is not meant to, or R17 has more to say. */
+/** Undefined if the node signs, is not meant to sign, or has stopped for a reason that R17 explains better. */
 export function inactiveMessage(
   { machine, members, own }: Pick<EpochsCore, "machine" | "members" | "own">,
   { hasStoppedSigning, isResuming, isCatchingUp }: Pick<ReplicaStatus, "hasStoppedSigning" | "isResuming" | "isCatchingUp">,
 ): string | undefined {
-  // What is behind speaks of seats that may be long gone, and before there are members nobody can rotate.
+  // A node that is catching up has an outdated validator set, and nobody can rotate keys before there are members.
   if (own === undefined || isCatchingUp || members.length === 0) return undefined;
   const { validators } = machine.state.set;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
@@ -42,7 +42,7 @@ export function inactiveMessage(
   return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This one signs from the next epoch.`;
 }
 
-/** E2: a request that names our Ed25519 key and a BLS key that we lack is never answered, and each try holds other changes up. */
+/** E2: a request with our Ed25519 key and a BLS key that we lack never gets a readiness proof, and each attempt delays other set changes. */
 export function strangeKeyMessage({ members, own }: Pick<EpochsCore, "members" | "own">): string | undefined {
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own?.ed25519PublicKey);
   if (own === undefined || member === undefined || bytesEqual(member.keys.blsPublicKey, own.blsPublicKey)) return undefined;

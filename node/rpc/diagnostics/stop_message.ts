@@ -1,4 +1,4 @@
-/** Why this validator signs nothing any more, and the way back (R17), for the log and for people who ask. */
+/** Explains why this validator has stopped signing, and how to recover (R17), for the log and the RPC. */
 
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { SigningStop } from "../../../types/votes/signing_stop.ts";

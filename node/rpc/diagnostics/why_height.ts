@@ -102,7 +102,7 @@ function missing(arrivals: ReadonlyMap<ValidatorIndex, number>, kind: string, { 
   return silent.length === 0 ? "" : `no ${kind} came from ${nameAll(silent)}`;
 }
 
-/** Times count from `startMs` of the timeline on. */
+/** Times are relative to the timeline's `startMs`. */
 function viewJson(record: ViewRecord, { startMs: fromMs, validators }: Timeline) {
   const { view, startMs, proposal, arrivals, executed } = record;
   const sinceThen = (atMs: number | undefined): number | null => (atMs === undefined ? null : rounded(atMs - fromMs));

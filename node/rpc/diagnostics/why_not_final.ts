@@ -1,4 +1,4 @@
-/** Why nothing becomes final right now, in one plain sentence that names whose move it is; null when all is well. */
+/** Explains in one message why nothing becomes final right now, and who has to act. The result is null when all is well. */
 
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
@@ -16,13 +16,13 @@ export interface FinalityView extends ClockView {
   readonly weights: readonly number[];
   /** Validators with a direct link to us. */
   readonly connected: ReadonlySet<number>;
-  /** By our clock. */
+  /** Our wall clock time. */
   readonly wallMs: number;
 }
 
 type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "epochs">;
 
-/** Our seat in the present epoch. */
+/** Our validator index in the current epoch. */
 export function indexIn({ identity, epochs }: Pick<NodeCore, "identity" | "epochs">): number | undefined {
   if (epochs === undefined) return identity.validator;
   const validatorIndex = epochs.machine.state.set.validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
@@ -36,7 +36,7 @@ export const whyNotFinalOf = (core: Asked) => {
   return whyNotFinalAt({ replica, self: indexIn(core), validators: epochs?.machine.state.set.validators ?? genesis.validators, peers });
 };
 
-/** The same from what a node has at hand. */
+/** Like `whyNotFinalOf`, for callers that have no `NodeCore`. */
 export function whyNotFinalAt(state: {
   readonly replica: ReplicaStatus;
   readonly self: number | undefined;
@@ -51,12 +51,12 @@ export function whyNotFinalAt(state: {
   return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
 }
 
-/** X8, E38: the likely cause, and the only one that is mended in place. */
+/** X8, E38: a differing configuration is the likely cause, and the only one that can be fixed without a restore. */
 const DIVERGED =
   'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
   "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
 
-/** E25. */
+/** E25: messages for a catch-up that is blocked on a checkpoint. */
 const OBSTACLES = {
   checkpointAwaited:
     'catching up to the "checkpoint" of the configuration; if the height does not grow, no peer has that block: compare it with what `sealstone checkpoint` prints',
@@ -123,7 +123,7 @@ function genesisMessage(view: FinalityView, clocks: string | undefined): string 
   return `the chain begins at its genesis time, ${at}, which is ${aheadOf(view)} ahead of this node's clock; ${rest}`;
 }
 
-/** Final blocks whose sealed transactions nobody can read yet: whose shares or seeds are awaited. */
+/** Describes final blocks that are not decrypted yet, and whose shares or seeds are missing. */
 function openingMessage({ sealing }: ReplicaStatus): string {
   const final = (sealing?.openings ?? []).filter(({ isFinal }) => isFinal);
   const [first] = final;
@@ -134,7 +134,7 @@ function openingMessage({ sealing }: ReplicaStatus): string {
   return `final block ${height} has ${openedCount} of ${positionCount} sealed transactions open${more}${whose}`;
 }
 
-/** A sentence when the connected validators are no quorum; undefined when they are. */
+/** Returns a message if the connected validators are not a quorum. */
 function quorumMessage({ self, weights, connected }: FinalityView): string | undefined {
   const present = weights.map((_, index) => index === self || connected.has(index));
   const total = sum(weights);

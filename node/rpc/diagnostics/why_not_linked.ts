@@ -26,7 +26,7 @@ export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs }:
   return `This validator has links with ${lack}, which is no quorum. ${member === undefined ? "" : `${adviceFor(member)} `}${LISTED}`;
 }
 
-/** The same, and also for a node that the next set names, or that was passed over and will be asked again. */
+/** Like `whyValidatorNotLinked`, but also covers a node that the next set names, or that was skipped and will be asked again. */
 export function whyNotLinked(view: LinkView): string | undefined {
   const present = whyValidatorNotLinked(view);
   if (present !== undefined || view.epochs?.own === undefined) return present;
@@ -43,7 +43,7 @@ export function whyNotLinked(view: LinkView): string | undefined {
     );
   }
   const absent = machine.state.absent.find((entry) => entry.member === member.id);
-  // An entry stays in the state after its time.
+  // An entry stays in the state after it has expired.
   if (absent === undefined || absent.untilMs <= Date.now()) return undefined;
   const again = new Date(absent.untilMs).toISOString();
   return `This node did not prove its readiness in time, for which it needs links with a quorum, and is asked again after ${again}. ${adviceFor(member)}`;

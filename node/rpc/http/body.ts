@@ -10,7 +10,7 @@ export async function bodyOf(context: Context, bytesMax: number): Promise<Uint8A
   try {
     return await readBody(context, bytesMax);
   } catch (error) {
-    // The client is gone, or was too slow: no fault of this node, and hardly anybody reads the answer.
+    // The client disconnected or was too slow. That is not a fault of this node, and the response is unlikely to be read.
     if (systemCodeOf(error) !== "ECONNRESET" && !context.req.raw.signal.aborted) throw error;
     return failureResponse(badRequest("the connection ended before the body was complete", "send the request again"));
   }
@@ -20,7 +20,7 @@ async function readBody(context: Context, bytesMax: number): Promise<Uint8Array 
   const declared = context.req.header("content-length");
   if (declared !== undefined) {
     if (Number(declared) > bytesMax) return failureResponse(tooLarge(bytesMax));
-    // The server holds the client to the declared length.
+    // The HTTP server enforces the declared length.
     return new Uint8Array(await context.req.arrayBuffer());
   }
   const stream = context.req.raw.body;

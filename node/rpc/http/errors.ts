@@ -55,7 +55,7 @@ export function busy(message: string): RpcFailure {
   return { status: 503, code: "busy", message, canRetry: true, advice: "send the same request again in a moment, or to another validator" };
 }
 
-/** A transaction that was refused: its own code; 503 when the same bytes may be taken later, 422 when they never will. */
+/** A rejected transaction keeps its own code. The status is 503 if the same bytes may be accepted later, and 422 if they never will. */
 export function refused({ code, canRetry, advice, retryAfterMs }: Refusal): RpcFailure {
   return { status: canRetry ? 503 : 422, code, message: `the transaction was refused: ${code}`, canRetry, advice, retryAfterMs };
 }

@@ -31,7 +31,7 @@ export function serve<R extends Route>(route: R, handler: Handler<R>): ServedRou
   };
 }
 
-/** Of two routes that match a request, the earlier one answers. */
+/** Of two routes that match a request, the earlier one handles it. */
 export function mountRoutes(app: Hono, routes: readonly ServedRoute[]): void {
   for (const { route, handle } of routes) app.on(route.method, route.path, handle);
 }

@@ -15,13 +15,13 @@ export interface RpcServerOptions {
   readonly app: Hono;
   readonly host: string;
   readonly port: number;
-  /** Where pages come from whose scripts may read the answers; "*": any. Browsers keep them from all others. */
+  /** The origins that CORS allows; "*" allows any. */
   readonly origins: readonly string[];
   readonly connectionsMax: number;
 }
 
 export interface RpcServer {
-  /** `http://host:port` with the port that was really taken. */
+  /** `http://host:port`, with the port that was actually bound. */
   readonly url: string;
   /** Refuses new connections and ends those that are open. */
   stop(): Promise<void>;
@@ -51,16 +51,16 @@ const SERVER_OPTIONS = {
   maxHeaderSize: 8 * 1024,
   headersTimeout: 10_000,
   requestTimeout: 30_000,
-  // How often those two are checked.
+  // How often the two timeouts above are checked.
   connectionsCheckingInterval: 2_000,
   // Proxies reuse a connection for 60 s, and answer 502 when we close it first.
   keepAliveTimeout: 75_000,
 } as const;
 /** A connection on which no byte moves for this long is closed: its client does not read. Longer than a wait for finality, and than keep-alive. */
 const STALLED_MS_MAX = 90_000;
-/** A browser asks once in this time whether it may post. */
+/** How long a browser may cache a CORS preflight response. */
 const PREFLIGHT_SECONDS = 600;
-/** Its types and those of hono's adapter disagree about `send`. */
+/** The types of `ws` and of hono's adapter disagree about `send`. */
 type SocketServer = NonNullable<Parameters<typeof serve>[0]["websocket"]>["server"];
 /** Clients of our sockets only listen. */
 const SOCKET_MESSAGE_BYTES_MAX = 1_024;
@@ -69,7 +69,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const { host, port } = options;
   const { app } = options;
   const front = admitOrigins(app, options.origins);
-  /** Only browsers say where a page is from; for all others the way through the front would cost a third of a read. */
+  /** Only browsers send `Origin`. Other requests skip the CORS layer, which would add a third to the cost of a read. */
   const answer = (request: Request, env: HttpBindings | Http2Bindings) =>
     env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
   const sockets = new WebSocketServer({
@@ -102,7 +102,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
 function admitOrigins(app: Hono, origins: readonly string[]): Hono {
   const front = new Hono();
   const origin = origins.includes("*") ? "*" : [...origins];
-  // Browsers let any page read from a socket, and leave it to the server whom it talks to.
+  // Browsers do not apply CORS to WebSockets, so the server must check the origin itself.
   front.use(async ({ req }, next) => {
     const from = req.header("upgrade") === undefined ? undefined : req.header("origin");
     if (from !== undefined && origin !== "*" && !origin.includes(from)) return failureResponse(foreignPage(from));

@@ -1,4 +1,4 @@
-/** Gauges, counters and histograms whose values somebody else keeps: each is read at a scrape. */
+/** Gauges, counters and histograms whose values are kept elsewhere, and read at each scrape. */
 
 import { Counter, Gauge, type Histogram, type Registry } from "prom-client";
 import type { HistogramSnapshot } from "../readers/histogram.ts";
@@ -6,7 +6,7 @@ import type { HistogramSnapshot } from "../readers/histogram.ts";
 type Labels = Readonly<Record<string, string>>;
 export type Reading = number | undefined | readonly (readonly [labels: Labels, value: number])[];
 
-/** Names get `sealstone_` in front; counters get `_total` behind, and histograms `_seconds`. */
+/** All names get the prefix `sealstone_`. Counters get the suffix `_total`, and histograms `_seconds`. */
 export interface MetricKinds {
   readonly gauge: (name: string, help: string, read: () => Reading | Promise<Reading>, labelNames?: readonly string[]) => void;
   readonly counter: (name: string, help: string, read: () => Reading, labelNames?: readonly string[]) => void;
@@ -21,7 +21,7 @@ export function metricKindsOf(register: Registry): MetricKinds {
         async collect() {
           const samples = samplesOf(await read());
           this.reset();
-          // A reset leaves 0 where there are no labels, which would say that the disk is full when nothing is known of it.
+          // A reset leaves an unlabelled gauge at 0, which would report a full disk when free space is merely unknown.
           if (labelNames.length === 0) this.remove({});
           for (const [labels, value] of samples) this.set(labels, value);
         },
@@ -42,7 +42,8 @@ export function metricKindsOf(register: Registry): MetricKinds {
 
 const samplesOf = (reading: Reading) => (typeof reading === "number" ? [[{}, reading] as const] : (reading ?? []));
 
-/** Of the node's own buckets, every eighth: a factor of two from one to the next. The library has no histogram that somebody else fills. */
+/** Exports every eighth of the node's buckets, so each bound is twice the last. The library has no histogram that can be filled from
+ *  outside. */
 const BUCKETS_MERGED = 8;
 
 function histogramOf(given: { readonly name: string; readonly help: string; readonly read: () => HistogramSnapshot }): Histogram {
@@ -55,7 +56,7 @@ function histogramOf(given: { readonly name: string; readonly help: string; read
     for (const [index, boundMs] of boundsMs.entries()) {
       below += counts[index] ?? 0;
       const isLast = index === boundsMs.length - 1;
-      // What is above the last bound lies in the last bucket.
+      // Values above the last bound are counted in the last bucket.
       if (index % BUCKETS_MERGED === 0 && !isLast)
         values.push({ metricName: `${name}_bucket`, labels: { le: boundMs / 1_000 }, value: below });
     }

@@ -1,5 +1,5 @@
-/** What a node measures, as Prometheus reads it. Everything is read when it is asked for; between two scrapes nothing is kept up.
- *  Names and units: docs/operate/README.md. */
+/** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. Names and units:
+ *  docs/operate/README.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
@@ -9,7 +9,7 @@ import { metricKindsOf, type Reading } from "./metric_kinds.ts";
 import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
 
-/** Made at the first scrape: measuring the delay of the event loop wakes the process a hundred times a second. */
+/** Created at the first scrape, because measuring the event loop's delay wakes the process a hundred times a second. */
 export function createRegistry(core: NodeCore, modules: readonly HostedModule[]): Registry {
   const register = new Registry();
   const { identity, chainId } = core;
@@ -72,7 +72,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   ];
 }
 
-/** Since the start of the process. */
+/** Counters since the process started. */
 function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
   const executed = [
     ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount],

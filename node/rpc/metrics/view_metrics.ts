@@ -1,4 +1,4 @@
-/** Who is slow, and how long blocks take: over the latest views as this node saw them, for metrics. */
+/** Metrics of slow validators and block times, over the latest views that this node observed. */
 
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { ViewRecord } from "../../driver/view_log.ts";
@@ -6,14 +6,14 @@ import type { NodeCore } from "../core.ts";
 import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
 
 const VIEWS_CHECKED = 100;
-/** The newest ones are still being voted on. */
+/** The newest views are skipped, because they are still being voted on. */
 const VIEWS_OPEN = 2;
 
 export interface Voter {
   readonly validator: number;
-  /** From the proposal to its vote, or failing that its commit vote; undefined: none came. */
+  /** The median time from a proposal to this validator's vote, or else to its commit vote. Undefined if none arrived. */
   readonly medianMs: number | undefined;
-  /** Share of the views. */
+  /** The fraction of views without this validator's vote. */
   readonly missing: number;
 }
 
@@ -31,7 +31,7 @@ function delayMsOf({ arrivals, proposal, startMs }: ViewRecord, validator: Valid
   return atMs === undefined ? undefined : Math.max(0, atMs - (proposal?.atMs ?? startMs));
 }
 
-/** Ascending: from each block's proposal, or from the first view that was lost before it, until it was final. */
+/** The time to finality of each block, sorted ascending. It counts from the proposal, or from the first failed view before it. */
 export function blockTimesMs(core: NodeCore): readonly number[] {
   const validators = votersOf(core);
   const times: number[] = [];

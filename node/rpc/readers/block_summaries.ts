@@ -1,5 +1,5 @@
-/** Y4: what a listing says of a block. Whoever watches a chain asks for that of every new block, and reading a full block from the store costs more than
- *  ordering it did. So it is noted for the latest heights on their way into the store. */
+/** Y4: the summaries shown in block listings. Chain watchers request one for every new block, and reading a full block from the store
+ *  costs more than ordering it did. So the latest summaries are cached as their blocks are saved. */
 
 import type { Durable, OperationEntry } from "../../../engine/replica/interface.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
@@ -12,15 +12,15 @@ export interface BlockSummary {
   readonly blockHash: BlockHash;
   readonly header: BlockHeader;
   readonly bid: Pick<Bid, "builder" | "value"> | undefined;
-  /** Transactions that begin as messages of the key generation do. */
+  /** The number of transactions with the prefix of a DKG message. */
   readonly keygenCount: number;
   readonly executed: { readonly stateRoot: StateRoot; readonly sealedCodes: readonly number[]; readonly bundleCount: number } | undefined;
 }
 
 export interface RecentSummaries {
-  /** The store has saved this. */
+  /** Call after the store has saved this data. */
   note(durable: Pick<Durable, "blocks" | "operations">): void;
-  /** Of an executed height; undefined: ask the store. */
+  /** The summary of an executed height; undefined if it must be read from the store. */
   at(height: Height): BlockSummary | undefined;
 }
 

@@ -16,16 +16,16 @@ interface NamedState {
 }
 
 export interface CertifiedAccounts {
-  /** Undefined until the first one since the start: a block or two on a chain that moves. */
+  /** Undefined until a header names a state after startup, which takes a block or two on a live chain. */
   readonly latest: NamedState | undefined;
-  /** The same with the header and the certificate encoded, once for all who ask between two blocks. */
+  /** Like `latest`, with the header and certificate encoded once for all requests between two blocks. */
   readonly encoded: () => CertifiedState | undefined;
-  /** Blocks were executed; in order. */
+  /** Call with executed blocks, in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
 }
 
-/** Freezing has pages of so many records copied where much of them is written next, each in some 20 µs: after this rest for each page it costs at
- *  most a fiftieth of the time, and a proof from a chain with a million accounts is two seconds old. */
+/** After a freeze, heavily written pages of this many records are copied, at about 20 µs each. Resting for each page limits that cost to
+ *  a fiftieth of the time, and makes a proof two seconds old on a chain with a million accounts. */
 const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 
@@ -49,7 +49,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts): Certified
       for (const { blockHash, header, certificate } of blocks) {
         if (candidate === undefined || header.executedHeight < candidate.height) continue;
         const isNamed = header.executedHeight === candidate.height;
-        // A block that became final under a later one's certificate has none to show; the next may name the same height.
+        // A block finalized by a descendant's certificate has none of its own. The next block may name the same height.
         if (isNamed && certificate.ballot.blockHash !== blockHash) continue;
         if (isNamed) latest = { accounts: candidate, header, certificate };
         candidate = undefined;

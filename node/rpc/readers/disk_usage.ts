@@ -1,26 +1,26 @@
-/** How much the data directory holds, by kind of file, and how much room its disk has. Looked up when somebody asks, off the main thread and seldom. */
+/** Measures the data directory by kind of file, and the free space on its disk. It runs on demand, rarely, and off the main thread. */
 
 import { readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 
-/** By the first word of a name in the data directory (storage/FILES.md). */
+/** The kinds are the first words of file names in the data directory (storage/FILES.md). */
 const KINDS = ["blocks", "operations", "finality", "journal", "snapshots", "index", "history"];
 
 export interface DiskUsage {
   readonly bytes: ReadonlyMap<string, number>;
-  /** What this process may still write. */
+  /** The free space available to this process. */
   readonly freeBytes: number;
   readonly sizeBytes: number;
 }
 
 const REST_MS = 10_000;
-/** An archive has many files: the rest is at least so many times as long as the last look. */
+/** An archive node has many files, so the pause between scans is at least this multiple of the last scan's duration. */
 const REST_PER_LOOK = 100;
 const PATIENCE_MS = 1_000;
-/** As deep as the parts of snapshots lie. */
+/** Deep enough to reach the parts of snapshots. */
 const FOLDERS_DEEP = 2;
 
-/** The function never rejects. It answers with the last look where a new one takes long, and with undefined where the disk could not be read. */
+/** The returned function never rejects. It gives the previous result if a new scan takes long, and undefined if the disk cannot be read. */
 export function watchDiskUsage(look: () => Promise<DiskUsage>, elapsedMs: () => number): () => Promise<DiskUsage | undefined> {
   let last: DiskUsage | undefined;
   let looking: Promise<void> | undefined;
@@ -57,7 +57,7 @@ export async function readDiskUsage(directory: string, kindsOfModules: readonly 
   return { bytes, freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
 }
 
-/** 0 for what was pruned meanwhile, or is somebody else's, as `lost+found` is. */
+/** Returns 0 for a path that was pruned meanwhile, or that belongs to another user, like `lost+found`. */
 async function bytesAt(path: string, foldersDeep: number): Promise<number> {
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory() !== true) return found?.size ?? 0;

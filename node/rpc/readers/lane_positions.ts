@@ -1,5 +1,5 @@
-/** Where in its block a final transaction stands, and who built that block. Reading a block costs its size, so the last blocks that were asked about are
- *  remembered by the little that is asked of them; bounded. */
+/** Finds a final transaction's position in its block, and the block's builder. Reading a block is expensive, so a bounded cache keeps
+ *  these few facts for recently requested blocks. */
 
 import type { Store, TransactionLocation } from "../../../storage/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";

@@ -1,20 +1,20 @@
-/** Follows final blocks from the moment their order is certain to the moment they are executed: what is ordered and still closed, and how
- *  long the opening took. A block that opens before its certificate is here took no time at all.
+/** Tracks final blocks from ordering to execution: which transactions are ordered and still encrypted, and how long decryption took. A
+ *  block that is decrypted before its certificate arrives counts as taking no time.
  *
- *  Bounded: the oldest waiting block is forgotten first; then its transactions show as pending again until they are executed. */
+ *  Memory is bounded. The oldest waiting block is forgotten first, and its transactions then show as pending until they are executed. */
 
 import type { FinalizedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { createHistogram, type HistogramSnapshot } from "./histogram.ts";
 
-/** Where an ordered transaction stands. */
+/** The position of an ordered transaction. */
 export interface OrderedLocation {
   readonly height: Height;
   readonly index: number;
 }
 
-/** On the monotonic clock; undefined: not here, or forgotten. */
+/** Times on the monotonic clock; undefined if this node did not see the event, or has forgotten it. */
 export interface SealedTimes {
   readonly listedMs: number | undefined;
   readonly openedMs: number | undefined;
@@ -23,16 +23,16 @@ export interface SealedTimes {
 const TIMES_MAX = 4_096;
 
 export interface SealedProgress {
-  /** This node names them in an inclusion list to a leader. */
+  /** Call when this node sends these transactions to a leader in an inclusion list. */
   noteListed(entries: readonly { readonly id: TransactionHash }[], nowMs: number): void;
-  /** Of the latest sealed transactions. */
+  /** Only recent sealed transactions have times. */
   timesOf(hash: TransactionHash, blockHash: BlockHash): SealedTimes;
   noteOrdered(blocks: readonly OrderedBlock[], nowMs: number): void;
   noteOpened(blockHash: BlockHash, nowMs: number): void;
   noteFinal(blocks: readonly FinalizedBlock[]): void;
-  /** The place of a transaction whose block is final and not executed here. */
+  /** The position of a transaction whose block is final and not yet executed here. */
   locate(hash: TransactionHash): OrderedLocation | undefined;
-  /** From final to opened, once for each sealed transaction. */
+  /** The time from finality to decryption, with one sample per sealed transaction. */
   readonly opening: HistogramSnapshot;
 }
 
@@ -43,10 +43,10 @@ interface Waiting {
 
 export function createSealedProgress(limits: { readonly blocksMax: number }): SealedProgress {
   const waiting = createBoundedMap<BlockHash, Waiting>(limits.blocksMax);
-  /** Opened blocks that are not executed yet; some of them not even final. */
+  /** When blocks that are not executed yet were decrypted. Some of them are not final yet either. */
   const openedAt = createBoundedMap<BlockHash, number>(limits.blocksMax);
   const listedAt = createBoundedMap<TransactionHash, number>(TIMES_MAX);
-  /** Of executed blocks. */
+  /** When executed blocks were decrypted. */
   const wasOpenedAt = createBoundedMap<BlockHash, number>(TIMES_MAX);
   const histogram = createHistogram();
 
@@ -68,7 +68,7 @@ export function createSealedProgress(limits: { readonly blocksMax: number }): Se
         waiting.delete(blockHash);
         openedAt.delete(blockHash);
         if (opened !== undefined) wasOpenedAt.set(blockHash, opened);
-        // What catch-up brought was opened by others, at a time that nobody knows.
+        // Blocks from catch-up were decrypted by other nodes, at an unknown time.
         if (ordered === undefined || opened === undefined) continue;
         for (let count = 0; count < header.sealedCount; count++) histogram.record(Math.max(0, opened - ordered.orderedAtMs));
       }

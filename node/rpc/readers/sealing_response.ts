@@ -1,6 +1,6 @@
-/** What a node tells about sealing: the live key with what proves it to a client, or how far its generation is, in words.
+/** A node's response about sealing: the live key with a proof for clients, or a description of the DKG's progress.
  *
- *  The proof is a final header that names the key and a commit certificate over that very header. It is looked for once in each epoch and kept. */
+ *  The proof is a final header that names the key, and a commit certificate for that same header. It is found once per epoch and cached. */
 
 import type { Replica } from "../../../engine/replica/interface.ts";
 import { NO_KEY } from "../../../engine/replica/sealing/sealing.ts";
@@ -13,7 +13,7 @@ import type { Certificate } from "../../../types/votes/vote.ts";
 
 export type SealingAnswer =
   | { readonly type: "off" }
-  /** `detail`: one sentence that says whose move it is. */
+  /** `detail` is a message that says who has to act. */
   | { readonly type: "generating"; readonly detail: string; readonly keygen: KeygenStatus }
   | {
       readonly type: "live";
@@ -30,7 +30,7 @@ interface Proof {
   readonly certificate: Certificate;
 }
 
-/** Final heights that are looked through for a header with a certificate of its own. */
+/** The number of final heights searched for a header with its own certificate. */
 const HEIGHTS_SEARCHED_MAX = 256;
 
 export function createSealingResponse(parts: {
@@ -48,7 +48,7 @@ export function createSealingResponse(parts: {
       const finality = store.finality(Height.of(height));
       if (finality === undefined || finality.certificate.ballot.blockHash !== finality.blockHash) continue;
       const header = store.blockAt(Height.of(height))?.header;
-      // E3: around the end of an epoch headers name no key, and older ones do.
+      // E3: headers around the end of an epoch name no key, but older ones do.
       if (header?.keyId === NO_KEY) continue;
       if (header?.keyId !== key.keyId) return undefined;
       return { key, header, certificate: finality.certificate };
@@ -62,7 +62,7 @@ export function createSealingResponse(parts: {
     const { keygen } = sealing;
     const live = replica.sealingKey;
     if (live === undefined) return { type: "generating", detail: describeKeygen(keygen), keygen };
-    // E17: clients are shown the parts that the id was made of.
+    // E17: clients get the values that the key id was derived from.
     const { activationHeight, handed } = live;
     const key = handed?.origin ?? live.key;
     if (proof?.key.keyId !== key.keyId) proof = findProof(key);
@@ -73,7 +73,7 @@ export function createSealingResponse(parts: {
   };
 }
 
-/** One sentence: how far the key generation is, and whom it waits for. */
+/** Describes the progress of the DKG, and which validators it waits for. */
 export function describeKeygen({
   phase,
   round,
@@ -105,7 +105,7 @@ export function describeKeygen({
   }
 }
 
-/** E17. */
+/** E17: describes the progress of resharing the key to the next validator set. */
 function describeHandover({ phase, deals, dealsNeeded, missing }: KeygenStatus): string {
   const progress = {
     dealing: `${deals} deals are final, ${dealsNeeded} are needed`,

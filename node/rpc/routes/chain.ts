@@ -115,7 +115,7 @@ function certificateOf({ blockHash, block: { header }, finality: { certificate }
   };
 }
 
-/** E36. */
+/** E36: whether this node has pruned the height. */
 const isPruned = (height: Height, { oldestHeight }: NodeCore): boolean => height > 0 && height < oldestHeight;
 
 function missingBlock(name: string, height: Height | undefined, core: NodeCore) {

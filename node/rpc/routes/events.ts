@@ -15,7 +15,7 @@ import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 
-/** Over both kinds of connection together. */
+/** The limit for event streams and WebSockets together. */
 export const FOLLOWERS_MAX = 1_024;
 
 const STREAM_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };

@@ -20,7 +20,7 @@ export const healthRoutes = (core: NodeCore): ServedRoute[] => [
   }),
 ];
 
-/** The first says what finality waits for, the second what the operator can do. */
+/** `stalled` says what finality waits for, and `unlinked` what the operator can do. */
 function joined(stalled: string | undefined, unlinked: string | undefined): string | undefined {
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
@@ -57,8 +57,8 @@ function vouchedHeight({ peers, genesis, epochs }: Progress): number {
   return 0;
 }
 
-/** Z6. `whyNotFinal` alone does not tell: it has a message during every view of a healthy chain too. An idle chain makes a block each `heartbeatMs`, which
- *  may be hours, so a node that has given up its view does not wait for that. `nowMs` is of the monotonic clock. */
+/** Z6: `whyNotFinal` alone is not enough, since it has a message during every view of a healthy chain too. An idle chain makes a block
+ *  every `heartbeatMs`, which may be hours, so a node whose view has timed out does not wait that long. `nowMs` is monotonic. */
 export function whyStalled(core: NodeCore, nowMs: number): string | undefined {
   const silentMs = nowMs - (core.views.executedAtMs ?? core.identity.startedAtMs);
   const dueMs = core.replica.waitingFor === "timeouts" ? 0 : core.genesis.parameters.heartbeatMs;

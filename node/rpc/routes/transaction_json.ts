@@ -80,7 +80,7 @@ export function transactionFromJson(text: string): TransactionJsonResult {
   return json.ok ? transactionFromValue(json.value) : { ok: false, message: `the body is not JSON: ${json.message}` };
 }
 
-/** The same for JSON that was read already. */
+/** Like `transactionFromJson`, for JSON that is already parsed. */
 export function transactionFromValue(json: unknown): TransactionJsonResult {
   const parsed = signedTransaction.safeParse(json);
   if (!parsed.success) return { ok: false, message: `the transaction has mistakes:\n${describeIssues(parsed.error).join("\n")}` };
