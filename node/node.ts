@@ -61,7 +61,7 @@ import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
 import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
 import { type Cleanup, createShutdown, type NodeExit, runCleanups, type Shutdown } from "./shutdown.ts";
 import { startNodeStateSync } from "./state_sync/setup.ts";
-import type { Joining } from "./state_sync/state_sync.ts";
+import type { NodeStateSync } from "./state_sync/state_sync.ts";
 
 export interface RunningNode {
   readonly rpcUrl: string;
@@ -101,7 +101,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const machine = await buildMachine(config, options, cleanups);
   const { identity, replica, signer } = machine;
   const checkUpgrade = startUpgradeCheck(machine.application.application, log);
-  const ending = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
+  const shutdown = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
   const inputs = createInputQueue(INPUT_QUEUE_LIMITS);
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });
@@ -125,7 +125,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
     log,
     cleanups,
     machine,
-    ending,
+    shutdown,
     checkUpgrade,
     inputs,
     history,
@@ -140,7 +140,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const { addresses } = traffic.network;
   const serving = { rpcUrl: rpc.url, addresses, validator: identity.self, builder: identity.builder, height, view };
   log.info({ ...serving, chain: identity.chainId }, "started");
-  return { ...serving, ended: ending.ended, stop: ending.stop };
+  return { ...serving, ended: shutdown.ended, stop: shutdown.stop };
 }
 
 /** The parts that are created first, and depend on none of the later ones. */
@@ -152,7 +152,7 @@ interface Base extends Records {
   readonly log: Logger;
   readonly cleanups: Cleanup[];
   readonly machine: Machine;
-  readonly ending: Shutdown;
+  readonly shutdown: Shutdown;
   readonly checkUpgrade: UpgradeCheck;
   /** Every part submits here; the driver takes from it. */
   readonly inputs: InputQueue;
@@ -184,7 +184,7 @@ interface Traffic {
   readonly admissionControl: AdmissionControl;
   readonly activity: ActivityLog;
   readonly syncClient: SyncClient;
-  readonly joining: Joining;
+  readonly stateSync: NodeStateSync;
 }
 
 /** The driver, which is created after the parts that may have to stop it. */
@@ -214,13 +214,13 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     elapsedMs: () => performance.now(),
     state: () => activityState({ machine, network, tracker }),
     standing: () => standingOf(machine),
-    convictions: () => machine.application.application.query("candidates").convictions,
+    slashRecords: () => machine.application.application.query("candidates").convictions,
   });
   cleanups.push({ name: "activity log", run: activity.stop });
-  const rivals = watchForDuplicateNodes(base, network);
-  const joining = startNodeStateSync(base, { network, syncClient: () => syncClient, driving });
+  const duplicates = watchForDuplicateNodes(base, network);
+  const stateSync = startNodeStateSync(base, { network, syncClient: () => syncClient, driving });
   const take = (input: ReplicaInput): void => {
-    if (!joining.take(input)) inputs.submit(input);
+    if (!stateSync.take(input)) inputs.submit(input);
   };
   const syncClient = patient(createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") }));
   const { store, replica } = machine;
@@ -240,36 +240,40 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     onLinkUp(validator) {
       inputs.submit({ type: "signaturesAsked", by: validator });
       for (const message of latest.all()) network.send(validator, message);
-      rivals.onLinkUp(validator);
+      duplicates.onLinkUp(validator);
       builder?.agent.onArrival();
     },
     onLinksChanged: () => reportLinks(base, network),
-    onDuplicateNode: rivals.onDuplicate,
-    wantsGossip: () => !joining.isFarBehind,
+    onDuplicateNode: duplicates.onDuplicate,
+    wantsGossip: () => !stateSync.isFarBehind,
     busyShare: () => base.busy.at(performance.now()),
     onBid: (bid) => built.noteBid(bid, performance.now()),
   });
   arrivals.deliverTo(handlers);
-  return { network, builder, ingress, admissionControl, activity, syncClient, joining };
+  return { network, builder, ingress, admissionControl, activity, syncClient, stateSync };
 }
 
-function watchForDuplicateNodes({ machine, ending, log }: Base, network: Network): DuplicateNodes {
+function watchForDuplicateNodes({ machine, shutdown, log }: Base, network: Network): DuplicateNodes {
   const { replica } = machine;
   return createDuplicateNodes({
     weights: () => weightsOfLinks(machine),
     linked: () => network.peers.flatMap(({ validator, isLinked }) => (validator === undefined || !isLinked ? [] : [validator])),
-    hasHeard: () => replica.status.waitingFor !== "start",
+    mayHaveSigned: () => replica.status.waitingFor !== "start",
     elapsedMs: () => performance.now(),
     log,
-    onTaken: (message) => ending.end(new CommandFailure("safety", message)),
+    onTaken: (message) => shutdown.end(new CommandFailure("safety", message)),
   });
 }
 
 function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
-  const { log, cleanups, machine, ending, inputs, now, tracker, sealed, built, latest, views } = base;
-  const { network, builder, ingress, admissionControl, activity, joining } = traffic;
+  const { log, cleanups, machine, shutdown, inputs, now, tracker, sealed, built, latest, views } = base;
+  const { network, builder, ingress, admissionControl, activity, stateSync } = traffic;
   const { replica, store, signer, application, pacing } = machine;
-  const follow = followValidators(base, { network, onRenewed: () => reportLinks(base, network), onFailure: (error) => ending.end(error) });
+  const follow = followValidators(base, {
+    network,
+    onRenewed: () => reportLinks(base, network),
+    onFailure: (error) => shutdown.end(error),
+  });
   const perform = createEffects({
     signer,
     network,
@@ -278,7 +282,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
     admissionControl,
     tracker,
     sealed,
-    syncClient: joining,
+    syncClient: stateSync,
     store,
     log,
     onEpoch: () => undefined,
@@ -291,12 +295,12 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       machine.modules.onFinal();
       follow?.();
       builder?.agent.onFinal(blocks);
-      base.checkUpgrade(blocks.at(-1)?.header.height ?? 0, ending.end);
+      base.checkUpgrade(blocks.at(-1)?.header.height ?? 0, shutdown.end);
     },
     onProposed: (bid) => built.noteProposed(bid, performance.now()),
     onBuildable: (opportunity) => builder?.agent.onBuildable(opportunity),
     onDiverged: (message) =>
-      ending.end(
+      shutdown.end(
         new CommandFailure(
           "safety",
           `diverged: ${message}; nothing is signed any more; compare "members" and "markets" in the configuration with the other nodes': if they differ, correct them and start again; if not, keep the data directory for comparison`,
@@ -320,7 +324,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       pacing.noteBusy(ms);
       base.busy.note(ms, performance.now());
     },
-    onHalt: ending.end,
+    onHalt: shutdown.end,
   });
   driver.start();
   driving.stop = () => driver.stop();
@@ -329,7 +333,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
 
 async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
   const { config, log, cleanups, machine, tracker, sealed, built, views, history } = base;
-  const { network, builder, ingress, admissionControl, syncClient, joining } = traffic;
+  const { network, builder, ingress, admissionControl, syncClient, stateSync } = traffic;
   const { identity, application, store, replica } = machine;
   const core = createNodeCore({
     identity,
@@ -352,7 +356,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     contents: history.contents,
     history: history.indexer,
     builder: builder?.core,
-    joining,
+    stateSync,
   });
   const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
   const app = createRpcApp({

@@ -42,12 +42,12 @@ export function createShutdown(parts: {
 }): Shutdown {
   const { log, cleanups, signer, dataDirectory } = parts;
   const ended = Promise.withResolvers<NodeExit>();
-  let isEnding = false;
+  let isShuttingDown = false;
 
   return {
     end(error) {
-      if (isEnding) return;
-      isEnding = true;
+      if (isShuttingDown) return;
+      isShuttingDown = true;
       signer?.stop();
       const reason = messageOf(error);
       const full = fullDiskOf(error);
@@ -58,8 +58,8 @@ export function createShutdown(parts: {
       );
     },
     startAgain(reason) {
-      if (isEnding) return;
-      isEnding = true;
+      if (isShuttingDown) return;
+      isShuttingDown = true;
       signer?.stop();
       log.info({ reason }, "starting again");
       void runCleanups(cleanups, log).then(() =>
@@ -68,7 +68,7 @@ export function createShutdown(parts: {
     },
     ended: ended.promise,
     stop() {
-      isEnding = true;
+      isShuttingDown = true;
       return runCleanups(cleanups, log);
     },
   };

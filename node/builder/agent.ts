@@ -21,7 +21,7 @@ export interface BuilderAgentOptions {
   readonly simulate: ConsiderRequest["simulate"];
   readonly send: (leader: ValidatorIndex, offered: OfferedBid) => void;
   /** Whether this leader accepts our bids now. It never does without a link. */
-  readonly isHeardBy: (leader: ValidatorIndex) => boolean;
+  readonly acceptsBids: (leader: ValidatorIndex) => boolean;
   readonly now: () => TimestampMs;
   /** Monotonic. */
   readonly elapsedMs: () => number;
@@ -77,7 +77,7 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
 
   function consider(): void {
     const opportunity = current;
-    if (opportunity === undefined || isStopped || !options.isHeardBy(opportunity.leader)) return;
+    if (opportunity === undefined || isStopped || !options.acceptsBids(opportunity.leader)) return;
     const waitMs = budgets.waitMs(opportunity.leader);
     if (waitMs > 0) return schedule(waitMs);
     const startMs = elapsedMs();
@@ -96,7 +96,7 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
       current = opportunity;
       // An existing bid can go to a new leader before the block is packed again.
       const { leader } = opportunity;
-      const isOpen = options.isHeardBy(leader) && budgets.waitMs(leader) === 0;
+      const isOpen = options.acceptsBids(leader) && budgets.waitMs(leader) === 0;
       const standing = isOpen ? builder.resend({ opportunity, keyId: replica.sealingKey?.key.keyId }) : undefined;
       if (standing !== undefined) send(opportunity, standing);
       clearTimeout(timer);

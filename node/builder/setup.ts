@@ -64,7 +64,7 @@ export function createBuilderParts(options: {
     replica,
     simulate: (simulation) => application.query("dryRun", simulation),
     send: (leader, offered) => network.send(leader, { type: "bid", ...offered }),
-    isHeardBy: (leader) => network.peers.some(({ validator, isLinked }) => validator === leader && isLinked),
+    acceptsBids: (leader) => network.peers.some(({ validator, isLinked }) => validator === leader && isLinked),
     now: options.now,
     elapsedMs,
     randomBytes: (length) => new Uint8Array(randomBytes(length)),

@@ -86,8 +86,8 @@ function hashOfSources(root: string): string {
 export const entryNameOf = (program: string): string => program.replace(/\.ts$/, "").replaceAll("/", "_");
 
 /** Undefined if the prebuild, or this program in it, does not exist. */
-export function findPrebuilt(program: string, place: string | undefined): string | undefined {
-  const file = place === undefined ? undefined : join(place, `${entryNameOf(program)}.mjs`);
+export function findPrebuilt(program: string, directory: string | undefined): string | undefined {
+  const file = directory === undefined ? undefined : join(directory, `${entryNameOf(program)}.mjs`);
   return file !== undefined && existsSync(file) ? file : undefined;
 }
 
@@ -95,8 +95,8 @@ export function findPrebuilt(program: string, place: string | undefined): string
 export async function runProgram(
   program: PrebuiltProgram,
   fromSources: () => Promise<unknown>,
-  place = prebuildDirectory(),
+  directory = prebuildDirectory(),
 ): Promise<void> {
-  const file = findPrebuilt(program, place);
+  const file = findPrebuilt(program, directory);
   await (file === undefined ? fromSources() : import(pathToFileURL(file).href));
 }

@@ -58,7 +58,7 @@ export function readJson(text: string): JsonReading {
   function fail(what: string): never {
     const character = text.codePointAt(at);
     const found = character === undefined ? "the end of the file" : JSON.stringify(String.fromCodePoint(character));
-    const { line, column } = placeOf(text, at);
+    const { line, column } = positionOf(text, at);
     throw new Mistake(`line ${line}, column ${column}: ${what}, not ${found}`);
   }
 
@@ -87,16 +87,16 @@ export function readJson(text: string): JsonReading {
   function object(depth: number): object {
     const read: Record<string, unknown> = {};
     const names: string[] = [];
-    const places: number[] = [];
+    const positions: number[] = [];
     items("}", () => {
       if (peek() !== '"') fail('a name in straight quotes (") is needed here');
-      const place = at;
+      const position = at;
       const name = String(scalar("a name is needed here"));
       if (Object.hasOwn(read, name) && repeated.length < REPEATED_MAX) {
-        repeated.push(repetition(name, [places[names.lastIndexOf(name)] ?? 0, place]));
+        repeated.push(repetition(name, [positions[names.lastIndexOf(name)] ?? 0, position]));
       }
       names.push(name);
-      places.push(place);
+      positions.push(position);
       if (peek() !== ":") fail("a colon is needed here");
       at += 1;
       const item = value(depth + 1);
@@ -120,8 +120,8 @@ export function readJson(text: string): JsonReading {
     return next === "[" ? list(depth) : scalar("a value is needed here");
   }
 
-  function repetition(name: string, places: readonly number[]): string {
-    const [first, second] = places.map((place) => placeOf(text, place).line);
+  function repetition(name: string, positions: readonly number[]): string {
+    const [first, second] = positions.map((position) => positionOf(text, position).line);
     return `${JSON.stringify(name)} stands twice, in lines ${first} and ${second}: the last one counts; remove the other`;
   }
 
@@ -148,7 +148,7 @@ function scalarOf(token: string): unknown {
   return isRounded ? BigInt(token) : value;
 }
 
-function placeOf(text: string, at: number): { readonly line: number; readonly column: number } {
+function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
   const lines = text.slice(0, at).split(/\r\n?|\n/);
   return { line: lines.length, column: (lines.at(-1) ?? "").length + 1 };
 }

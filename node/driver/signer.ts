@@ -21,7 +21,7 @@ export interface Signer {
   signVote(ballot: Ballot): SignedVote;
   signProposal(proposal: ProposalToSign): Proposal;
   /** E8: from now on the signer signs only for this epoch, never for an earlier one. */
-  enterEpoch(seating: SignerIdentity): void;
+  enterEpoch(identity: SignerIdentity): void;
   /** Stops all signing. */
   stop(): void;
 }
@@ -57,7 +57,7 @@ export function createSigner(options: SignerOptions): Signer {
   function indexIn(epoch: Epoch): ValidatorIndex {
     if (epoch !== domain.epoch)
       throw new CommandFailure("safety", `nothing is signed for epoch ${epoch} any more: this is epoch ${domain.epoch}`);
-    if (self === undefined) throw new CommandFailure("safety", `this validator has no seat in epoch ${epoch}`);
+    if (self === undefined) throw new CommandFailure("safety", `this validator is not active in epoch ${epoch}`);
     return self;
   }
 
@@ -112,12 +112,12 @@ export function createSigner(options: SignerOptions): Signer {
       const signature = signOnce({ kind: "proposal", view, blockHash, sign });
       return { header, parentCertificate, timeoutCertificates, transactionHashes, lists, bid, signature };
     },
-    enterEpoch(seating) {
-      if (seating.domain.epoch !== domain.epoch) {
+    enterEpoch(identity) {
+      if (identity.domain.epoch !== domain.epoch) {
         views.clear();
         floor = -1;
       }
-      ({ domain, self } = seating);
+      ({ domain, self } = identity);
     },
     stop() {
       isStopped = true;

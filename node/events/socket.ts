@@ -45,7 +45,7 @@ export function followSocket(socket: WebSocket, join: (connection: Connection) =
   socket.on("pong", () => {
     isAlive = true;
   });
-  socket.on("message", () => socket.close(CLOSE_CODES.unsupported, "this connection only tells"));
+  socket.on("message", () => socket.close(CLOSE_CODES.unsupported, "this connection accepts no messages"));
   socket.on("close", following.leave);
   socket.on("error", following.leave);
 }

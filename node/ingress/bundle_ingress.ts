@@ -44,7 +44,7 @@ const TOO_EARLY: Refusal = {
   code: "groupsNotKnown",
   canRetry: true,
   advice:
-    "The transaction is signed for its group, which this chain knows from rules 2 on. Sign it for any place: prepareBundle({ …, rules: 1 }).",
+    "The transaction is signed for its group, which this chain knows from rules 2 on. Sign it without the group: prepareBundle({ …, rules: 1 }).",
 };
 const NOT_OPEN: Refusal = {
   code: "notOpen",

@@ -1,5 +1,5 @@
 /** The memory that the main thread and one signature worker share: slots, each one batch of checks (Ed25519 signatures and
- *  seals), and for each check one verdict byte and room for one share. Bulk never crosses by message: only a slot's number does, since
+ *  seals), and for each check one verdict byte and space for one share. Data is never posted as a message: only a slot's number is, since
  *  copying costs 60 ns a byte on Deno.
  *
  *  Words: [0] wake counter, [1 + slot] number of checks in the slot, [1 + RING_SLOTS + slot] their bytes. A slot is written by the main thread while it is free, then

@@ -89,7 +89,7 @@ interface Checked {
   readonly refusal: Refusal | undefined;
 }
 
-type Judge = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
+type PeerCheck = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
 
 /** The verdict on a peer's transactions together. `wrong`: one is the peer's fault or was not validated. `useless`: all were rejected for
  *  local reasons. */
@@ -288,17 +288,17 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   }
 
   /** `validate` returns undefined to accept a transaction, "known" to skip it, or a refusal to drop it. Resolves like `fromGossip`. */
-  async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: Judge): Promise<boolean> {
+  async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: PeerCheck): Promise<boolean> {
     const verdicts: Promise<PeerVerdict>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       const candidates: Candidate[] = [];
       let verdict: PeerVerdict = "useless";
       for (const bytes of encoded.slice(start, start + SLICE)) {
         const parsed = parse(bytes);
-        const judged = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
-        if (parsed.ok && judged === undefined) candidates.push(parsed);
-        else if (judged === "known") verdict = together(verdict, "useful");
-        else if (judged !== undefined && (!parsed.ok || isPeersFault(judged, parsed.transaction))) {
+        const outcome = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
+        if (parsed.ok && outcome === undefined) candidates.push(parsed);
+        else if (outcome === "known") verdict = together(verdict, "useful");
+        else if (outcome !== undefined && (!parsed.ok || isPeersFault(outcome, parsed.transaction))) {
           penalizeSource(source);
           verdict = "wrong";
         }

@@ -44,7 +44,7 @@ export function createArrivals(): Arrivals {
       onPeerGone: (peer) => notify((to) => to.onPeerGone(peer)),
       onValidatorLink: (validator, isUp) => notify((to) => to.onValidatorLink(validator, isUp)),
       onOldRelease: (from) => notify((to) => to.onOldRelease(from)),
-      onDuplicateNode: (rival) => notify((to) => to.onDuplicateNode(rival)),
+      onDuplicateNode: (duplicate) => notify((to) => to.onDuplicateNode(duplicate)),
       wantsGossip: () => receiver?.wantsGossip() ?? true,
       busyShare: () => receiver?.busyShare() ?? 0,
       onEvent: (event) => notify((to) => to.onEvent(event)),

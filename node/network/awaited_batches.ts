@@ -8,7 +8,7 @@ import type { RequestEffect } from "./sync_client.ts";
 
 export interface AwaitedBatches {
   /** Records an arrived batch. `verdict` never rejects, and is returned. */
-  note(judged: Promise<boolean>): Promise<boolean>;
+  note(verdict: Promise<boolean>): Promise<boolean>;
   /** Resolves when the request is passed on, or is completed locally because nothing is missing any more. */
   perform(effect: RequestEffect, ask: (effect: RequestEffect) => void): Promise<void>;
 }
@@ -45,13 +45,13 @@ export function createAwaitedBatches(options: {
   }
 
   return {
-    note(judged) {
-      checking.add(judged);
-      void judged.then(() => {
-        checking.delete(judged);
+    note(verdict) {
+      checking.add(verdict);
+      void verdict.then(() => {
+        checking.delete(verdict);
         checkedAtMs = nowMs();
       });
-      return judged;
+      return verdict;
     },
     async perform(effect, ask) {
       const { request, requestId } = effect;

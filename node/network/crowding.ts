@@ -4,14 +4,14 @@
 import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 
 /** This many validators connect on two cores within the usual deadlines. */
-const ROOMY_VALIDATORS = 12;
+const UNCROWDED_VALIDATORS = 12;
 /** The factor is capped, because local addresses may also be tunnels to other machines. */
 const STRETCH_MAX = 8;
 
 /** The limits of the network for each of `validatorCount` validators on one machine. */
 export function crowdedLimits(validatorCount: number): NetworkLimits {
-  if (validatorCount <= ROOMY_VALIDATORS) return NETWORK_LIMITS;
-  const stretched = (ms: number): number => Math.round(ms * Math.min(STRETCH_MAX, (validatorCount / ROOMY_VALIDATORS) ** 2));
+  if (validatorCount <= UNCROWDED_VALIDATORS) return NETWORK_LIMITS;
+  const stretched = (ms: number): number => Math.round(ms * Math.min(STRETCH_MAX, (validatorCount / UNCROWDED_VALIDATORS) ** 2));
   const { handshakeDeadlineMs, dialDeadlineMs, gapDelayMs } = NETWORK_LIMITS;
   return {
     ...NETWORK_LIMITS,

@@ -12,7 +12,7 @@ const REPEAT_MS = 60_000;
 const HOSTS_MAX = 4;
 
 export interface DuplicateNodes {
-  onDuplicate(rival: DuplicateNode): void;
+  onDuplicate(duplicate: DuplicateNode): void;
   /** The validator has accepted us after all, so the other process is gone. */
   onLinkUp(validator: ValidatorIndex): void;
 }
@@ -23,7 +23,7 @@ export function createDuplicateNodes(options: {
   /** Validators at the other ends of our links. */
   readonly linked: () => readonly ValidatorIndex[];
   /** Whether this process has passed its startup double-sign check, and so may have signed (R16). */
-  readonly hasHeard: () => boolean;
+  readonly mayHaveSigned: () => boolean;
   readonly elapsedMs: () => number;
   readonly log: Pick<Logger, "warn">;
   /** Called at most once, when another process was first and this one must exit. */
@@ -57,7 +57,7 @@ export function createDuplicateNodes(options: {
     const hosts = [...new Set([...refused.values()].map(hostOf))].join(" and ");
     const names = [...refused.keys()].sort((left, right) => left - right).map((index) => `v${index}`);
     // A node that lost its links for a while may find that another process has replaced it.
-    const end = options.hasHeard()
+    const end = options.mayHaveSigned()
       ? "this one ends; keep its data directory, which knows what it has signed"
       : "this one ends and has signed nothing";
     options.onTaken(
@@ -76,4 +76,4 @@ export function createDuplicateNodes(options: {
 }
 
 /** "/ip4/10.0.0.5/tcp/41234" → "10.0.0.5". */
-const hostOf = (address: string | undefined): string => address?.split("/")[2] ?? "an address that was not told";
+const hostOf = (address: string | undefined): string => address?.split("/")[2] ?? "an unknown address";

@@ -27,7 +27,7 @@ export function createNetworkHandlers(parts: {
   readonly onLinkUp: (validator: ValidatorIndex) => void;
   /** A validator's link came up or went down. */
   readonly onLinksChanged: () => void;
-  readonly onDuplicateNode: (rival: DuplicateNode) => void;
+  readonly onDuplicateNode: (duplicate: DuplicateNode) => void;
   readonly onBid: (bid: Bid) => void;
   readonly wantsGossip: () => boolean;
   readonly busyShare: () => number;

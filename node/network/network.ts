@@ -72,8 +72,8 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);
     const { member } = validatorIndexOf(validator);
-    const place = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
-    const addresses = [reported.get(member) ?? "", ...(configured.get(place) ?? [])].filter((address) => address !== "");
+    const genesisIndex = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
+    const addresses = [reported.get(member) ?? "", ...(configured.get(genesisIndex) ?? [])].filter((address) => address !== "");
     if (number !== undefined && (addresses.length > 0 || ownNumberOf(epochs) !== undefined)) found.set(number, [...new Set(addresses)]);
   }
   return [...found].map(([validator, addresses]) => ({ validator, addresses }));

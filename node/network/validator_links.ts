@@ -24,8 +24,8 @@ export function currentValidators({ identity, epochs }: ValidatorSetSource, peer
   if (epochs === undefined) return { validators: identity.genesis.validators, self: identity.self, peers };
   const { validators } = epochs.machine.state.set;
   const self = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
-  const seated = peers.map((peer) => ({ ...peer, validator: indexOfLink(epochs, peer.validator) }));
-  return { validators, self: self < 0 ? undefined : self, peers: seated };
+  const indexed = peers.map((peer) => ({ ...peer, validator: indexOfLink(epochs, peer.validator) }));
+  return { validators, self: self < 0 ? undefined : self, peers: indexed };
 }
 
 /** Undefined if the peer on this link is not an active validator. */
@@ -45,7 +45,7 @@ export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
   const member = `member ${validatorIndexOf(validator).member.slice(0, 8)}`;
   const validatorIndex = indexOfLink(epochs, link);
   return validatorIndex === undefined
-    ? `${member} (key ${validator.ed25519PublicKey.slice(0, 8)}, no seat now)`
+    ? `${member} (key ${validator.ed25519PublicKey.slice(0, 8)}, inactive)`
     : `validator ${validatorIndex} (${member})`;
 }
 

@@ -34,7 +34,7 @@ export interface ActivityLogOptions {
   /** Messages that describe the sealing key and the validator set. */
   readonly standing: () => readonly string[];
   /** E22: the slash records in the state. */
-  readonly convictions: () => readonly SlashRecord[];
+  readonly slashRecords: () => readonly SlashRecord[];
 }
 
 /** Each kind of rejected connection is logged once in this interval, because rejected peers retry and must not fill the log. */
@@ -54,10 +54,10 @@ function withAdvice(detail: string): string {
 function slashMessage({ member, ed25519PublicKey, epoch, view, fine }: SlashRecord): string {
   const who = `member ${member.slice(0, 8)} (key ${ed25519PublicKey.slice(0, 8)})`;
   const what = `contradicting signatures in view ${view} of epoch ${epoch}, and ${fine === 0n ? "pays no fine" : `is fined ${fine}`}`;
-  return `${who} is convicted of ${what}. Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys`;
+  return `${who} is slashed for ${what}. It is removed as soon as the set can do without it; after "jailMs" its owner may apply again with new keys`;
 }
 
-export function createActivityLog({ log, intervalMs, elapsedMs, state, standing, convictions }: ActivityLogOptions): ActivityLog {
+export function createActivityLog({ log, intervalMs, elapsedMs, state, standing, slashRecords }: ActivityLogOptions): ActivityLog {
   let blocks = 0;
   let transactions = 0;
   let lastHeight = state().height;
@@ -105,7 +105,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     onFinalized(finalized) {
       blocks += finalized.length;
       // Blocks replayed at startup are not reported here, so each slashing is logged once.
-      for (const slashRecord of convictions()) {
+      for (const slashRecord of slashRecords()) {
         const { height } = slashRecord;
         if (finalized.some(({ header }) => header.height === height)) log.warn({ height }, slashMessage(slashRecord));
       }

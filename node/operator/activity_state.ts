@@ -50,7 +50,7 @@ export function standingOf({ keygen, epochs, application }: Pick<Machine, "keyge
     const { state, next } = epochs.machine;
     const activeValidatorsOf = ({ epoch, validators }: ValidatorSet): string => {
       const validatorIndex = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
-      return `epoch ${epoch} has ${validators.length} seats, and this node ${validatorIndex < 0 ? "has none" : `is v${validatorIndex}`}`;
+      return `epoch ${epoch} has ${validators.length} validators, and this node ${validatorIndex < 0 ? "is not one" : `is v${validatorIndex}`}`;
     };
     const members = application.application.query("candidates").all;
     sentences.push(activeValidatorsOf(state.set), next && `the validators are about to change: ${activeValidatorsOf(next.set)}`);

@@ -53,20 +53,20 @@ export const RUN_OPTIONS = {
   "resume-signing": {
     type: "boolean",
     about:
-      "for one start after the data directory was emptied or restored from an old copy: you vouch that no other process has this key. It signs again once the others have told where they stand and the chain is final beyond that",
+      "for one start after the data directory was emptied or restored from an old copy: you vouch that no other process has this key. It signs again once the others have reported their views and the chain is final beyond them",
   },
 } as const;
 
 export const KEYGEN_OPTIONS = {
   out: { type: "string", value: "FILE", about: "the new key file (mode 0600)" },
   "passphrase-file": { type: "string", value: "FILE", about: "its passphrase; otherwise SEALSTONE_PASSPHRASE" },
-  weight: { type: "string", value: "N", about: "in votes (1)" },
+  weight: { type: "string", value: "N", about: "the validator's voting weight (1)" },
   cost: { type: "string", value: "N", about: "how hard the passphrase is to guess" },
 } as const;
 
 export const GENESIS_OPTIONS = {
   out: { type: "string", value: "FILE", about: "the new genesis" },
-  name: { type: "string", value: "NAME", about: "of the chain" },
+  name: { type: "string", value: "NAME", about: "the name of the chain" },
   template: {
     type: "string",
     value: "FILE",
@@ -96,7 +96,7 @@ const helpText = (): string =>
       about: "Runs the validator of a configuration file until SIGINT or SIGTERM. Prints one JSON line when it serves; logs go to stderr.",
       examples: [
         "npm run validator -- --config v0-config.json --check   # what would run?",
-        "npm run validator -- register --help                   # seats, on a chain whose validators can change",
+        "npm run validator -- register --help                   # join the set, on a chain whose validators can change",
       ],
     }),
     helpOf(KEYGEN_OPTIONS, {

@@ -108,7 +108,7 @@ async function startWithFreeSpace(
   for (let path = end.waitsForSpaceOf; path !== undefined && !shutdown.signal.aborted; ) {
     await waitForFreeSpace({ path, dataDirectory: config.dataDirectory, rpc: { ...config.rpc, port }, log, signal: shutdown.signal });
     if (shutdown.signal.aborted) return undefined;
-    log.info("there is room on the disk again: starting from the store");
+    log.info("the disk has free space again: starting from the store");
     try {
       return await start();
     } catch (error) {

@@ -38,14 +38,14 @@ export type TransactionStatus =
       readonly height: Height;
       /** Among the block's transactions. Those of its bundle are numbered after them. */
       readonly index: number;
-      readonly place: LanePlace;
+      readonly place: LanePosition;
       readonly blockHash: BlockHash;
       readonly code: number;
       readonly operationCodes: readonly number[];
     };
 
 /** A transaction's position in its block, and who built the block. */
-export interface LanePlace {
+export interface LanePosition {
   readonly lane: "sealed" | "bundle" | "open";
   /** In the lane, from 0. */
   readonly position: number;
@@ -108,7 +108,7 @@ export interface NodeCore {
   /** E36: URLs of archive nodes, for clients that ask for a pruned height. */
   readonly archives?: readonly string[] | undefined;
   /** The progress of state sync. */
-  readonly joining: { readonly progress: StateSyncProgress };
+  readonly stateSync: { readonly progress: StateSyncProgress };
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachableValidator[];
   /** Ed25519 public keys of the validators, present or next, with a working direct link. */

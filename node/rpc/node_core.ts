@@ -51,7 +51,7 @@ interface NodeParts {
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
-  readonly joining: { readonly progress: StateSyncProgress };
+  readonly stateSync: { readonly progress: StateSyncProgress };
 }
 
 export function createNodeCore(parts: NodeParts): NodeCore {
@@ -65,7 +65,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     const finality = location === undefined ? undefined : store.finality(location.height);
     const operation = location === undefined ? undefined : store.operation(location.height);
     const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
-    const place = location === undefined ? undefined : lanes.placeOf(location);
+    const place = location === undefined ? undefined : lanes.positionOf(location);
     if (location === undefined || finality === undefined || receipt === undefined || place === undefined) {
       const ordered = sealed.locate(hash);
       if (ordered !== undefined) return { status: "ordered", ...ordered };
@@ -89,7 +89,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     waitForFinal: (hash, options) => tracker.wait(hash, options),
     views: parts.views,
     viewsOf: (height) => parts.views.viewsOf(height),
-    joining: parts.joining,
+    stateSync: parts.stateSync,
     blockAt: (height) => blockAt(store, height),
     recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),

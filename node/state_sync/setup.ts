@@ -10,13 +10,13 @@ import type { Machine } from "../machine/machine.ts";
 import type { SyncClient } from "../network/sync_client.ts";
 import type { Logger } from "../operator/logger.ts";
 import { type Cleanup, runCleanups, type Shutdown } from "../shutdown.ts";
-import { type Joining, startStateSync } from "./state_sync.ts";
+import { type NodeStateSync, startStateSync } from "./state_sync.ts";
 
 interface NodeParts {
   readonly config: NodeConfig;
   readonly machine: Machine;
   readonly log: Logger;
-  readonly ending: Shutdown;
+  readonly shutdown: Shutdown;
   readonly inputs: InputQueue;
   readonly cleanups: Cleanup[];
   readonly distances: HeightDistances;
@@ -29,8 +29,8 @@ export function startNodeStateSync(
     syncClient,
     driving,
   }: { readonly network: Network; readonly syncClient: () => SyncClient; readonly driving: { stop(): Promise<void> } },
-): Joining {
-  const { config, machine, log, ending, inputs, cleanups, distances } = base;
+): NodeStateSync {
+  const { config, machine, log, shutdown, inputs, cleanups, distances } = base;
   const { store, replica, application, identity } = machine;
   const setAfter = followStoredSets(machine.validators, store);
   const own = (): OwnChain => {
@@ -42,9 +42,9 @@ export function startNodeStateSync(
     // Adopting a snapshot closes the store, so all its readers must stop first.
     await runCleanups(cleanups, log, "store");
     if (isAdoptable(history, own())) await store.adopt(history);
-    ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
+    shutdown.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
   };
-  const joining = startStateSync({
+  const stateSync = startStateSync({
     store,
     own,
     network,
@@ -61,11 +61,11 @@ export function startNodeStateSync(
       requestDeadlineMs: STATE_SYNC_DEADLINE_MS,
       checkpoint: config.checkpoint,
     },
-    onLoaded: (history) => void onLoaded(history).catch(ending.end),
-    onFailure: ending.end,
+    onLoaded: (history) => void onLoaded(history).catch(shutdown.end),
+    onFailure: shutdown.end,
   });
-  cleanups.push({ name: "joining", run: joining.stop });
-  return joining;
+  cleanups.push({ name: "joining", run: stateSync.stop });
+  return stateSync;
 }
 
 /** The number of faults that `count` validators of equal weight tolerate. */

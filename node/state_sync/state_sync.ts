@@ -22,7 +22,7 @@ import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
 import { runInSlices } from "../network/time_slices.ts";
 import type { Logger } from "../operator/logger.ts";
 
-export interface Joining {
+export interface NodeStateSync {
   /** Offers an input to state sync. Returns true if the input was meant only for it. */
   take(input: ReplicaInput): boolean;
   /** Performs the replica's requests, except for blocks that the snapshot makes unnecessary. */
@@ -46,7 +46,7 @@ const REFUSALS = {
     "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; put what `sealstone checkpoint` prints now for a node that you trust into the configuration, and start again",
 } as const;
 const SET_NOT_NAMED =
-  'the "checkpoint" in the configuration has no "boundariesHash", so the loaded state is true only if an honest peer was heard in time; compare a later "finalHash" of /v1/status with a node that you trust';
+  'the "checkpoint" in the configuration has no "boundariesHash", so the loaded state is correct only if an honest peer responded in time; compare a later "finalHash" of /v1/status with a node that you trust';
 
 export function startStateSync(options: {
   readonly store: Store;
@@ -61,7 +61,7 @@ export function startStateSync(options: {
   /** A part could not be written or read, or the snapshot needs a module that this node lacks (UP7). The next start resumes with the
    *  parts on disk. */
   readonly onFailure: (error: unknown) => void;
-}): Joining {
+}): NodeStateSync {
   const { store, own, network, log } = options;
   const validatorOf: StateSyncOptions["validatorOf"] = (peer) => network.peers.find((known) => known.peer === peer)?.validator;
   const stateSync = createStateSync({ ...options.rules, validatorOf, own: own(), firstRequestId: FIRST_REQUEST_ID });

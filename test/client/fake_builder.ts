@@ -13,7 +13,7 @@ import { type BundlePool, createBundlePool } from "../../engine/builder/bundle_p
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { BuilderCore } from "../../node/builder/interface.ts";
 import type { BundleRequest, SubmitBundleResult } from "../../node/ingress/bundle_ingress.ts";
-import type { LanePlace } from "../../node/rpc/core.ts";
+import type { LanePosition } from "../../node/rpc/core.ts";
 import type { ParsedTransaction, SignatureCheck, TransactionReceipt } from "../../types/application.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type BundleId, type ChainId, Height, TimestampMs } from "../../types/ids.ts";
@@ -35,7 +35,7 @@ interface Executed {
   readonly transaction: ParsedTransaction;
   readonly height: Height;
   readonly receipt: TransactionReceipt;
-  readonly place: LanePlace;
+  readonly place: LanePosition;
 }
 
 export function createFakeBuilder(given: {

@@ -11,7 +11,7 @@ import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../crypto
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { genesisToJson } from "../../node/config/genesis_file.ts";
-import type { LanePlace } from "../../node/rpc/core.ts";
+import type { LanePosition } from "../../node/rpc/core.ts";
 import type { ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
@@ -150,7 +150,7 @@ interface Held {
   readonly transaction: ParsedTransaction;
   readonly opened: OpenResult | undefined;
   asked: number;
-  placed: { readonly height: Height; readonly receipt: TransactionReceipt; readonly place: LanePlace } | undefined;
+  placed: { readonly height: Height; readonly receipt: TransactionReceipt; readonly place: LanePosition } | undefined;
 }
 
 export interface FakeNode {

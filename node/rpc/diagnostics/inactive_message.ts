@@ -18,25 +18,25 @@ export function inactiveMessage(
   if (own === undefined || isCatchingUp || members.length === 0) return undefined;
   const { validators } = machine.state.set;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
-  const place = validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.ed25519PublicKey);
-  const validator = validators[place];
+  const index = validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.ed25519PublicKey);
+  const validator = validators[index];
   if (member !== undefined && isBarred(member)) {
-    return `This validator was convicted of contradicting signatures. When "jailMs" is over, start a node with new keys and run ${ROTATE}.`;
+    return `This validator was slashed for contradicting signatures. When "jailMs" is over, start a node with new keys and run ${ROTATE}.`;
   }
   if (validator === undefined) {
     if (member === undefined || member.absentMs === 0) return undefined;
     const canSign = !hasStoppedSigning && (member.store === ANY_STORE || member.store === own.store);
     const way = canSign ? 'It reports back by itself when "absentMs" is over' : `This store signs after ${ROTATE}`;
-    return `This validator has lost its seat by absence. ${way}.`;
+    return `This validator was removed from the set for absence. ${way}.`;
   }
   if (!bytesEqual(validator.blsPublicKey, own.blsPublicKey)) {
     const way =
       member !== undefined && bytesEqual(member.keys.blsPublicKey, own.blsPublicKey) ? "Its owner has named this one" : `Run ${ROTATE}`;
-    return `Validator v${place} may not sign with this key file: its seat has another BLS key. ${way}. It signs from the next epoch.`;
+    return `Validator v${index} may not sign with this key file: the validator set lists another BLS key. ${way}. It signs from the next epoch.`;
   }
   const { store } = validatorIndexOf(validator);
   if (isOwnValidator(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
-  const refusal = `Validator v${place} may not sign with this store (${short(own.store)})`;
+  const refusal = `Validator v${index} may not sign with this store (${short(own.store)})`;
   if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;
   const why = store === ANY_STORE ? "its key has signed with another one" : `the chain names store ${short(store)}`;
   return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This one signs from the next epoch.`;

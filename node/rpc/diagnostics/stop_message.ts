@@ -14,7 +14,7 @@ export function stopMessage({ stop, resumesAbove, isResuming }: Pick<ReplicaStat
   const reason = reasonOf(stop);
   if (resumesAbove !== undefined) return `${reason}; it follows, and signs again when the chain is final beyond view ${resumesAbove}`;
   if (isResuming)
-    return `${reason}; it follows, and waits until validators that are a quorum without it have told where they stand: all that are away must come back`;
+    return `${reason}; it follows, and waits until validators that are a quorum without it have reported their views: all that are offline must come back`;
   return (
     `${reason}; it follows and signs nothing. It is the operator's move: make sure that no other process has this key. ` +
     "On a chain with members, let this one catch up and run `sealstone validator rotate`, with the owner's key. " +

@@ -77,35 +77,35 @@ export function whyNotFinal(view: FinalityView): string | null {
   const clocks = clockMessage(view);
   if (replica.waitingFor === "genesisTime") return genesisMessage(view, clocks);
   if (clocks !== undefined && STUCK_BY_CLOCKS.has(replica.waitingFor)) return `view ${replica.view}: ${clocks}`;
-  const place = `view ${replica.view}`;
+  const prefix = `view ${replica.view}`;
   const leader = replica.leader === self ? "this node" : `v${replica.leader}`;
   switch (replica.waitingFor) {
     case "start":
       return "starting: asks the others what they hold of this validator's signatures";
     case "proposal":
       if (replica.consecutiveTimeouts > 0)
-        return `${place}: waiting for ${leader} to propose, after ${replica.consecutiveTimeouts} lost views`;
-      return `${place}: waiting for ${leader} to propose`;
+        return `${prefix}: waiting for ${leader} to propose, after ${replica.consecutiveTimeouts} lost views`;
+      return `${prefix}: waiting for ${leader} to propose`;
     case "body":
-      return `${place}: waiting for transactions of ${leader}'s proposal that have not arrived yet`;
+      return `${prefix}: waiting for transactions of ${leader}'s proposal that have not arrived yet`;
     case "votes":
       return replica.awaitedVotes?.kind === "commit"
-        ? `${place}: ${heardMessage(view)}`
-        : `${place}: ${leader} proposed; ${heardMessage(view)}`;
+        ? `${prefix}: ${votesMessage(view)}`
+        : `${prefix}: ${leader} proposed; ${votesMessage(view)}`;
     case "timeouts":
-      return `${place}: leader ${leader} is silent or failed; ${heardMessage(view)}`;
+      return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}`;
     case "lists":
-      return `${place}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
+      return `${prefix}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
     case "openings":
       return openingMessage(replica);
     case "certificates":
-      return `${place}: waiting for certificates of skipped views from peers`;
+      return `${prefix}: waiting for certificates of skipped views from peers`;
     case "catchUp":
       return "catching up with final blocks";
     case "stopped":
       return "this node has stopped";
     case "blockTime":
-      return `${place}: ${leader}'s block is dated ${aheadOf(view)} ahead of this node's clock, which votes for at most ${DRIFT_SECONDS} s: one of the two clocks is off; compare them with a time server`;
+      return `${prefix}: ${leader}'s block is dated ${aheadOf(view)} ahead of this node's clock, which votes for at most ${DRIFT_SECONDS} s: one of the two clocks is off; compare them with a time server`;
     default:
       return replica.waitingFor satisfies never;
   }
@@ -145,7 +145,7 @@ function quorumMessage({ self, weights, connected }: FinalityView): string | und
   return `${count} of ${weights.length} validators connected (weight ${weight} of ${total}); a quorum needs weight ${quorumWeight(total)}: waiting for ${missing}`;
 }
 
-function heardMessage({ replica, weights }: FinalityView): string {
+function votesMessage({ replica, weights }: FinalityView): string {
   const { kind, view, from } = replica.awaitedVotes ?? { kind: "vote", view: replica.view, from: [] };
   const weight = sum(from.map((index) => weights[index] ?? 0));
   const observed = new Set<number>(from);

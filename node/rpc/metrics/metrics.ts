@@ -17,17 +17,17 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   const { gauge, counter, histogram } = kinds;
   const validator = identity.validator === undefined ? "" : String(identity.validator);
   const info = { version: identity.version, runtime: identity.runtime, application: identity.applicationName, chain: chainId, validator };
-  gauge("info", "What runs here; always 1.", () => [[info, 1]], Object.keys(info));
+  gauge("info", "Describes the running node in its labels; always 1.", () => [[info, 1]], Object.keys(info));
   for (const [name, help, read] of readingsOf(core)) gauge(name, help, read);
   if (core.builtBlocks !== undefined)
-    gauge("last_block_paid", "By the builder of the last block, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
+    gauge("last_block_paid", "What the last block's builder paid, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
   gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
   for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
   for (const hosted of modules) hosted.node.addMetrics?.(kinds, viewOf(hosted, core));
   for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
-  histogram("finality", "From arrival here to a certain order, of open transactions.", () => core.finality);
-  histogram("sealed_finality", "From arrival here to a certain order, of sealed transactions.", () => core.sealedFinality);
-  histogram("opening", "From a certain order to opened, of sealed transactions.", () => core.opening);
+  histogram("finality", "Time from arrival to finality of open transactions.", () => core.finality);
+  histogram("sealed_finality", "Time from arrival to finality of sealed transactions.", () => core.sealedFinality);
+  histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
@@ -41,10 +41,14 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const isRefused = (): boolean => core.epochs !== undefined && inactiveMessage(core.epochs, now()) !== undefined;
   const medianMs = (times: readonly number[]): number | undefined => times[times.length >> 1];
   const readings = [
-    ["uptime_seconds", "Since the node's start.", () => secondsSince(core.identity.startedAtMs)],
-    ["last_block_age_seconds", "Since a block was executed here, or since the start.", () => ageOfLastBlock(core)],
-    ["block_finality_median_seconds", "From proposal to final, of the latest 100 views.", () => secondsOf(medianMs(blockTimesMs(core)))],
-    ["block_finality_max_seconds", "The slowest of those blocks.", () => secondsOf(blockTimesMs(core).at(-1))],
+    ["uptime_seconds", "Time since the node started.", () => secondsSince(core.identity.startedAtMs)],
+    ["last_block_age_seconds", "Time since the last executed block, or since startup.", () => ageOfLastBlock(core)],
+    [
+      "block_finality_median_seconds",
+      "Median time from proposal to finality, last 100 views.",
+      () => secondsOf(medianMs(blockTimesMs(core))),
+    ],
+    ["block_finality_max_seconds", "Longest time from proposal to finality, last 100 views.", () => secondsOf(blockTimesMs(core).at(-1))],
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
     ["oldest_height", "The lowest block that this node still has.", () => core.oldestHeight],
@@ -55,9 +59,9 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
     ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning || isRefused())],
     ["diverged", "1 when this node's state differs from a certified one.", () => flag(now().hasDiverged)],
     ["unreachable_peers", "Configured peers without a connection.", () => core.unreachable.length],
-    ["send_queue_bytes", "Waiting to be sent, to all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],
+    ["send_queue_bytes", "Bytes queued for all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],
     ["pool_transactions", "Open transactions that wait to be ordered.", () => now().poolTransactions],
-    ["pool_bytes", "Their size.", () => now().poolBytes],
+    ["pool_bytes", "Size of the open transactions that wait to be ordered.", () => now().poolBytes],
   ] as const;
   if (replica.sealing === undefined) return readings;
   return [
@@ -75,8 +79,8 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
 /** Counters since the process started. */
 function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
   const executed = [
-    ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount],
-    ["sealed_transactions", "Of those, the sealed ones.", () => core.views.sealedCount],
+    ["transactions", "Transactions executed here, not counting those in bundles.", () => core.views.transactionCount],
+    ["sealed_transactions", "Sealed transactions executed here, not counting those in bundles.", () => core.views.sealedCount],
   ] as const;
   if (core.builtBlocks === undefined) return executed;
   return [
@@ -84,7 +88,7 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
     ["blocks_by_builders", "Final blocks that a builder built.", () => core.builtBlocks?.byBuilders],
     ["blocks_by_proposers", "Final blocks that their proposer built.", () => core.builtBlocks?.bySelf],
     ["bids", "Bids that came from builders.", () => core.builtBlocks?.bidsReceived],
-    ["builders_paid", "Paid for blocks, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
+    ["builders_paid", "Builders' payments, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
   ];
 }
 
@@ -100,14 +104,14 @@ function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: 
   const voting = (read: (voter: Voter) => number | undefined) => () =>
     votersLately(core).flatMap((voter) => sample(voter.validator, read(voter)));
   return [
-    ["round_trip_seconds", "To each linked validator and back.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
-    ["peer_final_height", "What each linked validator has told last.", linked(({ status }) => status?.finalHeight)],
+    ["round_trip_seconds", "Round-trip time to each linked validator.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
+    ["peer_final_height", "The final height that each linked validator last reported.", linked(({ status }) => status?.finalHeight)],
     [
       "vote_delay_seconds",
-      "From a proposal to its vote: the median of the latest 100 views.",
+      "Median time from a proposal to each validator's vote, last 100 views.",
       voting(({ medianMs }) => secondsOf(medianMs)),
     ],
-    ["votes_missing_ratio", "The share of those views without its vote.", voting(({ missing }) => missing)],
+    ["votes_missing_ratio", "Share of the last 100 views without each validator's vote.", voting(({ missing }) => missing)],
   ];
 }
 

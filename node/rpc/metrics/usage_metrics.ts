@@ -5,26 +5,30 @@ import type { MetricKinds } from "./metric_kinds.ts";
 
 export function addStorageMetrics({ gauge, counter, histogram }: MetricKinds, { usage }: NodeCore): void {
   const { meters } = usage;
-  histogram("store_save", "Of each write that votes and results wait for, with its syncs.", meters.saves);
-  histogram("store_sync", "Of each sync of a log.", meters.syncs);
-  counter("store_written_bytes", "To logs and snapshots, without the indexes.", meters.writtenBytes);
+  histogram("store_save", "Duration of each write that votes and results wait for, including fsyncs.", meters.saves);
+  histogram("store_sync", "Duration of each fsync of a log.", meters.syncs);
+  counter("store_written_bytes", "Bytes written to logs and snapshots, not counting indexes.", meters.writtenBytes);
   const byKind = async () => [...((await usage.disk())?.bytes ?? [])].map(([kind, bytes]) => [{ kind }, bytes] as const);
-  gauge("store_bytes", "In the data directory, by kind of file.", byKind, ["kind"]);
-  gauge("disk_free_bytes", "What can still be written to the disk of the data directory.", async () => (await usage.disk())?.freeBytes);
-  gauge("disk_size_bytes", "The size of that disk.", async () => (await usage.disk())?.sizeBytes);
+  gauge("store_bytes", "Size of the data directory, by kind of file.", byKind, ["kind"]);
+  gauge("disk_free_bytes", "Free space on the disk of the data directory.", async () => (await usage.disk())?.freeBytes);
+  gauge("disk_size_bytes", "Size of the disk of the data directory.", async () => (await usage.disk())?.sizeBytes);
   gauge("snapshots", "Snapshots that this node has.", () => usage.snapshotHeights().length);
-  gauge("snapshot_height", "Of the newest one, or 0; a start executes the blocks above it.", () => usage.snapshotHeights().at(-1) ?? 0);
+  gauge(
+    "snapshot_height",
+    "Height of the newest snapshot, or 0; a start replays the blocks above it.",
+    () => usage.snapshotHeights().at(-1) ?? 0,
+  );
 }
 
 export function addLedgerMetrics({ gauge, counter, histogram }: MetricKinds, core: NodeCore): void {
   const { meters, tableSizes } = core.usage;
   if (tableSizes === undefined) return;
-  histogram("ledger_execution", "Of each block, with its state root.", meters.executions);
+  histogram("ledger_execution", "Execution time of each block, including its state root.", meters.executions);
   for (const what of ["transactions", "operations"] as const) {
     const read = () => meters.results(what).map(([code, count]) => [{ result: core.describeCode(code) }, count] as const);
     counter(`ledger_${what}`, `Executed ${what} by the name of their result code.`, read, ["result"]);
   }
   const byTable = (field: "count" | "countMax") => () => tableSizes().map((size) => [{ table: size.table }, size[field]] as const);
-  gauge("ledger_records", "In each table of the state.", byTable("count"), ["table"]);
-  gauge("ledger_records_max", "With so many, operations that need one more fail.", byTable("countMax"), ["table"]);
+  gauge("ledger_records", "Records in each table of the state.", byTable("count"), ["table"]);
+  gauge("ledger_records_max", "Capacity of each table; operations that would exceed it fail.", byTable("countMax"), ["table"]);
 }

@@ -4,11 +4,11 @@
 import type { Store, TransactionLocation } from "../../../storage/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
-import type { LanePlace } from "../core.ts";
+import type { LanePosition } from "../core.ts";
 
 export interface LanePositions {
   /** Undefined when the block is not here. */
-  placeOf(location: TransactionLocation): LanePlace | undefined;
+  positionOf(location: TransactionLocation): LanePosition | undefined;
 }
 
 interface Shape {
@@ -35,7 +35,7 @@ export function createLanePositions(store: Pick<Store, "blockAt">): LanePosition
   }
 
   return {
-    placeOf({ height, index }) {
+    positionOf({ height, index }) {
       const shape = shapeAt(height);
       if (shape === undefined) return undefined;
       const { sealedCount, transactionCount, builder, paid } = shape;

@@ -44,7 +44,7 @@ function messageFor(reason: NotIncludedReason, describeCode: DescribeCode): stri
     case "tipNotPaid":
       return `it brings the builder ${reason.measured}, less than the ${reason.declared} that it promises`;
     case "noRoom":
-      return "other bundles paid better for the room there is";
+      return "other bundles paid better for the available block space";
     case "cannotSeal":
       return "it could not be sealed: there is no sealing key, or too many blocks wait to be opened";
     case "noBid":

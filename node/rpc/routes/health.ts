@@ -25,7 +25,7 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
-type Progress = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "joining" | "views">;
+type Progress = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "stateSync" | "views">;
 
 export function whyNotReady(core: Progress): string | undefined {
   const { replica, peers, genesis } = core;
@@ -34,7 +34,7 @@ export function whyNotReady(core: Progress): string | undefined {
   if (peers.length === 0 && genesis.validators.length > 1) return "no other node is connected";
   // Until the node has executed a block, it takes the height that any peer reports.
   const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
-  const { progress } = core.joining;
+  const { progress } = core.stateSync;
   const loaded = progress.phase === "loading" ? progress.height : 0;
   const behind = Math.max(vouchedHeight(core), loaded, ...claimed) - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;

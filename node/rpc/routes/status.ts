@@ -57,7 +57,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     executedHeight: replica.executedHeight,
     stateRoot: replica.stateRoot,
     oldestHeight: core.oldestHeight,
-    joining: core.joining.progress.phase === "loading" ? core.joining.progress : null,
+    joining: core.stateSync.progress.phase === "loading" ? core.stateSync.progress : null,
     peers,
     unreachable: core.unreachable,
     whyNotLinked: whyNotLinked(core) ?? null,

@@ -60,7 +60,7 @@ function fixture(change: Partial<BuilderAgentOptions> = {}) {
     },
     simulate: () => [],
     send: (leader, { bid }) => sent.push([leader, bid.sequence]),
-    isHeardBy: () => true,
+    acceptsBids: () => true,
     now: () => TimestampMs.of(7),
     elapsedMs: () => state.elapsedMs,
     randomBytes: (length) => new Uint8Array(length),
@@ -130,7 +130,7 @@ t.test(
   "createBuilderAgent: a leader that does not hear it, nothing is made or counts as sent; it bids when the link is there",
   async (t) => {
     let isLinked = false;
-    const { agent, state, asked, sent } = fixture({ isHeardBy: (leader) => leader === 1 || isLinked });
+    const { agent, state, asked, sent } = fixture({ acceptsBids: (leader) => leader === 1 || isLinked });
     state.standing = offered(9);
     agent.onBuildable(opportunity(5, 5, 0));
     agent.onArrival();
@@ -249,7 +249,7 @@ t.test("createLanePositions: sealed lane, open lane and bundle are told apart; a
       return { header, bid: height === 1 ? { builder: ACCOUNT, value: 9n } : undefined } as unknown as Block;
     },
   });
-  const at = (index: number, height = 1) => places.placeOf({ height: Height.of(height), index });
+  const at = (index: number, height = 1) => places.positionOf({ height: Height.of(height), index });
   const by = { builder: ACCOUNT, paid: 9n };
   t.same(at(1), { lane: "sealed", position: 1, ...by });
   t.same(at(2), { lane: "open", position: 0, ...by });

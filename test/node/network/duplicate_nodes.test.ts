@@ -13,14 +13,14 @@ const by = (type: DuplicateNode["type"], validator: number, address = ADDRESS): 
 });
 
 /** One of four validators, with what it has said. */
-function createRivals(options: { weights?: readonly number[]; linked?: readonly number[]; hasHeard?: boolean } = {}) {
-  const given = { weights: [1, 1, 1, 1], linked: [], hasHeard: false, ...options };
+function createRivals(options: { weights?: readonly number[]; linked?: readonly number[]; mayHaveSigned?: boolean } = {}) {
+  const given = { weights: [1, 1, 1, 1], linked: [], mayHaveSigned: false, ...options };
   const [taken, warnings]: string[][] = [[], []];
   const state = { linked: given.linked as readonly number[], nowMs: 0 };
   const rivals = createDuplicateNodes({
     weights: () => given.weights,
     linked: () => state.linked.map(ValidatorIndex.of),
-    hasHeard: () => given.hasHeard,
+    mayHaveSigned: () => given.mayHaveSigned,
     elapsedMs: () => state.nowMs,
     log: { warn: (_: unknown, text?: string) => void warnings?.push(text ?? "") } as never,
     onTaken: (message) => void taken?.push(message),
@@ -62,10 +62,10 @@ t.test(
     newcomer.rivals.onDuplicate(by("refused", 2));
     newcomer.rivals.onDuplicate({ ...by("refused", 0), address: undefined });
     t.match(newcomer.taken, [
-      /from 10\.0\.0\.5 and an address that was not told, and v0, v2 were linked with it first; .*has signed nothing.*stop the other/,
+      /from 10\.0\.0\.5 and an unknown address, and v0, v2 were linked with it first; .*has signed nothing.*stop the other/,
     ]);
     // Its links broke, and the other process took its place.
-    const displaced = createRivals({ hasHeard: true });
+    const displaced = createRivals({ mayHaveSigned: true });
     for (const validator of [0, 2]) displaced.rivals.onDuplicate(by("refused", validator));
     t.notMatch(displaced.taken[0], /signed nothing/);
     t.match(displaced.taken[0], /keep its data directory/);

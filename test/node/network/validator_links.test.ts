@@ -68,8 +68,8 @@ t.test("E12: nameOfLink: the log names seat and member, not the number of the li
     [4, 5, 0, 9].map((link) => nameOfLink(epochs, ValidatorIndex.of(link))),
     [
       "validator 0 (member 65656565)",
-      "member 66666666 (key 66666666, no seat now)",
-      "member 61616161 (key 61616161, no seat now)",
+      "member 66666666 (key 66666666, inactive)",
+      "member 61616161 (key 61616161, inactive)",
       "a former validator",
     ],
   );

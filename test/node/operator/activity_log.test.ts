@@ -9,7 +9,7 @@ import type { SlashRecord } from "../../../types/members/member_table.ts";
 import { ANY_STORE, type Member } from "../../../types/members/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";
 
-function fixture(standing: () => readonly string[] = () => [], convictions: readonly SlashRecord[] = []) {
+function fixture(standing: () => readonly string[] = () => [], slashRecords: readonly SlashRecord[] = []) {
   const shown: [level: string, text: string][] = [];
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
@@ -22,7 +22,7 @@ function fixture(standing: () => readonly string[] = () => [], convictions: read
     elapsedMs: () => clock.ms,
     state: () => ({ ...state, whyNotLinked: links.why, p50Ms: undefined, p99Ms: undefined }),
     standing,
-    convictions: () => convictions,
+    slashRecords: () => slashRecords,
   });
   const refuse = (detail: string): void => activity.onNetworkEvent({ code: "peerRefused", detail, peer: undefined });
   return { activity, shown, clock, links, refuse };
@@ -98,20 +98,20 @@ t.test("E17: standingOf: a handover long after the key became live, the next set
     activity.onFinalized([]);
     return shown.splice(0).map(([, text]) => text);
   }
-  t.same(update(), ["the sealing key is live", "epoch 0 has 1 seats, and this node is v0"]);
+  t.same(update(), ["the sealing key is live", "epoch 0 has 1 validators, and this node is v0"]);
   const next = { set: { epoch: 1, validators: [{ ...keys, ed25519PublicKey: "other" }] } };
   [status.handover, sets.next] = [{ phase: "live", missing: [] }, next];
-  t.match(update(), [/being handed to the next validators/, /about to change: epoch 1 has 1 seats, and this node has none/]);
+  t.match(update(), [/being handed to the next validators/, /about to change: epoch 1 has 1 validators, and this node is not one/]);
   [status.handover, sets.next, sets.state] = [undefined, undefined, next];
-  t.same(update(), ["the sealing key is live", "epoch 1 has 1 seats, and this node has none"]);
+  t.same(update(), ["the sealing key is live", "epoch 1 has 1 validators, and this node is not one"]);
   table.all = [{ keys: { ...keys, blsPublicKey: new Uint8Array(48) } }];
   t.match(update(), [/named a BLS key that the key file lacks.*rotate/]);
 });
 
 t.test("E22: createActivityLog: a conviction is a warning when its block is executed, and not after a start that finds it", async (t) => {
   const offence = { member: "ab".repeat(32), ed25519PublicKey: "cd".repeat(32), epoch: 2, view: 40 };
-  const convictions = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as SlashRecord);
-  const { activity, shown } = fixture(undefined, convictions);
+  const slashRecords = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as SlashRecord);
+  const { activity, shown } = fixture(undefined, slashRecords);
   t.teardown(activity.stop);
   function saidAt(...heights: readonly number[]): typeof shown {
     activity.onFinalized(heights.map((height) => ({ header: { height, transactionCount: 1 } }) as FinalizedBlock));
@@ -119,8 +119,8 @@ t.test("E22: createActivityLog: a conviction is a warning when its block is exec
   }
   t.same(saidAt(8, 9), []);
   const message =
-    "member abababab (key cdcdcdcd) is convicted of contradicting signatures in view 40 of epoch 2, and is fined 50. " +
-    'Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys';
+    "member abababab (key cdcdcdcd) is slashed for contradicting signatures in view 40 of epoch 2, and is fined 50. " +
+    'It is removed as soon as the set can do without it; after "jailMs" its owner may apply again with new keys';
   t.same(saidAt(10, 11), [["warn", message]]);
   t.same(saidAt(12, 13), [["warn", message.replace("is fined 50", "pays no fine")]]);
   t.same(saidAt(14), []);

@@ -61,7 +61,7 @@ const SIGNING = { stop: undefined, resumesAbove: undefined, isResuming: false };
 const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined, transactionCount: 0, sealedCount: 0 };
 const NO_HISTORY = { history: undefined };
 const UNSEEN = {
-  joining: { progress: { phase: "following" } as const },
+  stateSync: { progress: { phase: "following" } as const },
   acceptedAtMs: () => undefined,
   sealedTimesOf: () => ({ listedMs: undefined, openedMs: undefined }),
   recentSummary: () => undefined,

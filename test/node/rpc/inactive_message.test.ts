@@ -29,7 +29,7 @@ t.test("E22, E23, E24: inactiveMessage: says why, and the way back", async (t) =
   );
   t.match(message(LOST, { store: OURS }), /its owner has named it/);
   t.match(message(ANY_STORE, {}, { hasStoppedSigning: true }), /has signed with another one.*rotate/);
-  t.match(message(OURS, { convictedMs: 9 }), /convicted.*new keys/);
+  t.match(message(OURS, { convictedMs: 9 }), /slashed.*new keys/);
   t.match(message(undefined, { absentMs: 9, store: OURS }), /absence. It reports back/);
   t.match(message(undefined, { absentMs: 9, store: LOST }), /absence.*rotate/);
   for (const store of [OURS, ANY_STORE, undefined]) t.equal(message(store), undefined);

@@ -117,7 +117,7 @@ t.test("whyNotFinal: each state of a node, one plain sentence that names whose m
       /a commit vote of view 7, .*another process uses the key; .*with members.*`sealstone validator rotate`.*start it once with --resume-signing$/,
     ],
     ["old store", stopped({ stop: { kind: "store", view: View.ZERO } }), /^this validator's data directory was emptied or is an old copy/],
-    ["resuming, too few heard", stopped({ isResuming: true }), /waits until validators that are a quorum without it have told/],
+    ["resuming, too few heard", stopped({ isResuming: true }), /waits until validators that are a quorum without it have reported/],
     ["resuming", stopped({ isResuming: true, resumesAbove: View.of(9) }), /signs again when the chain is final beyond view 9$/],
     ["starting", view({ waitingFor: "start" }), /^starting: asks the others what they hold of this validator's signatures$/],
   ];
