@@ -7,14 +7,14 @@ import { application } from "./names.ts";
 
 const url = "https://example.org";
 
-test("the first claim of a name wins", async () => {
+await test("the first claim of a name wins", async () => {
   const chain = await createTestChain(application);
   assert.equal(chain.as("ada").claim({ name: "ada", url }), "ok");
   assert.equal(chain.as("bob").claim({ name: "ada", url }), "taken");
   assert.deepEqual(chain.tables.entries.get({ name: "ada" }), { owner: chain.account("ada"), url });
 });
 
-test("only the owner releases a name", async () => {
+await test("only the owner releases a name", async () => {
   const chain = await createTestChain(application);
   chain.as("ada").claim({ name: "ada", url });
   assert.equal(chain.as("bob").release({ name: "ada" }), "notOwner");
