@@ -184,6 +184,6 @@ t.test("GET /health and /ready: alive always; ready with the newest blocks and o
     [503, /999999 behind/],
     "it has executed nothing since its start",
   );
-  const joining = { progress: { phase: "loading", height: 4_096 } };
-  t.match(await ask({ peers: liars, joining }, "/ready"), [503, /4095 behind/], "a certified snapshot is ahead");
+  const stateSync = { progress: { phase: "loading", height: 4_096 } };
+  t.match(await ask({ peers: liars, stateSync }, "/ready"), [503, /4095 behind/], "a certified snapshot is ahead");
 });
