@@ -2,16 +2,10 @@
  *  after a crash the replayed blocks bring the last ones again, and a node that started from a snapshot has those after the snapshot. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
-import { assert } from "../types/assert.ts";
 import { type ChainId, Height, TimestampMs } from "../types/ids.ts";
-import { inTransaction, openChainDatabase, USED_BYTES_SQL } from "./indexes/chain_database.ts";
+import type { EventPosition } from "../types/rpc/values.ts";
+import { ChainDatabase, inTransaction, openChainDatabase } from "./indexes/chain_database.ts";
 import { sqliteSettings } from "./indexes/sqlite.ts";
-
-export interface EventPosition {
-  readonly height: Height;
-  /** Among the events of all modules in that block. */
-  readonly index: number;
-}
 
 export interface StoredEvent extends EventPosition {
   readonly timeMs: TimestampMs;
@@ -38,18 +32,14 @@ const SCHEMA = `${SETTINGS};
   CREATE TABLE keys (key BLOB NOT NULL, height INTEGER NOT NULL, position INTEGER NOT NULL, PRIMARY KEY (key, height, position)) WITHOUT ROWID;
   CREATE INDEX keys_by_height ON keys (height);`;
 
-export class ModuleEvents {
+export class ModuleEvents extends ChainDatabase {
   readonly #database: DatabaseSync;
   readonly #statements: ReturnType<typeof prepareStatements>;
-  #first: Height;
-  #height: Height;
 
   private constructor(database: DatabaseSync) {
+    super(database);
     this.#database = database;
     this.#statements = prepareStatements(database);
-    const marks = database.prepare("SELECT first, height FROM marks").get();
-    this.#first = Height.of(Number(marks?.first));
-    this.#height = Height.of(Number(marks?.height));
   }
 
   /** Replaces a file that is damaged, or of another chain or format. Throws when the file cannot be used now. */
@@ -57,43 +47,21 @@ export class ModuleEvents {
     return new ModuleEvents(openChainDatabase({ file, chainId, version: VERSION, settings: SETTINGS, schema: SCHEMA }));
   }
 
-  /** It has all events from this height to `height`. */
-  get first(): Height {
-    return this.#first;
-  }
-
-  get height(): Height {
-    return this.#height;
-  }
-
-  /** What its rows take on disk. The space of deleted rows is used again. */
-  get bytes(): number {
-    return Number(this.#statements.measure.get()?.bytes);
-  }
-
   /** Appends blocks in ascending order, all or none. After a gap, `first` moves to the block behind it. */
   write(blocks: readonly EventsOfBlock[]): void {
-    const { insertEvent, insertKey, setMarks } = this.#statements;
-    let [first, last] = [this.#first, this.#height];
-    inTransaction(this.#database, () => {
-      for (const { height, timeMs, events } of blocks) {
-        assert(height > last, "heights are written in order");
-        if (height !== last + 1) first = height;
-        last = height;
-        for (const [index, { text, keys }] of events.entries()) {
-          insertEvent.run(height, index, timeMs, text);
-          for (const key of keys) insertKey.run(key, height, index);
-        }
+    const { insertEvent, insertKey } = this.#statements;
+    this.append(blocks, ({ height, timeMs, events }) => {
+      for (const [index, { text, keys }] of events.entries()) {
+        insertEvent.run(height, index, timeMs, text);
+        for (const key of keys) insertKey.run(key, height, index);
       }
-      setMarks.run(first, last);
     });
-    [this.#first, this.#height] = [first, last];
   }
 
   /** The newest `count` events with this key that lie below `before` and not below `fromHeight`, newest first. */
   find(key: Uint8Array, range: { readonly fromHeight: Height; readonly before: EventPosition; readonly count: number }): StoredEvent[] {
     const { fromHeight, before, count } = range;
-    return this.#statements.find.all(key, Math.max(fromHeight, this.#first), before.height, before.index, count).map((row) => ({
+    return this.#statements.find.all(key, Math.max(fromHeight, this.first), before.height, before.index, count).map((row) => ({
       height: Height.of(Number(row.height)),
       index: Number(row.position),
       timeMs: TimestampMs.of(Number(row.time_ms)),
@@ -103,23 +71,16 @@ export class ModuleEvents {
 
   /** Deletes a few heights below `below` or before a gap; false when none is left. */
   forgetSome(below: Height): boolean {
-    const { oldest, forgetEvents, forgetKeys, setMarks } = this.#statements;
-    if (below > this.#first) {
-      setMarks.run(below, this.#height);
-      this.#first = below;
-    }
-    const from = Number(oldest.get()?.height ?? this.#first);
-    if (from >= this.#first) return false;
-    const to = Math.min(this.#first, from + HEIGHTS_FORGOTTEN_AT_ONCE);
+    const { oldest, forgetEvents, forgetKeys } = this.#statements;
+    if (below > this.first) this.setFirst(below);
+    const from = Number(oldest.get()?.height ?? this.first);
+    if (from >= this.first) return false;
+    const to = Math.min(this.first, from + HEIGHTS_FORGOTTEN_AT_ONCE);
     inTransaction(this.#database, () => {
       forgetKeys.run(to);
       forgetEvents.run(to);
     });
     return true;
-  }
-
-  close(): void {
-    this.#database.close();
   }
 }
 
@@ -128,8 +89,6 @@ function prepareStatements(database: DatabaseSync) {
   return {
     insertEvent: prepare("INSERT INTO events VALUES (?, ?, ?, ?)"),
     insertKey: prepare("INSERT INTO keys VALUES (?, ?, ?)"),
-    setMarks: prepare("UPDATE marks SET first = ?, height = ?"),
-    measure: prepare(USED_BYTES_SQL),
     find: prepare(`SELECT height, position, time_ms, text FROM keys JOIN events USING (height, position)
       WHERE key = ? AND keys.height >= ? AND (keys.height, keys.position) < (?, ?) ORDER BY keys.height DESC, keys.position DESC LIMIT ?`),
     oldest: prepare("SELECT min(height) AS height FROM events"),

@@ -2,12 +2,13 @@
  *  written before a snapshot is taken, so replaying blocks after a crash restores whatever was lost. */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import type { EventPosition, EventsOfBlock, ModuleEvents } from "../../storage/module_events.ts";
+import type { EventsOfBlock, ModuleEvents } from "../../storage/module_events.ts";
 import { assert } from "../../types/assert.ts";
 import type { Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Layout, ModuleApi } from "../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
 import { indexedFieldsOf } from "../../types/rpc/module_routes.ts";
+import type { EventPosition } from "../../types/rpc/values.ts";
 import { encodeUtf8 } from "../../types/schema/utf8.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";

@@ -5,7 +5,7 @@
  *  few rows and can pass heights from before the file began. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
-import { inTransaction, openChainDatabase, USED_BYTES_SQL } from "../../../storage/indexes/chain_database.ts";
+import { ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
@@ -70,18 +70,12 @@ const SCHEMA = `${SETTINGS};
     market INTEGER NOT NULL, span INTEGER NOT NULL, start INTEGER NOT NULL, open INTEGER NOT NULL, high INTEGER NOT NULL, low INTEGER NOT NULL,
     close INTEGER NOT NULL, size INTEGER NOT NULL, trades INTEGER NOT NULL, PRIMARY KEY (market, span, start)) WITHOUT ROWID;`;
 
-export class MarketEvents {
-  readonly #database: DatabaseSync;
+export class MarketEvents extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
-  #first: Height;
-  #height: Height;
 
   private constructor(database: DatabaseSync) {
-    this.#database = database;
+    super(database);
     this.#statements = prepareStatements(database);
-    const marks = database.prepare("SELECT first, height FROM marks").get();
-    this.#first = Height.of(Number(marks?.first));
-    this.#height = Height.of(Number(marks?.height));
   }
 
   /** Deletes and recreates a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
@@ -89,33 +83,9 @@ export class MarketEvents {
     return new MarketEvents(openChainDatabase({ file, chainId, version: VERSION, settings: SETTINGS, schema: SCHEMA }));
   }
 
-  /** All heights from here to `height` are in it. */
-  get first(): Height {
-    return this.#first;
-  }
-
-  get height(): Height {
-    return this.#height;
-  }
-
-  /** The bytes in use. SQLite reuses the pages of deleted rows, so the file has the highest size that this ever had. */
-  get bytes(): number {
-    return Number(this.#statements.measure.get()?.bytes);
-  }
-
   /** Appends blocks, in order. After a gap, only the heights that follow it are known. */
   write(blocks: readonly WrittenBlock[]): void {
-    let [first, height] = [this.#first, this.#height];
-    inTransaction(this.#database, () => {
-      for (const block of blocks) {
-        assert(block.height > height, "heights are written in order");
-        if (block.height !== height + 1) first = block.height;
-        height = block.height;
-        this.#insert(block);
-      }
-      this.#statements.setMarks.run(first, height);
-    });
-    [this.#first, this.#height] = [first, height];
+    this.append(blocks, (block) => this.#insert(block));
   }
 
   #insert({ height, timeMs, events, eventsRoot, receiptsRoot, names, trades }: WrittenBlock): void {
@@ -129,7 +99,7 @@ export class MarketEvents {
   }
 
   blockAt(height: Height): MarketBlock | undefined {
-    const row = height < this.#first ? undefined : this.#statements.findBlock.get(height);
+    const row = height < this.first ? undefined : this.#statements.findBlock.get(height);
     if (row === undefined) return undefined;
     const [eventsRoot, receiptsRoot, events] = [row.events_root, row.receipts_root, row.events] as Uint8Array[];
     assert(eventsRoot !== undefined && receiptsRoot !== undefined && events !== undefined, "a row has all of its columns");
@@ -175,19 +145,14 @@ export class MarketEvents {
 
   /** Deletes a few heights. Returns false when nothing below `below` is left. Candles of a minute or more and the Merkle nodes stay. */
   forgetSome(below: Height): boolean {
-    if (below <= this.#first) return false;
-    const first = Height.of(Math.min(below, this.#first + FORGOTTEN_AT_ONCE));
+    if (below <= this.first) return false;
+    const first = Height.of(Math.min(below, this.first + FORGOTTEN_AT_ONCE));
     this.#statements.forgetSeconds.run(first - 1);
     // Proofs of the first heights need the roots of all that share a kept node with them.
-    this.#statements.forgetEvents.run(this.#first, first);
+    this.#statements.forgetEvents.run(this.first, first);
     this.#statements.forget.run(first - (first % 2 ** KEPT_LEVELS));
-    this.#statements.setMarks.run(first, this.#height);
-    this.#first = first;
+    this.setFirst(first);
     return true;
-  }
-
-  close(): void {
-    this.#database.close();
   }
 }
 
@@ -199,8 +164,6 @@ function prepareStatements(database: DatabaseSync) {
     addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
       high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
       trades = trades + excluded.trades`),
-    measure: prepare(USED_BYTES_SQL),
-    setMarks: prepare("UPDATE marks SET first = ?, height = ?"),
     findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
     findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),
     findNode: prepare("SELECT root FROM nodes WHERE level = ? AND position = ?"),
