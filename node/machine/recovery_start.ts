@@ -6,18 +6,13 @@ import {
   certifiedHeightOf,
   type RecoveredReplica,
   type RecoveryFailure,
+  type RecoveryOptions,
   type RecoveryResult,
   recoverReplica,
 } from "../../engine/replica/blocks/recovery.ts";
-import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
-import type { Application } from "../../types/application.ts";
-import type { ChainId, TimestampMs } from "../../types/ids.ts";
-import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
-import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -44,24 +39,17 @@ export async function openStoreAt(openStore: OpenStore, options: OpenStoreOption
   }
 }
 
-/** The sealing suite, and a fresh DKG state that is brought to the final head along with the application. */
-type RecoveredSealing = NonNullable<Parameters<typeof recoverReplica>[0]["sealing"]>;
+interface ReplayOptions extends Omit<RecoveryOptions, "source"> {
+  readonly store: Pick<Store, "recovered" | "finality" | "blockAt" | "operation">;
+}
 
-export async function recoverFromStore(options: {
+interface StoreRecoveryOptions extends ReplayOptions {
   readonly store: Store;
-  readonly application: Application;
-  readonly sealing: RecoveredSealing | undefined;
-  readonly epochs?: EpochMachine | undefined;
-  readonly verifyEd25519: VerifyEd25519;
-  readonly validators: ValidatorSet;
-  readonly chainId: ChainId;
-  readonly genesisTimeMs: TimestampMs;
-  readonly genesisRules: ProtocolRules;
-  readonly commonHeightsApart: number;
-  readonly recalledBlocks?: number | undefined;
   readonly directory: string;
   readonly log: Logger;
-}): Promise<RecoveredReplica> {
+}
+
+export async function recoverFromStore(options: StoreRecoveryOptions): Promise<RecoveredReplica> {
   const { store, application, log, directory } = options;
   const { finalHead } = store.recovered;
   // A snapshot above the certified height may hold a state that no other node has.
@@ -92,19 +80,7 @@ export async function recoverFromStore(options: {
 
 /** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,
  *  which must be saved before the replica starts. */
-export function replayStore(options: {
-  readonly store: Pick<Store, "recovered" | "finality" | "blockAt" | "operation">;
-  readonly application: Application;
-  readonly sealing: RecoveredSealing | undefined;
-  readonly epochs?: EpochMachine | undefined;
-  readonly verifyEd25519: VerifyEd25519;
-  readonly validators: ValidatorSet;
-  readonly chainId: ChainId;
-  readonly genesisTimeMs: TimestampMs;
-  readonly genesisRules: ProtocolRules;
-  readonly commonHeightsApart: number;
-  readonly recalledBlocks?: number | undefined;
-}): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
+export function replayStore(options: ReplayOptions): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
   const { store, ...rest } = options;
   const result = recoverReplica({
     ...rest,

@@ -76,8 +76,7 @@ export type RecoveryResult =
     }
   | { readonly ok: false; readonly failure: RecoveryFailure };
 
-/** Brings `application` (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
-export function recoverReplica(options: {
+export interface RecoveryOptions {
   readonly source: RecoverySource;
   readonly application: Application;
   /** Fresh as well; undefined on a chain without sealed transactions. */
@@ -92,7 +91,10 @@ export function recoverReplica(options: {
   readonly commonHeightsApart: number;
   /** For tests whose stores keep fewer blocks than E33 says. */
   readonly recalledBlocks?: number | undefined;
-}): RecoveryResult {
+}
+
+/** Brings `application` (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
+export function recoverReplica(options: RecoveryOptions): RecoveryResult {
   const { source, application } = options;
   assert(application.height === 0, "recovery starts from an application at genesis");
   const roots: ExecutedHeight[] = [{ height: Height.ZERO, root: application.root }];
@@ -147,8 +149,6 @@ function rememberRoots(
   }
   for (let height = first; height <= upTo; height++) remember(height);
 }
-
-type RecoveryOptions = Parameters<typeof recoverReplica>[0];
 
 interface Replayed {
   readonly certifiedHeight: Height;
