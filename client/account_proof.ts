@@ -4,7 +4,7 @@
 
 import "./codecs.ts";
 
-import { sha256 } from "../crypto/hashes.ts";
+import { hashPair } from "../crypto/hashes.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
 import { bytesEqual, compareBytes, concatBytes, fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -98,8 +98,6 @@ function rootFrom({ slot, record, siblings }: Leaf, { count, stateSiblings }: Pr
   new DataView(length.buffer).setUint32(0, count, true);
   return stateSiblings.reduce(hashPair, hashPair(root, length));
 }
-
-const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 const uint32At = (record: Uint8Array, at: number): number => viewOf(record).getUint32(at, true);

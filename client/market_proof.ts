@@ -3,9 +3,9 @@
 
 import "./codecs.ts";
 
-import { sha256 } from "../crypto/hashes.ts";
+import { hashPair, sha256 } from "../crypto/hashes.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
-import { bytesEqual, concatBytes, fromHex } from "../types/bytes.ts";
+import { bytesEqual, fromHex } from "../types/bytes.ts";
 import type { Codec } from "../types/codec.ts";
 import type { TransactionHash } from "../types/ids.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
@@ -217,8 +217,6 @@ function verify<Proof, Value extends object>(
   const value = read(proof.value, fromHex(header.executedRoot));
   return typeof value === "string" ? refuse(value) : { ok: true, value, header };
 }
-
-const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));
 
 /** Hashes a node up its Merkle path. `position` is its index within its level. */
 function climb(node: Uint8Array, position: number, siblings: readonly Uint8Array[]): Uint8Array {

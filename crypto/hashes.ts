@@ -57,6 +57,11 @@ export function sha256(bytes: Uint8Array): Uint8Array {
   return native !== undefined && bytes.length >= NATIVE_BYTES_MIN ? native.sha256(bytes) : digest(bytes);
 }
 
+/** The parent of two nodes in a Merkle tree. */
+export function hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
+  return sha256(concatBytes([left, right]));
+}
+
 function sha256Hex<T extends string>(bytes: Uint8Array): T {
   if (native !== undefined && bytes.length >= NATIVE_BYTES_MIN) return native.sha256Hex(bytes) as T;
   return toHex<T>(digest(bytes));

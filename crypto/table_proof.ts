@@ -14,7 +14,7 @@ import {
   tableProofCodec,
 } from "../types/modules/table_proof.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
-import { sha256 } from "./hashes.ts";
+import { hashPair, sha256 } from "./hashes.ts";
 
 export type TableVerdict<V = Values> =
   /** `value` is undefined if the table has no entry with this key. */
@@ -99,5 +99,3 @@ function rootOf(leaves: readonly Uint8Array[]): Uint8Array {
 function climb(leaf: Uint8Array, index: number, siblings: readonly Uint8Array[]): Uint8Array {
   return siblings.reduce((node, sibling, level) => ((index >>> level) & 1 ? hashPair(sibling, node) : hashPair(node, sibling)), leaf);
 }
-
-const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));

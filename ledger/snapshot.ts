@@ -2,10 +2,10 @@
  *  its own Merkle root is the state root. A manifest is proved by `root` before any chunk is there, and each chunk by the manifest.
  *  Taking one copies nothing: a page is put together when it is read. */
 
-import { sha256 } from "../crypto/hashes.ts";
+import { hashPair } from "../crypto/hashes.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
-import { bytesEqual, concatBytes, toHex } from "../types/bytes.ts";
+import { bytesEqual, toHex } from "../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
@@ -245,8 +245,4 @@ function pageRootOf(chunk: Uint8Array, { hashPairs }: PairHasher, scratch: Uint8
 
 function pageBytes(count: number, page: number): number {
   return Math.min(PAGE_RECORDS, count - page * PAGE_RECORDS) * RECORD_BYTES;
-}
-
-function hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
-  return sha256(concatBytes([left, right]));
 }

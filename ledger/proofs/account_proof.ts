@@ -4,8 +4,8 @@
  *  Every account record names the slot of the next key in order; slot 0 is the head, before all keys. Presence is one record with its
  *  path. Absence is the record with the greatest smaller key, whose link leads to a greater key (shown too) or to the end. */
 
-import { sha256 } from "../../crypto/hashes.ts";
-import { bytesEqual, compareBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
+import { hashPair } from "../../crypto/hashes.ts";
+import { bytesEqual, compareBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../../types/codec.ts";
 import type { AccountId, StateRoot } from "../../types/ids.ts";
 import { readAmount } from "../bank/amounts.ts";
@@ -146,8 +146,4 @@ function stateRootFrom(leaf: ProvenRecord, proof: AccountProof): Uint8Array {
 
 function field(record: Uint8Array, word: number): number {
   return new DataView(record.buffer, record.byteOffset, record.byteLength).getUint32(word * 4, true);
-}
-
-function hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
-  return sha256(concatBytes([left, right]));
 }

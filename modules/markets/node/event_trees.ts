@@ -1,14 +1,11 @@
 /** X59: computes Merkle paths for one event or receipt of a block, and for one entry of the list that has an entry for each height. */
 
-import { sha256 } from "../../../crypto/hashes.ts";
+import { hashPair, sha256 } from "../../../crypto/hashes.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
-import { concatBytes } from "../../../types/bytes.ts";
 import { HISTORY_DEPTH } from "../../../types/markets/market_proof.ts";
 import { KEPT_LEVELS, type MarketEvents } from "./event_store.ts";
 
 type Node = Uint8Array;
-
-const hashPair = (left: Node, right: Node): Node => sha256(concatBytes([left, right]));
 
 const NODE_BYTES = 32;
 const ZERO: Node = new Uint8Array(NODE_BYTES);
