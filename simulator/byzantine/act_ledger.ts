@@ -13,6 +13,8 @@ import type { ByzantineContext } from "./strategy.ts";
 export interface ActLedger {
   /** Records a ballot that the honest replica signs. */
   noteMachine(ballot: Ballot): void;
+  /** The `beforeVote` of a strategy that lets the replica sign every ballot: records the ballot and returns it. */
+  readonly passVote: (ballot: Ballot) => readonly Ballot[];
   /** Records a ballot that the strategy signs. */
   noteOwn(ballot: Ballot): void;
   hasSigned(ballot: Ballot): boolean;
@@ -51,6 +53,10 @@ export function createActLedger(): ActLedger {
     isUnknownBallot(ballot) && Signers.has(signers, context.self);
   return {
     noteMachine: (ballot) => note(viewOf(ballot.view).machine, ballot),
+    passVote(ballot) {
+      note(viewOf(ballot.view).machine, ballot);
+      return [ballot];
+    },
     noteOwn: (ballot) => note(viewOf(ballot.view).own, ballot),
     hasSigned: (ballot) => signedIn(ballot.view).some((signed) => ballotName(signed) === ballotName(ballot)),
     contradicts: (ballot) => signedIn(ballot.view).some((signed) => areContradictory(signed, ballot)),

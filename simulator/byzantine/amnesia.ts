@@ -25,10 +25,7 @@ export function createAmnesia(): Strategy {
   const blocks = createShelf<number, Ballot>(VIEWS_MAX);
   const forgotten = createShelf<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     onReceive(message, _from, context) {
       if (message.type === "proposal") blocks.put(message.proposal.header.view, ballotFor("vote", message.proposal.header));
       return acts.concealed(message, context);

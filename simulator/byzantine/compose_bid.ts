@@ -3,7 +3,7 @@
 
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import { type BidContent, bidSigningBytes, bundleBytesOf, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
+import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { BuilderShare } from "../../types/blocks/builder.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, View, ZERO_HASH } from "../../types/ids.ts";
@@ -101,6 +101,3 @@ function insideOf({ bundle, sealingLie }: Draft): BundleInside {
       return { type: "unreadable" };
   }
 }
-
-/** The shortest bundle there is. */
-export const BUNDLE_BYTES_MIN = bundleBytesOf(0);

@@ -22,10 +22,7 @@ export function createEquivocatingLeader(): Strategy {
   const mirror = createMirror(acts);
   const plans = createShelf<number, Plan>(VIEWS_MAX);
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       if (honestOf(context).length < 2 || !context.acts(view)) return [proposal];

@@ -25,10 +25,7 @@ export function createRevokedBlock(): Strategy {
   const acts = createActLedger();
   const plans = createShelf<number, Plan>(VIEWS_MAX);
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       if (!plans.has(view) && context.acts(view)) plans.put(view, planFor(proposal, context));

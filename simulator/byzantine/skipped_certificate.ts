@@ -19,10 +19,7 @@ export function createSkippedCertificate(): Strategy {
   const chain = createChainMemory();
   const taken = createShelf<number, true>(VIEWS_MAX);
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       const skipping = skippingParent(proposal, chain, context);

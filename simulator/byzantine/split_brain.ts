@@ -47,10 +47,7 @@ export function createSplitBrain(): Strategy {
     halves: undefined,
   };
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       if (honestOf(context).length < 2 || !context.acts(view)) return [proposal];

@@ -14,10 +14,7 @@ export function createUncertifiedParent(): Strategy {
   const acts = createActLedger();
   const chain = createChainMemory();
   return {
-    beforeVote(ballot) {
-      acts.noteMachine(ballot);
-      return [ballot];
-    },
+    beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       const built = overUncertified(proposal, chain, context);

@@ -2,6 +2,7 @@
 
 import { unreachable } from "../../types/assert.ts";
 import type { Stream } from "../trace/streams.ts";
+import type { Direction } from "./build.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 
@@ -148,18 +149,13 @@ function drawGroups(stream: Stream, count: number): readonly (readonly number[])
   }
 }
 
-interface Ends {
-  readonly from: readonly number[];
-  readonly to: readonly number[];
-}
-
-const allEnds = (count: number): Ends => {
+const allEnds = (count: number): Direction => {
   const all = Array.from({ length: count }, (_, index) => index);
   return { from: all, to: all };
 };
 
 /** One direction of one link, or all outgoing or all incoming links of one validator. */
-function drawEnds(stream: Stream, count: number): Ends {
+function drawEnds(stream: Stream, count: number): Direction {
   const { from, to } = drawPair(stream, count);
   const others = (self: number): readonly number[] => allEnds(count).from.filter((index) => index !== self);
   switch (stream.below(3)) {

@@ -1,6 +1,7 @@
 /** Parses scenario text, YAML or JSON, with one schema. It opens no files: the caller's `readText` supplies any latency matrix. */
 
 import { CST, Lexer, LineCounter, Parser, parseDocument } from "yaml";
+import { messageOf } from "../../node/command/failure.ts";
 import { DEPTH_MAX, readJson } from "../../node/config/json_text.ts";
 import type { Mistake } from "./check.ts";
 import type { TextReader } from "./latency.ts";
@@ -93,5 +94,3 @@ function parseJson(text: string): Value {
 }
 
 const refuse = (message: string): Value => ({ ok: false, mistakes: [{ path: "(file)", message }] });
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -160,3 +160,8 @@ function finish(value: number): number {
   word = Math.imul(word ^ (word >>> 13), 0xc2b2_ae35);
   return word ^ (word >>> 16);
 }
+
+export function foldIntegers(fold: Fold, values: readonly number[]): void {
+  fold.integer(values.length);
+  for (const value of values) fold.integer(value);
+}

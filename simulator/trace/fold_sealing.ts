@@ -3,7 +3,7 @@
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { PositionedShare, SealingMessage } from "../../types/sealing/opening_message.ts";
 import type { Opening } from "../../types/sealing/sealing.ts";
-import type { Fold } from "./fold.ts";
+import { type Fold, foldIntegers } from "./fold.ts";
 
 export function foldLists(fold: Fold, lists: readonly InclusionList[]): void {
   fold.integer(lists.length);
@@ -56,9 +56,9 @@ export function foldSealingMessage(fold: Fold, message: SealingMessage): void {
       return;
     case "proofRequest":
       fold.flag(message.isSeparate);
-      return foldPositions(fold, message.positions);
+      return foldIntegers(fold, message.positions);
     case "openingRequest":
-      return foldPositions(fold, message.positions);
+      return foldIntegers(fold, message.positions);
     case "proofs":
       fold.integer(message.batches.length);
       for (const { shares, proof } of message.batches) {
@@ -75,9 +75,4 @@ function foldShares(fold: Fold, shares: readonly PositionedShare[]): void {
     fold.integer(position);
     fold.bytes(share);
   }
-}
-
-function foldPositions(fold: Fold, positions: readonly number[]): void {
-  fold.integer(positions.length);
-  for (const position of positions) fold.integer(position);
 }

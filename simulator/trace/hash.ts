@@ -7,7 +7,7 @@ import type { Sender } from "../../types/sender.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Fact, FactOf, WireMessage } from "./facts.ts";
-import { createFold, type Fold } from "./fold.ts";
+import { createFold, type Fold, foldIntegers } from "./fold.ts";
 import { foldOffered } from "./fold_bid.ts";
 import {
   foldCertificate,
@@ -272,11 +272,6 @@ function foldOnce<Content extends object>(fold: Fold, content: Content, foldCont
     contents.set(content, words);
   }
   for (const word of words) fold.word(word);
-}
-
-function foldIntegers(fold: Fold, values: readonly number[]): void {
-  fold.integer(values.length);
-  for (const value of values) fold.integer(value);
 }
 
 function foldRecord(fold: Fold, record: SafetyRecord): void {

@@ -9,7 +9,6 @@ import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 /** hidden: U matches the seed, but c hides another seed. exponent: c hides the seed, but U does not match it. Neither yields a seed.
  *  body: the seed is right, but the body is garbage. */
 export type SealingLie = "hidden" | "exponent" | "body";
-export const SEALING_LIES: readonly SealingLie[] = ["hidden", "exponent", "body"];
 
 export interface LieRequest {
   readonly publicKey: Uint8Array;

@@ -71,10 +71,6 @@ export function checksumIn(header: Uint8Array): Uint8Array {
   return header.subarray(CHECKSUM_OFFSET, FRAME_HEADER_BYTES);
 }
 
-export function previousIn(header: Uint8Array): Uint8Array {
-  return header.subarray(12, CHECKSUM_OFFSET);
-}
-
 /** Reads what the header claims; undefined when these bytes are no frame header. */
 export function frameHead(header: Uint8Array): FrameHead | undefined {
   if (header.length < FRAME_HEADER_BYTES || !bytesEqual(header.subarray(0, 4), MAGIC)) return undefined;
