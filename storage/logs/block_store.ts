@@ -10,8 +10,9 @@ import { corruptError, versionError } from "../errors.ts";
 import { ByteReader } from "../files/byte_io.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { JournaledBlock } from "./journal.ts";
+import { PrunableLog } from "./prunable_log.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
-import type { FrameLocation, LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
+import type { FrameLocation, SegmentedLog } from "./segmented_log.ts";
 
 export interface SavedBlocks {
   readonly locations: readonly FrameLocation[];
@@ -20,47 +21,19 @@ export interface SavedBlocks {
   readonly isSynced: boolean;
 }
 
-export class BlockStore {
-  readonly #log: SegmentedLog;
+export class BlockStore extends PrunableLog {
   readonly #cache: BoundedCache<BlockHash, Block>;
   readonly #journaledBytesMax: number;
 
   constructor(log: SegmentedLog, limits: StoreLimits) {
-    this.#log = log;
+    super(log);
     this.#journaledBytesMax = limits.journaledBlockBytesMax;
     this.#cache = createBoundedCache(limits);
   }
 
-  get end(): LogPosition {
-    return this.#log.end;
-  }
-
-  /** On disk. */
-  get bytes(): number {
-    return this.#log.bytes;
-  }
-
-  get start(): LogStart {
-    return this.#log.start;
-  }
-
-  startAt(segment: number): LogStart {
-    return this.#log.startAt(segment);
-  }
-
-  /** What comes next begins the log anew, once the journal says so. */
-  beginAnew(): LogStart {
-    this.#log.rotate();
-    return this.#log.startAt(this.#log.end.segment);
-  }
-
-  removeBefore(start: LogStart): Generator<void> {
-    return this.#log.removeBefore(start);
-  }
-
   /** Not durable until `sync`. */
   append(blockHash: BlockHash, block: Block): FrameLocation {
-    const [location] = this.#log.append([[fromHex(blockHash), blockCodec.encode(block)]]);
+    const [location] = this.log.append([[fromHex(blockHash), blockCodec.encode(block)]]);
     assert(location !== undefined, "each block has a place");
     return location;
   }
@@ -69,37 +42,33 @@ export class BlockStore {
   save(blocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[]): SavedBlocks {
     if (blocks.length === 0) return { locations: [], payloads: [], isSynced: false };
     const parts = blocks.map(({ blockHash, block }) => [fromHex(blockHash), blockCodec.encode(block)]);
-    const locations = this.#log.append(parts);
+    const locations = this.log.append(parts);
     const bytes = parts.flat().reduce((sum, { length }) => sum + length, 0);
     if (bytes <= this.#journaledBytesMax) return { locations, payloads: parts.map(concatBytes), isSynced: false };
-    this.#log.sync();
+    this.log.sync();
     return { locations, payloads: [], isSynced: true };
   }
 
   /** Puts back what the journal carries and a power cut may have taken. Returns by how many bytes the log grew. */
   restore(blocks: readonly JournaledBlock[]): number {
-    const before = this.#log.end;
+    const before = this.log.end;
     // Segment by segment: the blocks of one save stand in one, however full the first of them has made it.
     for (const [segment, own] of Map.groupBy(blocks, ({ location }) => location.segment)) {
-      if (segment > this.#log.end.segment) this.#log.rotate();
-      const places = this.#log.append(own.map(({ payload }) => [payload]));
+      if (segment > this.log.end.segment) this.log.rotate();
+      const places = this.log.append(own.map(({ payload }) => [payload]));
       if (own.some(({ location }, index) => places[index]?.segment !== segment || places[index].offset !== location.offset))
         throw corruptError("The journal carries a block that does not follow the block log.");
     }
-    this.#log.sync();
-    const headers = (this.#log.end.segment - before.segment) * SEGMENT_HEADER_BYTES;
+    this.log.sync();
+    const headers = (this.log.end.segment - before.segment) * SEGMENT_HEADER_BYTES;
     return blocks.reduce((sum, { location }) => sum + location.length, headers);
-  }
-
-  sync(): void {
-    this.#log.sync();
   }
 
   /** Throws StoreError "corrupt" when the place does not hold this block. */
   read(blockHash: BlockHash, location: FrameLocation): Block {
     const cached = this.#cache.get(blockHash);
     if (cached !== undefined) return cached;
-    const payload = this.#log.read(location);
+    const payload = this.log.read(location);
     const reader = new ByteReader(payload);
     if (reader.hash<BlockHash>() !== blockHash) throw corruptError(`The block store holds another block in the place of ${blockHash}.`);
     const decoded = blockCodec.decode(payload.subarray(32));
@@ -107,9 +76,5 @@ export class BlockStore {
     if (!decoded.ok) throw corruptError(`Block ${blockHash} passes its checksum and cannot be decoded (${decoded.reason}).`);
     this.#cache.set(blockHash, decoded.value, payload.length);
     return decoded.value;
-  }
-
-  close(): void {
-    this.#log.close();
   }
 }

@@ -11,49 +11,22 @@ import { corruptError, divergedError } from "../errors.ts";
 import { receiptAt } from "../indexes/receipt_positions.ts";
 import type { StoreLimits } from "../limits.ts";
 import { decodeOperation, encodeOperation, operationsEqual, receiptHashAt } from "./operation_codec.ts";
-import type { FrameLocation, LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
+import { PrunableLog } from "./prunable_log.ts";
+import type { FrameLocation, LogPosition, SegmentedLog } from "./segmented_log.ts";
 
 export interface StoredOperation {
   readonly entry: OperationEntry;
   readonly location: FrameLocation;
 }
 
-export class OperationLog {
-  readonly #log: SegmentedLog;
+export class OperationLog extends PrunableLog {
   readonly #cache: BoundedCache<Height, StoredOperation>;
   #lastHeight: Height;
 
   constructor(log: SegmentedLog, options: { readonly lastHeight: Height; readonly limits: StoreLimits }) {
-    this.#log = log;
+    super(log);
     this.#lastHeight = options.lastHeight;
     this.#cache = createBoundedCache(options.limits);
-  }
-
-  get end(): LogPosition {
-    return this.#log.end;
-  }
-
-  /** On disk. */
-  get bytes(): number {
-    return this.#log.bytes;
-  }
-
-  get start(): LogStart {
-    return this.#log.start;
-  }
-
-  startAt(segment: number): LogStart {
-    return this.#log.startAt(segment);
-  }
-
-  /** What comes next begins the log anew, once the journal says so. */
-  beginAnew(): LogStart {
-    this.#log.rotate();
-    return this.#log.startAt(this.#log.end.segment);
-  }
-
-  removeBefore(start: LogStart): Generator<void> {
-    return this.#log.removeBefore(start);
   }
 
   /** Height of the last entry; 0 when there is none. */
@@ -64,7 +37,7 @@ export class OperationLog {
   append(entries: readonly OperationEntry[]): StoredOperation[] {
     if (entries.length === 0) return [];
     const payloads = entries.map(encodeOperation);
-    const locations = this.#log.append(payloads.map((payload) => [payload]));
+    const locations = this.log.append(payloads.map((payload) => [payload]));
     this.#lastHeight = entries.at(-1)?.height ?? this.#lastHeight;
     return entries.map((entry, index) => {
       const location = locations[index] as FrameLocation;
@@ -80,14 +53,10 @@ export class OperationLog {
     if (!operationsEqual(logged, entry)) throw divergedError(entry, logged);
   }
 
-  sync(): void {
-    this.#log.sync();
-  }
-
   read(height: Height, location: FrameLocation): OperationEntry {
     const cached = this.#cached(height, location);
     if (cached !== undefined) return cached;
-    const payload = this.#log.read(location);
+    const payload = this.log.read(location);
     const entry = decodeOperation(payload);
     if (entry === undefined || entry.height !== height)
       throw corruptError(`The operation log holds no entry for height ${height} in its place.`);
@@ -103,19 +72,15 @@ export class OperationLog {
   /** The transaction at this place of a height (receipt_places.ts); undefined when there is none. */
   receiptHash(height: Height, place: { readonly location: FrameLocation; readonly index: number }): TransactionHash | undefined {
     const cached = this.#cached(height, place.location);
-    return cached === undefined ? receiptHashAt(this.#log.read(place.location), place.index) : receiptAt(cached, place.index)?.hash;
+    return cached === undefined ? receiptHashAt(this.log.read(place.location), place.index) : receiptAt(cached, place.index)?.hash;
   }
 
   /** All entries from a place on, in order. */
   *entries(from: LogPosition): Generator<StoredOperation> {
-    for (const { payload, location } of this.#log.frames(from)) {
+    for (const { payload, location } of this.log.frames(from)) {
       const entry = decodeOperation(payload);
       if (entry === undefined) throw corruptError("The operation log holds an entry that passes its checksum and cannot be decoded.");
       yield { entry, location };
     }
-  }
-
-  close(): void {
-    this.#log.close();
   }
 }

@@ -1,0 +1,46 @@
+/** What the block log and the operation log have in common: both are segmented logs whose oldest segments pruning removes. */
+
+import type { LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
+
+export abstract class PrunableLog {
+  protected readonly log: SegmentedLog;
+
+  constructor(log: SegmentedLog) {
+    this.log = log;
+  }
+
+  get end(): LogPosition {
+    return this.log.end;
+  }
+
+  /** On disk. */
+  get bytes(): number {
+    return this.log.bytes;
+  }
+
+  get start(): LogStart {
+    return this.log.start;
+  }
+
+  startAt(segment: number): LogStart {
+    return this.log.startAt(segment);
+  }
+
+  /** What comes next begins the log anew, once the journal says so. */
+  beginAnew(): LogStart {
+    this.log.rotate();
+    return this.log.startAt(this.log.end.segment);
+  }
+
+  removeBefore(start: LogStart): Generator<void> {
+    return this.log.removeBefore(start);
+  }
+
+  sync(): void {
+    this.log.sync();
+  }
+
+  close(): void {
+    this.log.close();
+  }
+}
