@@ -55,17 +55,10 @@ export interface SelectRequest {
   readonly isExcluded: (hash: TransactionHash, transaction: ParsedTransaction) => boolean;
 }
 
-export interface OpenPool {
-  /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
-  refusalOf(transaction: ParsedTransaction): Refusal | undefined;
-  /** `batch` is the batch in which another validator sent the transaction (D8). */
-  add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult;
+/** What the pools of open and of sealed transactions both offer. */
+export interface Pool {
   get(hash: TransactionHash): ParsedTransaction | undefined;
   has(hash: TransactionHash): boolean;
-  /** All pending transactions. */
-  transactions(): Iterable<ParsedTransaction>;
-  /** M4: oldest first, within both bounds. Nothing is removed. */
-  select(request: SelectRequest): ParsedTransaction[];
   /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
   rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   /** Removes what was ordered or dropped; unknown hashes are ignored. */
@@ -80,6 +73,17 @@ export interface OpenPool {
   noncesOf(sender: string): readonly number[];
   readonly count: number;
   readonly bytes: number;
+}
+
+export interface OpenPool extends Pool {
+  /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
+  refusalOf(transaction: ParsedTransaction): Refusal | undefined;
+  /** `batch` is the batch in which another validator sent the transaction (D8). */
+  add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult;
+  /** All pending transactions. */
+  transactions(): Iterable<ParsedTransaction>;
+  /** M4: oldest first, within both bounds. Nothing is removed. */
+  select(request: SelectRequest): ParsedTransaction[];
 }
 
 /** Selection skips this many transactions that do not fit the remaining bytes before it considers the block full. */

@@ -19,6 +19,7 @@ import {
   type DroppedTransaction,
   type OpenPool,
   type OpenPoolLimits,
+  type Pool,
   type PoolFees,
 } from "./open_pool.ts";
 import { expiryOutOfRange, SEALED_REFUSALS } from "./refusals.ts";
@@ -40,31 +41,16 @@ export interface ListRequest {
   readonly isExcluded: (id: TransactionHash) => boolean;
 }
 
-export interface SealedPool {
+export interface SealedPool extends Pool {
   /** Would `add` refuse it? Cheap checks first; ask before signature and seal are checked. */
   refusalOf(transaction: ParsedTransaction, admission: SealedAdmission): Refusal | undefined;
   add(transaction: ParsedTransaction, admission: SealedAdmission): AddResult;
-  get(id: TransactionHash): ParsedTransaction | undefined;
-  has(id: TransactionHash): boolean;
   /** Do we hold the entry's transaction, and does the entry describe it correctly? */
   describes(entry: ListEntry): boolean;
   /** The entries of our inclusion list (S3). Removes nothing. The cost is linear in what it returns and skips. */
   listFor(request: ListRequest): readonly ListEntry[];
-  /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
-  rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
-  remove(ids: readonly TransactionHash[]): void;
-  /** M3: removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered. */
-  expire(height: Height): readonly ParsedTransaction[];
   /** S1: removes and returns what is sealed to a key that is no longer live. Walks the pool. */
   dropKey(keyId: KeyId): readonly ParsedTransaction[];
-  /** Removes transactions that their senders can no longer pay for, latest first (M6). Call it with the senders of an executed block. */
-  recheck(senders: Iterable<string>, checkPayable: CheckPayable): readonly DroppedTransaction[];
-  /** The total promised for a sender's pending transactions (M6). */
-  promisedBy(sender: string): bigint;
-  /** The nonces of a sender's pending transactions, in order of arrival. */
-  noncesOf(sender: string): readonly number[];
-  readonly count: number;
-  readonly bytes: number;
   /** Total number of transactions accepted. It grows whenever a list would name something new. */
   readonly firstSeenCount: number;
 }
