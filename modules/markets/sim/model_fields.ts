@@ -1,8 +1,9 @@
 /** Reads the fields of a market operation from its 64 bytes by the table in the rules, and detects set bytes that its kind does not use.
  *  Shares no code with `state/`. */
 
-import { fromHex, toHex } from "../../../types/bytes.ts";
-import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
+import { slotBytes } from "../../../simulator/modules/model_runs.ts";
+import { toHex } from "../../../types/bytes.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 
 /** A field's offset and length in bytes. */
 export type ModelField = readonly [at: number, length: number];
@@ -55,7 +56,7 @@ export function readFields(operation: Operation): ModelFields | undefined {
   const known = KINDS[operation.kind - FIRST_KIND];
   if (known === undefined) return undefined;
   const [name, fields] = known as readonly [ModelOperationName, Readonly<Partial<Record<ModelFieldName, ModelField>>>];
-  const bytes = bytesOf(operation);
+  const bytes = slotBytes(operation);
   const slice = (field: ModelFieldName): Uint8Array => {
     const [at, length] = fields[field] ?? [0, 0];
     return bytes.subarray(at, at + length);
@@ -68,17 +69,4 @@ export function readFields(operation: Operation): ModelFields | undefined {
     id: (field) => toHex(slice(field)),
     usesReserved: unused.some((byte) => byte !== 0),
   };
-}
-
-function bytesOf({ kind, flags, index, asset, account, amount, reference }: Operation): Uint8Array {
-  const bytes = new Uint8Array(OPERATION_BYTES);
-  const view = new DataView(bytes.buffer);
-  bytes.set([kind, flags]);
-  view.setUint16(2, index, true);
-  view.setUint32(4, asset, true);
-  bytes.set(fromHex(account), 8);
-  view.setBigUint64(40, BigInt.asUintN(64, amount), true);
-  view.setBigUint64(48, amount >> 64n, true);
-  view.setBigUint64(56, BigInt(reference), true);
-  return bytes;
 }
