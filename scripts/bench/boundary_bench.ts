@@ -42,9 +42,9 @@ function answered<Value>(answer: Answer<Value>): Value {
   return answer.value;
 }
 
-async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
+async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + DEADLINE_MS;
-  while (!(await verifyHeldSignatures())) {
+  while (!(await isTrue())) {
     if (performance.now() > endMs) throw new Error(`waited in vain for ${what}`);
     await sleep(200);
   }

@@ -127,8 +127,8 @@ async function benchNewcomer({ urls, newConfigFile }: LoadedCluster) {
   }
 }
 
-async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; !(await verifyHeldSignatures()); await sleep(200)) {
+async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await sleep(200)) {
     if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
   }
 }

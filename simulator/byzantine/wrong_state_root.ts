@@ -64,8 +64,8 @@ function later(proposal: UnsignedProposal, byMs: number): UnsignedProposal {
 /** Claims to have executed up to its own parent; where that is true, the root is wrong instead. */
 function claimMore(proposal: UnsignedProposal, stream: Stream): UnsignedProposal {
   const executedHeight = Height.previous(proposal.header.height);
-  const verifyHeldSignatures = executedHeight === proposal.header.executedHeight;
-  return withHeader(proposal, verifyHeldSignatures ? { executedRoot: inventHash<StateRoot>(stream) } : { executedHeight });
+  const isTrue = executedHeight === proposal.header.executedHeight;
+  return withHeader(proposal, isTrue ? { executedRoot: inventHash<StateRoot>(stream) } : { executedHeight });
 }
 
 /** Copies the executed height and root of the nearest ancestor that claims less than the parent, or claims height 0 if none is known. */

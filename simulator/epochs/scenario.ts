@@ -26,7 +26,7 @@ export interface Stage {
   requestOf(node: number, operation: MemberOperation): Uint8Array;
   onFact(listener: (fact: Fact) => void): void;
   /** Registers a condition that must hold at the end; `what` states it in a sentence. */
-  expect(what: string, verifyHeldSignatures: () => boolean): void;
+  expect(what: string, isTrue: () => boolean): void;
   accountOf(node: number): AccountId;
   /** The next nonce of the node's account. */
   nextNonce(node: number): number;

@@ -64,8 +64,8 @@ function watchSigners(stage: Stage): Seen {
 }
 
 /** Asserts a condition now. */
-export function demand({ expect }: Stage, what: string, verifyHeldSignatures: boolean): void {
-  if (!verifyHeldSignatures) expect(what, () => false);
+export function demand({ expect }: Stage, what: string, isTrue: boolean): void {
+  if (!isTrue) expect(what, () => false);
 }
 
 export const nodeOf = ({ cluster }: Stage, node: number): SimulatedValidator => cluster.nodes[node] as SimulatedValidator;

@@ -15,12 +15,12 @@ export function createWatch(): Watch {
   const expected = new Map<string, () => boolean>();
   return {
     onFact: (listener) => void listeners.push(listener),
-    expect: (what, verifyHeldSignatures) => void expected.set(what, verifyHeldSignatures),
+    expect: (what, isTrue) => void expected.set(what, isTrue),
     observe(fact) {
       for (const listener of listeners) listener(fact);
     },
     unmet(atUs) {
-      const unmet = [...expected].find(([, verifyHeldSignatures]) => !verifyHeldSignatures());
+      const unmet = [...expected].find(([, isTrue]) => !isTrue());
       return unmet && { invariant: "validity", kind: "safety", atUs, validators: [], detail: `Not true: ${unmet[0]}` };
     },
   };

@@ -29,8 +29,8 @@ const HEAP_FLAG = "--max-old-space-size=256";
 const RESIDENT_BYTES_MAX = 768 * 2 ** 20;
 const WAIT_MS_MAX = 60_000;
 
-async function until(what: string, verifyHeldSignatures: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MS_MAX; !(await verifyHeldSignatures()); await sleep(50))
+async function until(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + WAIT_MS_MAX; !(await isTrue()); await sleep(50))
     if (performance.now() > endMs) throw new Error(`waited in vain: ${what}`);
 }
 

@@ -43,10 +43,10 @@ async function until<T>(what: string, find: () => Promise<T | undefined> | T | u
 }
 
 const statusAt = async (rpc: string): Promise<Status> => (await (await fetch(`${rpc}/v1/status`)).json()) as Status;
-const statusWhere = (rpc: string, what: string, verifyHeldSignatures: (status: Status) => boolean): Promise<Status> =>
+const statusWhere = (rpc: string, what: string, isTrue: (status: Status) => boolean): Promise<Status> =>
   until(what, async () => {
     const status = await statusAt(rpc);
-    return verifyHeldSignatures(status) ? status : undefined;
+    return isTrue(status) ? status : undefined;
   });
 
 interface Ended {

@@ -38,11 +38,11 @@ t.test("E30: a full node that wants no gossip gets none, validators keep to thei
   t.teardown(() => stopAll([observer, ...nodes]));
   await until("all connected", () => areLinked(nodes) && observer.network.peers.length === 2);
   let count = 0;
-  const untilSpread = (what: string, mark: number, verifyHeldSignatures: () => boolean): Promise<void> =>
+  const untilSpread = (what: string, mark: number, isTrue: () => boolean): Promise<void> =>
     until(what, () => {
       first.network.publishTransactions([Uint8Array.of(mark, ++count, count >> 8)]);
       first.network.broadcast(certificateMessage(mark * VIEWS + count));
-      return verifyHeldSignatures();
+      return isTrue();
     });
   await untilSpread("it listens", 1, () => sendersOf(observer, 1).length > 0 && sendersOf(second, 1).includes("relay"));
   observer.wantsGossip = false;

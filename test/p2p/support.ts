@@ -165,10 +165,10 @@ export async function stopAll(nodes: readonly (TestNode | undefined)[]): Promise
   await Promise.all(nodes.map((node) => node?.network.stop()));
 }
 
-/** Waits until `verifyHeldSignatures`; rejects with `what` after a deadline that only a failure reaches. */
-export async function until(what: string, verifyHeldSignatures: () => boolean, withinMs = 15_000): Promise<void> {
+/** Waits until `isTrue`; rejects with `what` after a deadline that only a failure reaches. */
+export async function until(what: string, isTrue: () => boolean, withinMs = 15_000): Promise<void> {
   const deadline = Date.now() + withinMs;
-  while (!verifyHeldSignatures()) {
+  while (!isTrue()) {
     if (Date.now() > deadline) throw new Error(`waited ${withinMs} ms in vain: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }

@@ -67,8 +67,8 @@ export async function makeKeys(directory: string, name: string): Promise<string>
 
 const DEADLINE_MS = 120_000;
 
-export async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; !(await verifyHeldSignatures()); await setTimeout(100)) {
+export async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await setTimeout(100)) {
     if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
   }
 }

@@ -51,9 +51,9 @@ const ACCEPTED = { status: "accepted" };
 const BUSY = { status: "refused", code: "poolFull", canRetry: true };
 const REFUSED = { status: "refused", code: "badSignature", canRetry: false };
 
-/** Resolves when `verifyHeldSignatures`; the test's own deadline is the limit. */
-async function until(verifyHeldSignatures: () => boolean): Promise<void> {
-  while (!verifyHeldSignatures()) await new Promise((resolve) => setTimeout(resolve, 5));
+/** Resolves when `isTrue`; the test's own deadline is the limit. */
+async function until(isTrue: () => boolean): Promise<void> {
+  while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 t.test("createLoad: validators that accept, each transaction arrives once and at every validator some", async (t) => {

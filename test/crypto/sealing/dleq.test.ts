@@ -117,7 +117,7 @@ t.test("RFC 9497 A.1: keys, blinding, evaluation, proofs, outputs of all modes",
   }
 });
 
-/** A statement over `count` pairs, true if `verifyHeldSignatures`, and its proof. */
+/** A statement over `count` pairs, true if `isTrue`, and its proof. */
 function statementOf<Point, Scalar>(group: Group<Point, Scalar>, count: number) {
   const secret = group.scalarFromHash(counting(64, 5));
   const inputs = Array.from({ length: count }, (_, index) => encoded(group, group.pointFromHash(group.hash(counting(64, index)))));

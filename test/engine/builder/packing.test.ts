@@ -312,15 +312,11 @@ type SmallLimits = Pick<TailLimits, "transactionsMax" | "bytesMax" | "operations
 function isWithin({ tail, tailBytes, gas, groups }: Packed, limits: SmallLimits): boolean {
   const bytes = tail.reduce((sum, each) => sum + each.bytes.length, 0);
   const operations = tail.reduce((sum, each) => sum + each.operationCount, 0);
-  const verifyHeldSignatures = bytes === tailBytes && operations === gas;
+  const isTrue = bytes === tailBytes && operations === gas;
   const message = bundleMessageBytes(groups.map(({ bundle }) => bundle.transactions.map((each) => each.bytes)));
   const isBundleWithin = groups.length <= BUNDLE_GROUPS_MAX && message <= messageBytesOf(SEALED_SIZE_CLASS_MAX);
   return (
-    verifyHeldSignatures &&
-    isBundleWithin &&
-    tail.length <= limits.transactionsMax &&
-    bytes <= limits.bytesMax &&
-    operations <= limits.operationsMax
+    isTrue && isBundleWithin && tail.length <= limits.transactionsMax && bytes <= limits.bytesMax && operations <= limits.operationsMax
   );
 }
 

@@ -182,8 +182,8 @@ t.test(
     const property = fc.property(worlds, (world) => {
       const { lane } = laneOrderOf(world);
       // What is in the lane is described truly or falsely; honest lists name the true description.
-      const verifyHeldSignatures = (each: ListEntry): boolean => world.transactions.some((transaction) => isSameEntry(transaction, each));
-      const isOwed = (each: ListEntry): boolean => verifyHeldSignatures(each) && honestCountOf(world, each) > world.faultMax;
+      const isTrue = (each: ListEntry): boolean => world.transactions.some((transaction) => isSameEntry(transaction, each));
+      const isOwed = (each: ListEntry): boolean => isTrue(each) && honestCountOf(world, each) > world.faultMax;
       return lane.every((each, at) => {
         if (!isOwed(each)) return true;
         const before = lane.slice(0, at);

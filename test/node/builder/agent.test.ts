@@ -71,9 +71,9 @@ function fixture(change: Partial<BuilderAgentOptions> = {}) {
   return { agent, state, asked, sent, finals };
 }
 
-async function until(what: string, verifyHeldSignatures: () => boolean): Promise<void> {
+async function until(what: string, isTrue: () => boolean): Promise<void> {
   const endMs = performance.now() + 10_000;
-  while (!verifyHeldSignatures()) {
+  while (!isTrue()) {
     if (performance.now() > endMs) throw new Error(`waited in vain: ${what}`);
     await pause(5);
   }

@@ -97,7 +97,7 @@ t.test("builder: registers, builds blocks, includes a bundle, shows who was paid
       });
       await until("the sealing key", async () => (await rpc.sealing()).ok && (await jsonAt(`${url}/v1/sealing`)).status === "live");
       const isBuilt = async ({ hash }: PreparedTransaction) => (await jsonAt(`${url}/v1/transactions/${hash}`)).builder === account;
-      await untilUnderLoad(t, { what: "a block of the builder", rpc, verifyHeldSignatures: isBuilt });
+      await untilUnderLoad(t, { what: "a block of the builder", rpc, isTrue: isBuilt });
       await takesBundles(t, { ready, url, rpc, account });
       const status = await jsonAt(`${url}/v1/status`);
       t.match(status, { builders: { links: 1, paid: /^[1-9]\d*$/ } });

@@ -34,9 +34,9 @@ export async function jsonAt(url: string): Promise<Record<string, unknown>> {
   return (await (await fetch(url)).json()) as Record<string, unknown>;
 }
 
-export async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
+export async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + 60_000;
-  while (!(await verifyHeldSignatures())) {
+  while (!(await isTrue())) {
     if (performance.now() > endMs) throw new Error(`waited in vain: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
@@ -45,22 +45,18 @@ export async function until(what: string, verifyHeldSignatures: () => Promise<bo
 /** Of alice, on the one chain of this file. */
 let nextNonce = 0;
 
-/** Transactions keep coming until one of them is executed and `verifyHeldSignatures` of it. A view that begins while there is work waits before it proposes, so that
+/** Transactions keep coming until one of them is executed and `isTrue` of it. A view that begins while there is work waits before it proposes, so that
  *  bids are there in time; one that has waited for work proposes at once, and no builder hears of the work before that. */
 export async function untilUnderLoad(
   t: import("tap").Test,
-  {
-    what,
-    rpc,
-    verifyHeldSignatures,
-  }: { readonly what: string; readonly rpc: Rpc; readonly verifyHeldSignatures: (executed: PreparedTransaction) => Promise<boolean> },
+  { what, rpc, isTrue }: { readonly what: string; readonly rpc: Rpc; readonly isTrue: (executed: PreparedTransaction) => Promise<boolean> },
 ): Promise<void> {
   const following: Promise<void>[] = [];
   let isDone = false;
 
   async function follow(transaction: PreparedTransaction): Promise<void> {
     t.match(await submitAndFollow(rpc, transaction, FOLLOW), { type: "executed", status: { code: 0 } });
-    if (await verifyHeldSignatures(transaction)) isDone = true;
+    if (await isTrue(transaction)) isDone = true;
   }
 
   await until(what, async () => {

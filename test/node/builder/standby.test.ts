@@ -39,7 +39,7 @@ t.test("builder: two processes with one key file, the second is a standby that d
     const builderAt = ({ ready }: Builder) => jsonAt(`${ready.rpc}/v1/builder`) as Promise<{ links: number; bids: number }>;
     const untilBids = async (builder: Builder) => {
       const { bids } = await builderAt(builder);
-      await untilUnderLoad(t, { what: "a bid", rpc, verifyHeldSignatures: async () => (await builderAt(builder)).bids > bids });
+      await untilUnderLoad(t, { what: "a bid", rpc, isTrue: async () => (await builderAt(builder)).bids > bids });
     };
 
     const first = await startBuilder(t, "first.json");

@@ -275,8 +275,8 @@ t.test(
       // A timer that comes late on a busy machine must not use up the time of the next peer.
       nowMs: () => 0,
     });
-    const until = async (verifyHeldSignatures: () => boolean): Promise<void> => {
-      for (const endMs = performance.now() + 5_000; !verifyHeldSignatures() && performance.now() < endMs; )
+    const until = async (isTrue: () => boolean): Promise<void> => {
+      for (const endMs = performance.now() + 5_000; !isTrue() && performance.now() < endMs; )
         await new Promise((resolve) => setTimeout(resolve, 5));
     };
     const candidates = ["a", "b", "c", "d"].map(peerKey);
