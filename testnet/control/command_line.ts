@@ -173,7 +173,10 @@ async function up(words: readonly string[], values: Values, output: Output, modu
   if (update.type === "failed") throw new CommandFailure(update.code, update.message);
   const { status } = update;
   output.say(describeStatus(status));
-  const name = plan.name === DEFAULT_NAME ? "" : ` --name ${plan.name}`;
+  const address = status.validators.find(({ rpc }) => rpc)?.rpc;
+  if (address) output.say(`\nA node to ask: ${address}`);
+  if (application === "ledger") output.say(`Funded accounts and their seeds: ${join(place.network, "accounts.json")}`);
+  const name = plan.name === DEFAULT_NAME && findNames().length === 1 ? "" : ` --name ${plan.name}`;
   output.say(`\nIt goes on until: npm run testnet -- down${name}\nOther commands: npm run testnet -- up --help`);
   output.event({ type: "up", directory: place.network, dashboard, ...status });
 }
