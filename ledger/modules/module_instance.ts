@@ -59,7 +59,9 @@ export function instantiate(
 
   function callableOf(owner: object | undefined, name: string, access: Access, workMax: number): Callable<unknown, unknown> {
     const run = (owner as Readonly<Record<string, unknown>> | undefined)?.[name];
-    if (typeof run !== "function") throw new TypeError(`${api.name} has no handler for ${name}`);
+    if (typeof run !== "function") {
+      throw new TypeError(`${api.name} has no handler for ${name}; \`implement\` returns handlers under "operations" and "queries"`);
+    }
     return { module: api.name, name, access, workMax, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
   }
   const hookOf = (name: Exclude<keyof WorkBounds, "operation" | "query">, access: Access): Callable<unknown, unknown> | undefined =>

@@ -6,7 +6,16 @@ import { createClient } from "../../client/index.ts";
 import { createRouteCaller } from "../../client/route_caller.ts";
 import { readAccount } from "../../node/cli/account.ts";
 import type { Ending } from "../../node/cli/commands.ts";
-import { answered, baseUrlOf, checkpointOf, type NodeChoice, nameOf, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
+import {
+  answered,
+  baseUrlOf,
+  checkpointOf,
+  describeFailure,
+  type NodeChoice,
+  nameOf,
+  nodeOption,
+  REQUEST_DEADLINE_MS,
+} from "../../node/cli/node_option.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { asksForHelp, printResult } from "../../node/command/options.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
@@ -56,6 +65,10 @@ export async function fetchModules(options: NodeChoice & { readonly chain?: stri
   const answer = await call(modulesRoute, {});
   if (!answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound")
     throw usageFailure(`${nameOf(options.node)} knows no modules: it runs an older release, or a chain whose application is no ledger`);
+  if (!answer.ok && answer.failure.type !== "refused") {
+    const advice = "is a node running there, and is --node or SEALSTONE_NODE right?";
+    throw new CommandFailure("environment", `${describeFailure(answer.failure, options.node)}; ${advice}`);
+  }
   const list = answered(answer, options);
   if (options.chain !== undefined && options.chain.toLowerCase() !== list.chainId)
     throw usageFailure(`${nameOf(options.node)} runs chain ${list.chainId}, not ${options.chain}`);
