@@ -14,22 +14,22 @@ export type Verdict = JsonObject | string;
 /** Only retired validators have certified the transaction. This is the one reason that an honest node cannot avoid. */
 export const TOO_OLD = "tooOld";
 
-export interface Judge {
+export interface ProofContext {
   readonly light: NodeLightClient;
   readonly chainId: ChainId;
 }
 
-export async function proveAnswer(url: URL, json: JsonObject, judge: Judge): Promise<Verdict> {
+export async function proveAnswer(url: URL, json: JsonObject, context: ProofContext): Promise<Verdict> {
   const [, , kind, name = ""] = url.pathname.split("/");
-  const { chainId } = judge;
+  const { chainId } = context;
   if (kind === "genesis") return genesisAnswerOf(json)?.chainId === chainId ? { chainId } : "otherChain";
-  if (kind === "status") return proveStatus(json, judge);
-  if (kind === "sealing") return proveSealing(json, judge);
-  if (kind === "transactions") return proveTransaction(name as TransactionHash, json, judge);
-  return proveAccount({ account: name as AccountId, asset: Number(url.searchParams.get("asset") ?? "0") }, json, judge);
+  if (kind === "status") return proveStatus(json, context);
+  if (kind === "sealing") return proveSealing(json, context);
+  if (kind === "transactions") return proveTransaction(name as TransactionHash, json, context);
+  return proveAccount({ account: name as AccountId, asset: Number(url.searchParams.get("asset") ?? "0") }, json, context);
 }
 
-async function proveStatus(json: JsonObject, { light, chainId }: Judge): Promise<Verdict> {
+async function proveStatus(json: JsonObject, { light, chainId }: ProofContext): Promise<Verdict> {
   const reported = nodeStatusOf(json);
   if (reported?.chainId !== chainId) return reported === undefined ? "malformed" : "otherChain";
   const head = await light.head();
@@ -37,17 +37,17 @@ async function proveStatus(json: JsonObject, { light, chainId }: Judge): Promise
   return reported.finalHeight > head.value ? "otherAnswer" : { height: head.value, timeMs: head.header.timeMs };
 }
 
-async function proveAccount(query: { readonly account: AccountId; readonly asset: number }, json: JsonObject, judge: Judge) {
+async function proveAccount(query: { readonly account: AccountId; readonly asset: number }, json: JsonObject, context: ProofContext) {
   const reported = accountStatusOf(json);
   if (reported === undefined) return "malformed";
   if (reported.account !== query.account || reported.asset !== query.asset) return "otherAnswer";
-  const verdict = await judge.light.verifyBalance(reported);
+  const verdict = await context.light.verifyBalance(reported);
   if (!verdict.ok) return verdict.reason;
   const { executedHeight: height, timeMs } = verdict.header;
   return { available: verdict.value?.toString() ?? null, height, timeMs };
 }
 
-async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict> {
+async function proveSealing(json: JsonObject, { light }: ProofContext): Promise<Verdict> {
   const answer = sealingOf(json);
   if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
   // CL1: done on every chain, since a chain may get members that its genesis does not announce. A node that hides a new key cannot show
@@ -58,7 +58,7 @@ async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict
 }
 
 /** No header commits to a transaction that is not final or that ran in a bundle. Only some chains commit to results, a few blocks later. */
-async function proveTransaction(hash: TransactionHash, json: JsonObject, { light }: Judge): Promise<Verdict> {
+async function proveTransaction(hash: TransactionHash, json: JsonObject, { light }: ProofContext): Promise<Verdict> {
   const reported = transactionStatusOf(json);
   if (reported?.type !== "executed") return reported === undefined ? "malformed" : {};
   const place = reported.lane === "bundle" ? undefined : await light.place(hash);

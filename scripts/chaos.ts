@@ -1,4 +1,4 @@
-/** Command line of drills on real and simulated clusters: `npm run chaos`, see testnet/CHAOS.md. */
+/** The command line of chaos scenarios on real and simulated clusters: `npm run chaos`, see testnet/CHAOS.md. */
 
 import process from "node:process";
 import { MODULES } from "../modules/index.ts";
@@ -20,13 +20,14 @@ async function main(args: readonly string[]): Promise<number> {
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;
   const end = (): void => {
-    // A long run is worth a verdict whenever it ends. npm passes a Ctrl-C on that the terminal has sent to all: only a later one means "now".
+    // The first Ctrl-C ends a soak run with a verdict. npm forwards the signal that the terminal already sent to the whole group, so
+    // only a later one aborts at once.
     if (parsed.options.soak === undefined || performance.now() > healedAtMs + SECOND_INTERRUPT_AFTER_MS) return ending.abort();
     healedAtMs = Math.min(healedAtMs, performance.now());
     healing.abort();
   };
   for (const signal of END_SIGNALS) process.on(signal, end);
-  // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
+  // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {
     return await runChaos({ ...parsed.options, ...choice }, { signal: ending.signal, healNow: healing.signal });

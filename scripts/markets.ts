@@ -10,7 +10,7 @@ import { runCommand } from "../node/command/run.ts";
 import { loadModules } from "../simulator/module_sim.ts";
 
 const OPERATIONS = 1_000_000;
-/** A ledger that lives long has seen all; a new one brings other markets. */
+/** A long-lived ledger reaches no new states, so each seed starts a new one with other markets. */
 const OPERATIONS_OF_SEED = 50_000;
 
 const OPTIONS = {

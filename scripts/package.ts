@@ -30,7 +30,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const options = readOptions(args, OPTIONS);
   if (options["for-install"] === true && isOwnCheckout()) {
-    // Without the development packages there is nothing to build it with; whoever opens the dashboard is told so.
+    // The dashboard cannot be built without the development packages. Users who open it then get a message.
     await loadPage().catch(() => undefined);
     await providePrebuild();
     return EXIT_CODES.ok;

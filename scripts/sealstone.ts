@@ -11,7 +11,7 @@ const large = LARGE_COMMANDS.find((command) => command.name === name);
 if (large === undefined)
   await runCommand({ name: "sealstone", run: async (args) => (await import("./sealstone/program.ts")).runProgram(args) });
 else {
-  // Those without the option print nothing but JSON.
+  // Commands without this option always print JSON.
   const isNeedless = rest.includes("--json") && !("json" in (await large.options()));
   const words = isNeedless ? rest.filter((word) => word !== "--json") : rest;
   process.argv.splice(2, process.argv.length - 2, ...large.before, ...words);

@@ -138,7 +138,7 @@ function commitOf(): string | undefined {
   try {
     return execFileSync("git", ["rev-parse", "--short=12", "HEAD"], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
   } catch {
-    // Not a clone: the seed alone has to do.
+    // Outside a git clone there is no commit to name.
     return undefined;
   }
 }
@@ -158,7 +158,7 @@ function finish(end: {
   const { passed, failed, simulatedSeconds, wallSeconds, eventsPerSecond, traceHash } = summary;
   const pace = `${simulatedSeconds} s simulated in ${wallSeconds} s, ${eventsPerSecond} events/s`;
   say(`${passed} passed, ${failed.length} failed; ${pace}, trace ${traceHash}`);
-  // The author of an application is not helped by a list of what the consensus did not meet.
+  // A list of the consensus cases that were not reached does not help an application's author.
   if (summary.seeds > 1 && options.applicationFile === undefined) say(describeUnreached(sweep.coverage).trimEnd());
   for (const line of results) say(line);
   const shown = sweep.failures[0]?.case ?? last;
@@ -167,7 +167,7 @@ function finish(end: {
   if (options.json) process.stdout.write(`${JSON.stringify(summary)}\n`);
 }
 
-/** The run once more, this time with everything written down: it is the same run. */
+/** Repeats the run with full recording. It is deterministic, so it is the same run. */
 function writeReport(options: SimulateOptions, file: string, shown: SweepCase): void {
   const facts: Fact[] = [];
   const result = runScenario(shown.scenario, { ...options, observers: [(fact) => facts.push(fact)] });

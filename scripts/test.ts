@@ -40,7 +40,7 @@ const USAGE = helpOf(OPTIONS, {
 });
 
 interface Options {
-  /** Undefined: what `only` and `filters` name, of both gates. */
+  /** Undefined runs what `only` and `filters` select from both gates. */
   readonly gate: Gate | undefined;
   readonly only: readonly Part[];
   readonly filters: readonly string[];
@@ -101,7 +101,7 @@ async function runGate(options: Options): Promise<number> {
   return totals.failed > 0 || ran === 0 ? 1 : 0;
 }
 
-/** With npm both runtimes are installed, so a missing one is a failure. With Deno alone there is no Node: said, not failed. */
+/** npm installs both runtimes, so a missing one is a failure. With Deno alone, the missing Node is only reported. */
 function requireRuntime(name: RuntimeName, deno: Runtime | undefined): Runtime | undefined {
   const runtime = name === "deno" ? deno : findRuntime("node");
   if (runtime !== undefined) {
@@ -165,7 +165,7 @@ function summaryOf(results: readonly FileResult[], checks: number): string {
   return `${checks} checks, ${casesOn("node")} test cases on Node, ${casesOn("deno")} on Deno, ${seconds(performance.now()).trim()}`;
 }
 
-/** Undefined: help is wanted. */
+/** Returns undefined for `--help`. */
 function readTestOptions(args: readonly string[]): Options | undefined {
   const { values, words } = readOptionsAndWords(args, OPTIONS);
   if (values.help === true) return undefined;

@@ -1,5 +1,5 @@
-/** `npm run testnet`: a local cluster, see testnet/README.md. After a change of the sources it makes the prebuild anew, which takes less time than four
- *  validators lose without one. */
+/** `npm run testnet`: a local cluster, see testnet/README.md. After a change of the sources it rebuilds the prebuild, which is faster
+ *  than starting four validators without one. */
 
 import { prebuildDirectory, runProgram } from "../node/command/prebuild.ts";
 import { providePrebuild } from "./package/prebuild.ts";

@@ -12,7 +12,7 @@ import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import type { ProcessAct } from "./control/commands.ts";
-import { claimDirectory, placeOf } from "./control/directories.ts";
+import { claimDirectory, testnetDirectoryOf } from "./control/directories.ts";
 import { keepTestnet } from "./control/keeper.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { readAccounts } from "./kept_network.ts";
@@ -79,7 +79,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
   }
   const applicationFile = applicationFileOf(options.application);
   const name = `embedded-${process.pid}-${++started}`;
-  const place = placeOf(name);
+  const place = testnetDirectoryOf(name);
   claimDirectory(place);
   let ending: Promise<void> | undefined;
   const stop = (): Promise<void> => {

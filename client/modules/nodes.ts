@@ -69,7 +69,7 @@ export function createNodes(options: NodesOptions): Nodes {
           failures.push(result);
         }
         const passing = failures.find(({ reason }) => PASSING.includes(reason));
-        if (passing === undefined || performance.now() >= endMs) return passing ?? mostTelling(failures);
+        if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures);
         // The next round begins with a node that answered.
         prefer(inOrder()[failures.indexOf(passing)] as Node);
         await new Promise((resolve) => setTimeout(resolve, pauseMs));
@@ -80,7 +80,7 @@ export function createNodes(options: NodesOptions): Nodes {
 }
 
 /** What a node of the right chain said is worth more than that another one is down. */
-function mostTelling(failures: readonly Failure[]): Failure {
+function mostInformative(failures: readonly Failure[]): Failure {
   const rankOf = (each: Failure): number => {
     if (each.reason === "unanswered") return each.failure.type === "refused" ? 2 : 0;
     return each.reason === "otherChain" ? 1 : 3;

@@ -1,5 +1,6 @@
-/** Median finality of four validators while they write snapshots, while they serve one, and while they do neither (E28, E29). These come in turns, so
- *  that a slow minute of the machine meets all of them. Finality is what the validators time themselves, from a transaction's arrival to its CC. */
+/** The median finality of four validators while they write snapshots, serve one, or do neither (E28, E29). The phases alternate, so that
+ *  a slow minute of the machine affects all of them. The validators measure finality themselves, from a transaction's arrival to its
+ *  commit certificate. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../client/index.ts";
@@ -13,11 +14,11 @@ import { type NodeEvent, type WatchedNode, watchNode } from "./watched_node.ts";
 
 export interface LoadedCluster {
   readonly urls: readonly string[];
-  /** Of a full node with an empty store. */
+  /** Writes the configuration of a full node with an empty store. */
   newConfigFile(): Promise<string>;
-  /** Of a validator. */
+  /** The configuration of a validator. */
   readonly serverConfigFile: string;
-  /** Hears what the validators tell from now on. */
+  /** Subscribes to the validators' events. */
   listen(listener: (event: NodeEvent) => void): void;
 }
 
@@ -33,14 +34,14 @@ const TRANSFERS_PER_SECOND = 200;
 const TICK_MS = 20;
 const DEADLINE_MS = 30_000;
 const REST_MS = 4_000;
-/** Nobody begins to load closer to the next snapshot: the two would meet, and neither be counted. */
+/** No state sync starts within this many heights of the next snapshot, since overlapping phases are not counted. */
 const VISIT_HEIGHTS = 800;
 
 export async function statusOf(url: string): Promise<Status> {
   return (await (await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(DEADLINE_MS) })).json()) as Status;
 }
 
-/** To one validator after the other, without waiting for answers. Returns how many were accepted a second. */
+/** Sends to the validators in rotation, without waiting for responses. Returns the accepted transfers per second. */
 export async function sendTransfers(urls: readonly string[], size: ChainSize, signal: AbortSignal): Promise<number> {
   const rpcs = urls.map((baseUrl) => createRpc({ baseUrl, deadlineMs: DEADLINE_MS }));
   const [first, startMs] = [transactionCountAt(size, endOf(size)), performance.now()];
@@ -59,8 +60,9 @@ export async function sendTransfers(urls: readonly string[], size: ChainSize, si
   return (await Promise.all(answers)).reduce((sum, count) => sum + count, 0) / seconds;
 }
 
-/** followed: the reader of `page_reader.ts` is connected and gets what any full node gets. read: it asks for pages too. served: a whole newcomer loads, on
- *  the validators' cores and disk. mixed: two things at once, or a process begins or ends; it is not counted. */
+/** followed: the reader of `page_reader.ts` is connected and receives what any full node does. read: it also requests pages. served: a
+ *  real node does a state sync, on the validators' cores and disk. mixed: two phases overlap, or a process starts or ends; this is not
+ *  counted. */
 type Phase = "alone" | "made" | "followed" | "read" | "served" | "mixed";
 
 interface Sums {
@@ -135,7 +137,7 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
   };
 }
 
-/** `ownCores`: what those who loaded took themselves meanwhile. */
+/** `ownCores` is the CPU use of the syncing nodes themselves. */
 function createLoads(cluster: LoadedCluster, note: (phase: "read" | "served" | "mixed") => void) {
   const sum = { mb: 0, ms: 0, processorMs: 0 };
   return {
@@ -157,7 +159,7 @@ function added(left: readonly number[], right: readonly number[], factor: number
   return left.map((count, bucket) => count + factor * (right[bucket] ?? 0));
 }
 
-/** `cores`: what the validators took together. */
+/** `cores` is the CPU use of all validators together. */
 function figuresOf({ ms, processorMs, counts }: Sums = { ms: 0, processorMs: 0, counts: [] }) {
   return {
     seconds: ms / 1_000,

@@ -1,6 +1,5 @@
-/** What a bid costs whom it is offered to, beside the one signature and the one proof that nobody can spare: from the frame off the wire to its place in the
- *  auction, with everything that is checked on the way. And what it costs its maker to seal and sign it.
- *  Run: node scripts/bench/bid_bench.ts */
+/** The cost of a bid for its receiver, from the wire frame into the auction with all checks, compared with the unavoidable signature and
+ *  proof. Also the builder's cost to seal and sign it. Run: node scripts/bench/bid_bench.ts */
 
 import process from "node:process";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -25,7 +24,7 @@ import { decodeMessage, encodeMessage } from "../../types/message.ts";
 import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
 import { medianUs } from "./harness.ts";
 
-/** Microseconds of one core for one bid; `ratio` is `check` by `proofs`. */
+/** Microseconds of one core per bid. `ratio` is `check` divided by `proofs`. */
 export interface BidFigures {
   /** Decode, signing bytes, signature, tail root, proof, auction. */
   readonly checkUs: number;

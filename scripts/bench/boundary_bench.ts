@@ -1,6 +1,6 @@
-/** What a change of validators costs a chain with sealed transactions (E3), on real processes and with the commands of operators: a fifth validator joins, the
- *  first leaves, the second names its store. All the while transfers come in, every fourth sealed to the key of the first epoch and sent once, and a builder bids.
- *  Run: node scripts/bench/boundary_bench.ts [transactions per second] */
+/** The cost of a validator set change on a chain with sealed transactions (E3), on real processes and with the operators' commands: a
+ *  fifth validator joins, the first leaves, and the second rotates its store. Throughout, a builder bids and transfers arrive, every
+ *  fourth sealed to the first epoch's key and sent only once. Run: node scripts/bench/boundary_bench.ts [transactions per second] */
 
 import { execFile } from "node:child_process";
 import fs from "node:fs";
@@ -81,7 +81,7 @@ async function writeFiles(directory: string): Promise<NetworkFiles> {
   return { ...files, genesis };
 }
 
-/** Returns the sealed transactions that the node took. */
+/** Returns the sealed transactions that the node accepted. */
 async function sendLoad(rpc: Rpc, { genesis, accounts }: NetworkFiles, perSecond: number, signal: AbortSignal): Promise<TransactionHash[]> {
   const sealing = answered(await rpc.sealing());
   assert(sealing.type === "live", "the key was waited for");
@@ -123,7 +123,7 @@ async function changeSets(directory: string, rpc: Rpc, address: string): Promise
   await sleep(2_000);
 }
 
-/** By the times in the headers, from the last one that names the key to the next. */
+/** Measures each boundary by header times, from the last header that names the key to the next that does. */
 async function boundariesOf(rpc: Rpc) {
   const headers: BlockHeader[] = [];
   const { finalHeight } = answered(await rpc.status());
@@ -175,7 +175,7 @@ async function benchBoundary(directory: string, perSecond: number) {
     const load = new AbortController();
     const changed = changeSets(directory, rpc, newcomer.addresses[0] as string).finally(() => load.abort());
     const [taken] = await Promise.all([sendLoad(rpc, files, perSecond, load.signal), changed]);
-    // It checks the key by way of all three boundaries.
+    // The command verifies the key across all three boundaries.
     const payment = ["pay", "--sealed", "--to", files.issuer.account, "--amount", "1", "--node", newcomer.rpc];
     await sealstone(payment, { SEALSTONE_SEED: toHex((files.accounts[0] as FundedAccount).seed) });
     let executed = 0;

@@ -25,7 +25,7 @@ import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import { type Ballot, certificateCodec } from "../../types/votes/vote.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 
-/** What the page gets, and measures. */
+/** The input that the page measures with. */
 interface Task {
   readonly chainId: string;
   readonly publicKeys: readonly string[];
@@ -93,7 +93,7 @@ export async function benchBrowser(): Promise<object> {
 
 async function bundle(contents: string): Promise<{ readonly text: string; readonly bytes: Uint8Array }> {
   const stdin = { contents, resolveDir: PROJECT_ROOT, sourcefile: join(PROJECT_ROOT, "page.ts"), loader: "ts" } as const;
-  // The package asks for these only where there is no browser.
+  // The package imports these only outside a browser.
   const external = ["fs", "path", "crypto", "node:*"];
   const built = await build({ stdin, bundle: true, format: "esm", minify: true, write: false, external, logLevel: "silent" });
   const [file] = built.outputFiles;

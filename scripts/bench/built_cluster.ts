@@ -1,5 +1,6 @@
-/** What builders change for a cluster, within one report: finality with their blocks against self-built ones at equal load, with and without the two
- *  more full nodes that they are on the same cores (`--no-bids`: they follow and bid in vain), the share of blocks that they win, how long bids wait, and views lost when all of them are killed. Validators, builders and clients share this machine's cores. */
+/** The effect of builders on a cluster: finality with their blocks against self-built ones at equal load, the share of blocks that they
+ *  win, how long bids wait, and the views lost when all are killed. Builders are two more full nodes on the same cores, so a run with
+ *  `--no-bids`, in which their bids are ignored, separates that cost. Validators, builders and clients share this machine's cores. */
 
 import { type ClusterBench, runTestnet } from "./cluster.ts";
 import { type Figure, figure, quotient } from "./report.ts";

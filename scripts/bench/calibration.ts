@@ -1,5 +1,5 @@
-/** What this machine can do, measured in the run that uses it: every benchmark is reported as a ratio to one of these, and a
- *  ratio survives a move to another machine. Medians, so that a busy moment does not count. */
+/** Measures this machine's primitives in the same run. Every benchmark is reported as a ratio to one of them, which carries over to other
+ *  machines. They are medians, so that a busy moment does not count. */
 
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";

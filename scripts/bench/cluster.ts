@@ -39,7 +39,7 @@ export interface TestnetSummary {
 export interface ClusterBench {
   readonly name: string;
   readonly about: string;
-  /** `seconds`: of each run of the testnet. `say` gets its text for people. */
+  /** `seconds` is the duration of each testnet run. `say` receives its text output. */
   readonly run: (seconds: number, say: (line: string) => void) => Promise<Figure[]>;
 }
 
@@ -180,7 +180,7 @@ export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about
   run: async (seconds, say) => read(await runTestnet(args, Math.max(seconds, secondsMin), say)),
 }));
 
-/** Rejects when the testnet printed no summary or was not ok. `say` gets its text for people. `duration` in seconds. */
+/** Rejects if the testnet printed no summary or failed. `say` receives its text output. `duration` is in seconds. */
 export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
   // The chain is one as `sealstone genesis` makes it.
   const receipts = benchArgs.includes("--markets") ? [] : ["--no-receipts"];

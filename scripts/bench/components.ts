@@ -7,7 +7,7 @@ import type { Figure } from "./report.ts";
 export interface ComponentBench {
   readonly name: string;
   readonly about: string;
-  /** What its times are compared with. */
+  /** The calibration figure that its times are compared with. */
   readonly relativeTo: CalibrationName;
   /** Loads the part only when it is wanted. */
   readonly run: () => Promise<unknown>;

@@ -1,5 +1,6 @@
-/** The dashboard: its size, how soon it answers, how evenly it moves, what it costs a browser, and what eight open pages do to finality. That is measured twice: with
- *  their requests alone, as from eight browsers on other machines, and with one Chromium that shows all eight on the validators' cores. */
+/** Measures the dashboard: its size, its time to the first verdict, its smoothness, its cost in a browser, and the effect of eight open
+ *  pages on finality. That effect is measured twice: with their requests alone, as from other machines, and with one Chromium that shows
+ *  all eight on the validators' cores. */
 
 import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,11 +12,11 @@ import { finalityOf, medianMs } from "./rpc_bench.ts";
 
 const PAGES = 8;
 const LOAD = 200;
-/** One validator makes a block of each, which four on a small machine do not. */
+/** A single validator reaches this block rate, which four on a small machine do not. */
 const BLOCKS_PER_SECOND = 25;
 const PHASE_MS = 4_000;
 const MOTION_MS = 10_000;
-/** With and without pages in turns, so that a busy moment of the machine meets both. */
+/** Phases with and without pages alternate, so that a busy moment of the machine affects both. */
 const ROUNDS = 3;
 /** Pages load the light client a second after they open. */
 const SETTLE_MS = 4_000;
@@ -32,12 +33,12 @@ export async function benchDashboard(): Promise<object> {
 
 async function benchMotion(browser: BrowserContext): Promise<object> {
   await using testnet = await startTestnet({ validators: 1, load: BLOCKS_PER_SECOND });
-  // Until the picture of the votes is full.
+  // Waits until the chart of votes is full.
   await pause(2 * PHASE_MS);
   return await measurePage(browser, await originOf(testnet));
 }
 
-/** Without the token: pages that watch. */
+/** The address without the token, for read-only pages. */
 const originOf = async (testnet: Testnet): Promise<string> => new URL(await testnet.openDashboard()).origin;
 
 async function benchFinality(browser: BrowserContext): Promise<object> {
@@ -113,7 +114,7 @@ async function measurePage(browser: BrowserContext, origin: string): Promise<obj
   return { ...figures, coresForOnePage };
 }
 
-/** What client/dashboard/feed/feed.ts asks, at the pace of a lively page. */
+/** Sends the requests of client/dashboard/feed/feed.ts, at the pace of a lively page. */
 async function askAsPage(origin: string): Promise<void> {
   const endMs = performance.now() + PHASE_MS;
   const repeat = async (path: string, everyMs: number): Promise<void> => {

@@ -1,5 +1,5 @@
-/** Whether history costs anything: opening a store of few and of many heights, and its room on disk while it is pruned (E33). The store alone, with the limits of
- *  real nodes; times are processor time. Run: node scripts/bench/history_bench.ts [heights] [seconds of load] */
+/** The cost of history: the time to open a store with few and with many heights, and its disk use during pruning (E33). It measures the
+ *  store alone, with the limits of real nodes, in CPU time. Run: node scripts/bench/history_bench.ts [heights] [seconds of load] */
 
 import fs from "node:fs";
 import path from "node:path";
@@ -16,7 +16,7 @@ import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
 const FEW = 10_000;
 const HEIGHTS_PER_SAVE = 200;
 const OPENINGS = 9;
-/** 2,304 transactions a second: all that four validators on two cores take. */
+/** 2,304 transactions a second, the most that four validators accept on two cores. */
 const LOAD = { heightsPerSecond: 16, transactions: 144 } as const;
 const WINDOW_BYTES = 1e9;
 
@@ -38,7 +38,7 @@ const open = (directory: string, heightsPerSave: number): Promise<Store> =>
     limits: { framesPerLazySync: Math.ceil(STORE_LIMITS.framesPerLazySync / (2 * heightsPerSave)) },
   });
 
-/** An opening reads the whole journal, which fills and begins anew every few thousand heights. */
+/** Opening reads the whole journal, which fills and restarts every few thousand heights. */
 function isJournalNearlyFull(directory: string): boolean {
   const journals = fs.readdirSync(directory).filter((name) => name.startsWith("journal-"));
   return journals.some((name) => fs.statSync(path.join(directory, name)).size > 0.97 * STORE_LIMITS.journalBytesMax);
@@ -64,7 +64,7 @@ async function timed<Result>(work: () => Promise<Result>): Promise<{ readonly re
   return { result, ms: (user + system) / 1_000 };
 }
 
-/** The median, where it is worst: at the first height from this one on at which the journal is nearly full. */
+/** The median opening time in the worst case: at the first height from this one at which the journal is nearly full. */
 async function openingAt(height: number, directory: string): Promise<number> {
   const store = await open(directory, HEIGHTS_PER_SAVE);
   while (store.finalHeight < height || !isJournalNearlyFull(directory)) await grow(store, { heights: HEIGHTS_PER_SAVE, transactions: 1 });
@@ -78,7 +78,7 @@ async function openingAt(height: number, directory: string): Promise<number> {
   return medianOf(timesMs);
 }
 
-/** Writes what so many seconds bring, as fast as it can, with one step of pruning for each. Sizes count from the first step on. */
+/** Writes this many seconds of load as fast as possible, with one pruning step for each. Sizes count from the first step. */
 async function pruneUnderLoad(seconds: number, directory: string) {
   const store = await open(directory, LOAD.heightsPerSecond);
   const stepsMs: number[] = [];

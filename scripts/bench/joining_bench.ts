@@ -1,7 +1,7 @@
-/** What a long chain with a large state costs: the start of a validator, a newcomer until it is in step (E30), and the finality of the others while snapshots
- *  are made and served (E28, E29). Each node is a process of its own, linked over loopback; `long_chain.ts` says how the chain is made.
- *  Run: node scripts/bench/joining_bench.ts [--heights N] [--accounts N] [--keep DIRECTORY] [--only start|idle|newcomer|finality|nothing]… [--seconds N]
- *  With `--keep`, the chain is made once and stays for later runs. */
+/** The cost of a long chain with a large state: a validator's start, a new node's state sync until it has caught up (E30), and finality
+ *  while snapshots are written and served (E28, E29). Each node is its own process on loopback; `long_chain.ts` builds the chain. Run:
+ *  node scripts/bench/joining_bench.ts [--heights N] [--accounts N] [--keep DIRECTORY] [--only start|idle|newcomer|finality|nothing]…
+ *  [--seconds N]. With `--keep`, the chain is built once and reused by later runs. */
 
 import fs from "node:fs";
 import os from "node:os";
@@ -21,7 +21,7 @@ export const JOINING_PARTS = ["start", "idle", "newcomer", "finality"] as const;
 export interface JoiningPlan {
   readonly size: ChainSize;
   readonly parts: readonly string[];
-  /** For which finality is measured. */
+  /** How long finality is measured. */
   readonly seconds: number;
   /** Left out: a temporary directory. */
   readonly keep?: string | undefined;
@@ -47,7 +47,8 @@ export async function benchStateSync({ size, parts, seconds, keep }: JoiningPlan
   }
 }
 
-/** One validator alone, from the start of its process until it serves; in turns on both stores. Their state is small, so that it hides nothing. */
+/** The time from one validator's process start until it serves, alternating between both stores. Their state is small, so that loading it
+ *  does not dominate. */
 async function benchStart(directory: string, size: ChainSize) {
   const stages = ["few", "many"] as const;
   const networks = await Promise.all(stages.map((stage) => copyNetwork({ directory, size, stage, stores: 1 })));
@@ -66,7 +67,7 @@ async function benchStart(directory: string, size: ChainSize) {
   return { few, many, ratio: many.readyMs / few.readyMs };
 }
 
-/** Four validators at the end of the chain, which go on with 200 transfers a second, or with none. */
+/** Runs four validators from the end of the chain, with 200 transfers a second or none. */
 async function withValidators<Figures>(
   { directory: parent, size, isIdle }: { readonly directory: string; readonly size: ChainSize; readonly isIdle?: boolean },
   measure: (cluster: LoadedCluster) => Promise<Figures>,
@@ -99,7 +100,7 @@ async function withValidators<Figures>(
   }
 }
 
-/** `loadingMs`: from when it has chosen a snapshot until state and blocks are synced in its store. `inStepMs`: from the start of its process. */
+/** `loadingMs` runs from the choice of a snapshot until state and blocks are durable. `inStepMs` runs from the process start. */
 async function benchNewcomer({ urls, newConfigFile }: LoadedCluster) {
   const configFile = await newConfigFile();
   const node = watchNode({ configFile });

@@ -1,6 +1,5 @@
-/** What the ledger costs, without signatures and network: per operation, per dirty leaf of the tree, per parse, per snapshot; each
- *  also as a ratio to hashing 64 bytes in the same run, which is what survives a move to another machine.
- *  Run: node scripts/bench/ledger_bench.ts [accounts] */
+/** The ledger's cost without signatures and network: per operation, dirty leaf, parse and snapshot. Each is also given as a ratio to
+ *  hashing 64 bytes in the same run, which carries over to other machines. Run: node scripts/bench/ledger_bench.ts [accounts] */
 
 import process from "node:process";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
@@ -25,7 +24,7 @@ export interface LedgerBenchReport {
   readonly hash64BatchUs: number;
   readonly operationUsIn64: number;
   readonly operationUsIn1: number;
-  /** Of one transaction in a simulated group of its own: execution and taking it back, without hashing. */
+  /** The dry run of one transaction as its own group: execution and rollback, without hashing. */
   readonly simulateUsIn1: number;
   readonly rootUsPerDirtyLeaf: number;
   readonly parseUs64: number;

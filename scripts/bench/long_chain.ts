@@ -45,7 +45,7 @@ export interface ChainSize {
 
 export const VALIDATORS = 4;
 export const BLOCK_MS = 50;
-/** They have money from genesis. */
+/** Accounts that are funded in genesis. */
 export const SENDERS: readonly FundedAccount[] = deriveAccounts(new Uint8Array(32), 64);
 
 const HEIGHTS_PER_SAVE = 512;
@@ -59,13 +59,14 @@ const { log } = createLogger({ level: "error", name: "long chain" });
 const accountAt = (index: number): AccountId => toHex<AccountId>(sha256(new Uint8Array(Uint32Array.of(index).buffer)));
 const openingBlocksOf = ({ accounts }: ChainSize): number => Math.ceil(accounts / TRANSACTION_OPERATIONS_MAX);
 
-/** Of the blocks up to `height`. */
+/** The number of transactions up to `height`. */
 export function transactionCountAt(size: ChainSize, height: number): number {
   const opening = Math.min(Math.max(0, height - size.heights), openingBlocksOf(size));
   return opening + BLOCK_TRANSFERS * Math.max(0, height - size.heights - opening);
 }
 
-/** The last height: all accounts are in a snapshot of a common height, and the next one is not far, so a newcomer has nearly the most to execute. */
+/** Chooses the last height so that a regular snapshot has all accounts and the next is nearly due. A new node then has almost the most
+ *  blocks to replay. */
 export function endOf(size: ChainSize): number {
   return Math.ceil((size.heights + openingBlocksOf(size)) / COMMON_HEIGHTS_APART) * COMMON_HEIGHTS_APART + 3_500;
 }
@@ -92,7 +93,7 @@ export function transactionAt(
   return made.transaction.bytes;
 }
 
-/** Brings the store of the first validator to `height`, from wherever it stands. `configFiles`: of all validators. */
+/** Extends the first validator's store to `height`. `configFiles` are those of all validators. */
 export async function growChain(configFiles: readonly string[], size: ChainSize, height: number): Promise<void> {
   useNativeBytes();
   const configs = await Promise.all(configFiles.map((file) => readConfig(file)));
@@ -215,7 +216,7 @@ function ballotOf(kind: Ballot["kind"], height: number, blockHash: BlockHash): B
   return { kind, epoch: Epoch.ZERO, view: View.of(height), height: Height.of(height), blockHash };
 }
 
-/** By all but the last validator. */
+/** Makes a certificate signed by all but the last validator. */
 function certify({ machine, signers }: Maker, ballot: Ballot): Certificate {
   const { bls } = machine.identity;
   const message = ballotSigningBytes(machine.domain, ballot);
@@ -224,7 +225,8 @@ function certify({ machine, signers }: Maker, ballot: Ballot): Certificate {
   return { ballot, signers: new Uint8Array(SIGNERS_BYTES).fill(2 ** (signers.length - 1) - 1, 0, 1), signature };
 }
 
-/** What a node does behind execution. After an interruption the heights that the index has lost are read from the store. */
+/** Updates the history index, as a node does after execution. After an interruption, the heights that the index lost are read from the
+ *  store. */
 function noteHistory({ store, identity }: Machine, history: HistoryRanges, made: readonly Executed[]): void {
   const contents = createContents({ chainId: identity.chainId, sealing: undefined });
   const firstMade = store.finalHeight - made.length + 1;

@@ -22,7 +22,7 @@ import { isCommon } from "../../types/sync/common_heights.ts";
 import { PIECE_BYTES } from "../../types/sync/pieces.ts";
 import { BLOCK_MS, type ChainSize, endOf, growChain, SENDERS, VALIDATORS } from "./long_chain.ts";
 
-/** Where the store of a stage ends. `few` and `many` have the same small state, and are as far above their newest snapshots. */
+/** The last height of each stage's store. `few` and `many` have the same small state, and the same distance from their newest snapshots. */
 export function stagesOf(size: ChainSize): Readonly<Record<"few" | "many" | "whole", number>> {
   const { snapshotBlocks } = HEIGHT_DISTANCES;
   return { few: Math.min(size.heights, 9 * snapshotBlocks + (size.heights % snapshotBlocks)), many: size.heights, whole: endOf(size) };
@@ -44,7 +44,8 @@ export async function prepareNetwork(directory: string, size: ChainSize): Promis
   }
 }
 
-/** A network in `run/NAME`, on free ports, of which the first `stores` validators stand where `stage` ends. Returns its directory and their configurations. */
+/** Creates a network in `run/NAME`, on free ports, whose first `stores` validators are at the end of `stage`. Returns its directory and
+ *  configurations. */
 export async function copyNetwork(options: {
   readonly directory: string;
   readonly size: ChainSize;
@@ -96,7 +97,8 @@ async function writeFiles(directory: string, size: ChainSize): Promise<void> {
   await writeGenesis(file, { ...genesis, balances, timeMs: TimestampMs.of(genesis.timeMs - endOf(size) * BLOCK_MS) });
 }
 
-/** Of a closed store, with counter and indexes. Files that never change are linked. Copies are synced, so that no measurement waits for them. */
+/** Copies a closed store with its counter and indexes. Immutable files are linked. Copies are synced, so that no measurement waits for
+ *  them. */
 function copyStore(from: string, to: string): void {
   const names = fs.readdirSync(from, { recursive: true, encoding: "utf8" });
   const finished = (["blocks", "finality", "operations"] as const).flatMap((log) =>
@@ -118,7 +120,7 @@ function copyStore(from: string, to: string): void {
   }
 }
 
-/** The store has no record of anything that a key has signed, so it is as good for one validator as for another. */
+/** The store records no signature of any key, so any validator can use it. */
 function giveStore(directory: string, validatorKey: string): void {
   const [files, counterFile] = [createRealFiles(), path.join(directory, "counter")];
   const [found, reading] = [readIdentity(files, directory), readCounter(files, counterFile)];

@@ -84,7 +84,7 @@ function describeMachine(): Report["machine"] {
   };
 }
 
-/** Undefined: help is wanted. */
+/** Returns undefined for `--help`. */
 function readBenchOptions(args: readonly string[]): Options | undefined {
   const values = readOptions(args, OPTIONS);
   if (values.help === true) return undefined;

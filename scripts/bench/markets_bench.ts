@@ -25,7 +25,7 @@ import { medianOf } from "./harness.ts";
 import { loadHasher, medianUs } from "./ledger_bench.ts";
 import { STATES } from "./states.ts";
 
-/** Microseconds of CPU for each operation; of a fill, for each fill. */
+/** Microseconds of CPU per operation, or per fill for the fill figures. */
 export interface MarketsFigures {
   readonly placeUs: number;
   readonly cancelUs: number;
@@ -40,7 +40,7 @@ export interface MarketsBenchReport {
   readonly withMillionOrders: MarketsFigures;
   /** How many times as long the mixture takes with a million orders. */
   readonly millionOverThousand: number;
-  /** Of old orders all over a book of a million, which share few nodes of the tree. */
+  /** Cancelling old orders that are scattered over a book of a million, and so share few tree nodes. */
   readonly scatteredCancelUs: number;
   readonly bytesForRestingOrder: number;
   /** SHA-256 of 64 bytes in the same run, in CPU time as well; and a million orders' times as multiples of it, which survive a move to another machine. */
@@ -49,7 +49,7 @@ export interface MarketsBenchReport {
 }
 
 const [FEE_ASSET, COIN, CASH] = [0, 1, 2] as const;
-/** Orders stand at this many prices of each side, with a gap in the middle for what a round places. */
+/** The number of price levels per side. A gap in the middle is left for the orders of each round. */
 const LEVELS = 10_000;
 const MIDDLE = 1_000_000;
 const SIZE = 100;
@@ -277,7 +277,7 @@ function measureScattered(world: MarketsWorld, { firstMaker, makers }: { readonl
 
 function memoryBytes(): number {
   setFlagsFromString("--expose-gc");
-  // Buffers are freed behind the collection that finds them.
+  // Buffers are freed only after the collection that finds them, so it runs twice.
   runInNewContext("globalThis.gc?.(); globalThis.gc?.()");
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return heapUsed + arrayBuffers;

@@ -1,6 +1,6 @@
-/** A full node's network with no node behind it, in a process of its own at the lowest priority. It listens for a while, then asks each validator for pages
- *  as a newcomer does, and drops them. So it costs the validators what a newcomer on another machine would, and takes little of their cores and nothing of
- *  their disk. */
+/** A full node's network stack without the node, in its own process at the lowest priority. It listens for a while, then requests pages
+ *  from each validator as in a state sync, and discards them. So it costs the validators as much as a new node on another machine, but
+ *  uses little of their CPU and none of their disk. */
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
@@ -24,16 +24,16 @@ import { offeredNamesOf } from "./long_network.ts";
 import { notifyEvent, takeLowestPriority, type WatchedNode, watchProcess } from "./watched_node.ts";
 
 export interface ReaderPlan {
-  /** Of a full node. */
+  /** The configuration of a full node. */
   readonly configFile: string;
-  /** Of the validator in whose store the names of the pages are looked up. */
+  /** The configuration of the validator whose store has the names of the pages. */
   readonly serverConfigFile: string;
   readonly listeningMs: number;
 }
 
 const DEADLINE_MS = 30_000;
 
-/** Tells "started" when it is connected with all, "loading" when it begins to ask, and "loaded" before it ends. */
+/** Emits "started" when it is connected to all validators, "loading" when it begins to request, and "loaded" before it ends. */
 export const watchReader = (plan: ReaderPlan): WatchedNode => watchProcess(import.meta.filename, plan);
 
 async function connect(configFile: string, state: { readonly isLoading: boolean }): Promise<Network> {

@@ -30,7 +30,7 @@ const USAGE = helpOf(OPTIONS, {
   notes: "The files go to the temporary directory (TMPDIR) and are removed. It stops when less than 2 GB are free there.",
 });
 
-/** Stretches of a comparison in which code is still compiled, and too little is there to be pruned. */
+/** The first stretches of a comparison, in which code is still being compiled and there is too little to prune. */
 const WARM_UP_STRETCHES = 2;
 
 interface Schedule {
@@ -81,7 +81,7 @@ async function sampleAll(cluster: PruningCluster, schedule: Schedule) {
   };
 }
 
-/** What piles up during a rest is pruned after it, so the stretches with pruning have twice their share of it. */
+/** The backlog of a pause is pruned after it, so the stretches with pruning do twice their share. */
 async function compare(cluster: PruningCluster, schedule: Schedule) {
   const sides = { with: { finality: EMPTY_HISTOGRAM, steps: 0 }, without: { finality: EMPTY_HISTOGRAM, steps: 0 } };
   let [count, stepsBefore] = [0, 0];
@@ -123,7 +123,7 @@ async function* stretches(
   }
 }
 
-/** With the largest data directory. */
+/** Describes a sample, with the largest data directory. */
 function describe({ seconds, height, transactionsPerSecond, finalityMs, memoryBytes, directories }: PruningSample): string {
   const largest = directories.reduce((most, each) => (totalOf(each) > totalOf(most) ? each : most));
   const sizes = [totalOf(largest), ...FILE_KINDS.map((kind) => largest.bytes[kind])].map(megabytes);

@@ -1,5 +1,5 @@
-/** Four real validators that prune, under more load than they take: transfers, and makers and takers on two markets. Whoever waits on it is stopped when a
- *  validator ends, when two disagree, when the disk is nearly full, and by Ctrl-C. No process and no file stays behind. */
+/** Four real validators that prune under more load than they accept: transfers, and makers and takers on two markets. Waiting on the
+ *  cluster fails if a validator exits, two disagree, the disk is nearly full, or on Ctrl-C. It leaves no process or file behind. */
 
 import { readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -46,7 +46,7 @@ export interface PruningCluster {
 
 export const VALIDATORS = 4;
 const modules = await loadTestnetModules(MODULES);
-/** Of the disk, left for everybody else. */
+/** The disk space that is left free for others. */
 const SPARED_BYTES = 2e9;
 const READY_DEADLINE_MS = 120_000;
 const STOP_DEADLINE_MS = 5_000;

@@ -1,4 +1,4 @@
-/** What the pruning benchmark notes of data directories, and what it makes of its samples. */
+/** Samples the data directories for the pruning benchmark, and summarizes the samples. */
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ export type FileKind = (typeof FILE_KINDS)[number];
 export interface DirectorySample {
   /** Every file below the directory is of one kind. */
   readonly bytes: Readonly<Record<FileKind, number>>;
-  /** Segments of blocks that are gone. */
+  /** The number of block segments that were pruned. */
   readonly steps: number;
 }
 
@@ -39,7 +39,7 @@ export interface PruningSample {
   readonly directories: readonly DirectorySample[];
 }
 
-/** Also beside a running node: a file that goes meanwhile counts as nothing. */
+/** Works beside a running node: a file that is removed meanwhile counts as empty. */
 export function sampleDirectory(directory: string): DirectorySample {
   const bytes = Object.fromEntries(FILE_KINDS.map((kind) => [kind, 0])) as Record<FileKind, number>;
   const names = readdirSync(directory, { recursive: true, encoding: "utf8" });
@@ -53,7 +53,8 @@ export function sampleDirectory(directory: string): DirectorySample {
 export const totalOf = ({ bytes }: DirectorySample): number => Object.values(bytes).reduce((sum, each) => sum + each, 0);
 export const megabytes = (bytes: number): number => Math.round(bytes / 1e6);
 
-/** Of the samples from the first one in which every validator has pruned; undefined: there is none. Sizes are the least and the most of any validator. */
+/** Summarizes the samples from the first in which every validator has pruned, or returns undefined if there is none. Sizes are the
+ *  minimum and maximum over the validators. */
 export function summaryOf(all: readonly PruningSample[]) {
   const samples = all.filter(({ directories }) => directories.every(({ steps }) => steps > 0));
   const [first, last] = [samples[0], samples.at(-1)];

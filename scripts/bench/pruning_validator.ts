@@ -1,5 +1,5 @@
-/** A validator of the pruning benchmark: the real one, with snapshots closer together and as many fewer blocks kept below them, so that a small window
- *  holds what may not be pruned (E33). It begins when a line on standard input brings its plan, and ends with that input. */
+/** A real validator for the pruning benchmark, with more frequent snapshots and proportionally fewer blocks kept below them, so that what
+ *  cannot be pruned (E33) fits a small window. It starts when it reads its plan from standard input, and ends with that input. */
 
 import { existsSync } from "node:fs";
 import process from "node:process";

@@ -1,12 +1,13 @@
-/** How fast a cluster recovers, and what one hostile validator costs the others: one testnet for each size, to which everything happens in turn. Times are
- *  looked up every `LOOK_MS`. What the hostile one costs is compared within the run, with the same validator when it is told the same and does nothing. */
+/** Measures how fast a cluster recovers, and what one Byzantine validator costs the others. One testnet per size gets all faults in turn,
+ *  and is polled every `LOOK_MS`. The Byzantine validator's cost is compared within the run, against the same validator when it gets the
+ *  same commands and does nothing. */
 
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
 import type { LiveCommand, ProcessAct } from "../../testnet/control/commands.ts";
-import { claimDirectory, placeOf } from "../../testnet/control/directories.ts";
+import { claimDirectory, testnetDirectoryOf } from "../../testnet/control/directories.ts";
 import { type KeptTestnet, keepTestnet } from "../../testnet/control/keeper.ts";
 import type { LiveTestnet } from "../../testnet/control/live_testnet.ts";
 import type { LiveStatus } from "../../testnet/control/status.ts";
@@ -24,9 +25,9 @@ const WARM_UP_MS = 8_000;
 const SPLIT_MS = 5_000;
 const DOWN_MS = 15_000;
 const BLACKOUT_MS = 60_000;
-/** All have just been killed, and a process grows in its first minute, flood or not. */
+/** All validators have just been killed, and a process grows in its first minute, with or without a flood. */
 const SETTLE_MS = 60_000;
-/** Calm and flood take turns. */
+/** Calm and flooded phases alternate. */
 const FLOOD_ROUNDS = 3;
 const FLOOD_MS = 8_000;
 const GIVE_UP_MS = 60_000;
@@ -40,10 +41,10 @@ export const RECOVERY_BENCHES: readonly ClusterBench[] = SIZES.map((validators) 
 
 async function benchRecovery(validators: number, say: (line: string) => void): Promise<Figure[]> {
   const name = `bench-${process.pid}-${validators}`;
-  claimDirectory(placeOf(name));
+  claimDirectory(testnetDirectoryOf(name));
   const kept: KeptTestnet = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime: OWN_RUNTIME },
-    drill: { timing: TIMING, late: [], begin: [], seed: 0 },
+    chaos: { timing: TIMING, late: [], begin: [], seed: 0 },
     onProgress: () => undefined,
     onDown: () => undefined,
   });
@@ -95,7 +96,7 @@ function stageOf(testnet: LiveTestnet, validators: number): Stage {
   };
 }
 
-/** In this order: whoever flooded is distrusted for a minute, and the last one ends the load. */
+/** The order matters: a validator that flooded is distrusted for a minute, and the last measure ends the load. */
 const MEASURES: Readonly<Record<string, (stage: Stage) => Promise<readonly Figure[]>>> = {
   "two halves": benchSplit,
   "one is killed": benchKilled,
@@ -198,7 +199,7 @@ async function benchFlood(stage: Stage): Promise<readonly Figure[]> {
 
 interface Window {
   readonly latenciesMs: readonly number[];
-  /** The most that an honest validator took. */
+  /** The peak memory of any honest validator. */
   readonly memoryBytes: number;
 }
 
@@ -215,7 +216,7 @@ async function observe({ look }: Stage, hostile: number): Promise<Window> {
   return { latenciesMs, memoryBytes };
 }
 
-/** Undefined: honest again. */
+/** Undefined makes the validator honest again. */
 async function conduct({ tell, all }: Stage, role: ByzantineRole | undefined): Promise<void> {
   const slot = `byzantine ${all.length - 1}`;
   await tell({ type: "fault", slot, label: slot, actions: role === undefined ? [] : [{ type: "byzantine", ...role }] });
@@ -227,7 +228,7 @@ async function partition({ tell }: Stage, groups: readonly (readonly number[])[]
 
 const healed = ({ tell, untilFinalMs }: Stage): Promise<number | null> => untilFinalMs(() => tell({ type: "heal" }));
 
-/** Until all validators serve and nobody is behind. */
+/** Waits until all validators serve and have caught up. */
 async function level({ look }: Stage): Promise<void> {
   const untilMs = performance.now() + GIVE_UP_MS;
   while (performance.now() < untilMs) {
@@ -237,5 +238,5 @@ async function level({ look }: Stage): Promise<void> {
   }
 }
 
-/** Since the first view: those that made no block. */
+/** The number of views since the first that made no block. */
 const lostViewsOf = ({ finalHeight, validators }: LiveStatus): number => Math.max(...validators.map(({ view }) => view ?? 0)) - finalHeight;

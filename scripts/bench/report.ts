@@ -11,7 +11,7 @@ export interface Figure {
   readonly unit: string;
   /** The calibration figure that it is compared with; undefined when none has a bearing. */
   readonly relativeTo: CalibrationName | undefined;
-  /** What is aimed at on two cores with four validators, for the reader. */
+  /** The target on two cores with four validators, for display. */
   readonly target: string | undefined;
 }
 
@@ -40,8 +40,8 @@ export function quotient(value: number | null | undefined, reference: number | n
   return value === undefined || value === null || reference === null ? null : value / reference;
 }
 
-/** How a figure relates to its calibration figure: times as one operation of it where the unit is a time; otherwise, for rates,
- *  the share of what one core could do of that operation. Undefined where there is nothing to compare. */
+/** The ratio of a figure to its calibration figure. A time becomes a multiple of that operation, and a rate the share of what one core
+ *  could do of it. Undefined if there is nothing to compare. */
 export function ratioOf(figure: Figure, calibration: Calibration | undefined): number | undefined {
   if (figure.value === null || figure.relativeTo === undefined || calibration === undefined) return undefined;
   const referenceUs = calibration[figure.relativeTo];

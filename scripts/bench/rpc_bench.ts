@@ -10,7 +10,7 @@ const CONNECTIONS = 32;
 const READ_MS = 4_000;
 const FOLLOWERS = 1_000;
 const PHASE_MS = 8_000;
-/** With and without followers in turns, so that a busy moment of the machine meets both. */
+/** Phases with and without followers alternate, so that a busy moment of the machine affects both. */
 const PHASES = 3;
 const LOAD = 200;
 
@@ -98,7 +98,7 @@ function watchBlockTimes(url: string, onBlock: (timeMs: number) => void): Socket
   return socket.on("error", () => undefined);
 }
 
-/** As cheap as a follower can be: it reads and forgets. */
+/** The cheapest possible follower: it reads and discards. */
 async function follow(url: string, onBytes: (length: number) => void): Promise<Socket[]> {
   const { hostname, port } = new URL(url);
   const sockets: Socket[] = [];
@@ -127,7 +127,7 @@ export async function finalityOf({ urls }: Testnet): Promise<readonly number[]> 
   return (all[0] ?? []).map((_, bucket) => all.reduce((sum, counts) => sum + (counts[bucket] ?? 0), 0));
 }
 
-/** Between the bounds of its bucket, which are as far apart as the difference that is looked for. */
+/** Interpolates within the bucket, which is as wide as the difference that is being measured. */
 export function medianMs(counts: readonly number[]): number {
   let left = counts.reduce((sum, count) => sum + count, 0) / 2;
   for (const [bucket, count] of counts.entries()) {

@@ -13,7 +13,7 @@ export const SEALED_CLUSTER_BENCH: ClusterBench = {
 
 const VALIDATORS = 4;
 const SECONDS_MIN = 15;
-/** Low enough that the cores are not full: a difference of CPU times means something. */
+/** Low enough not to saturate the cores, so that CPU times can be compared. */
 const OPEN_RATE = 60;
 const SEALED_RATE = 40;
 const LOADED_RATE = 100;
@@ -62,7 +62,7 @@ async function benchSealedCluster(seconds: number, say: (line: string) => void):
   ];
 }
 
-/** One check, one share, one seed check, and of n validators one combines. */
+/** One check, one share and one seed check, plus the combination that one of n validators does. */
 function primitivesUs({ checkUs, shareUs, seedCheckUs, combineUs }: SealingFigures): number {
   return checkUs + shareUs + seedCheckUs + (combineUs[`n${VALIDATORS}`] ?? Number.NaN) / VALIDATORS;
 }

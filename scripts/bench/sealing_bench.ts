@@ -80,7 +80,7 @@ function figuresOf(suite: SealingSuite, calls: number): SealingFigures {
   const sealUs = measure(() => suite.seal({ publicKey, label: LABEL, message: MESSAGE, randomness: filled(64, 1) }));
   const checkUs = measure(() => suite.check(given));
   const seedCheckUs = measure(() => suite.isSeedOf({ ...given, seed }));
-  // Any points do: what comes out is the same work as the seed.
+  // Any points will do, since combining them is the same work as for a real seed.
   const shares: Share[] = sealed.map((each, index) => ({ validator: ValidatorIndex.of(index), share: each.subarray(0, 32) }));
   const combineUs = Object.fromEntries(
     COMBINE_SIZES.map((count) => [

@@ -43,7 +43,7 @@ const SEEDS = 60;
 const TWINS = 3_000;
 
 export function benchSimulator(): SimulatorBenchReport {
-  // Warm up: the first runs compile.
+  // Warms up the JIT compiler.
   for (let seed = 1; seed <= 10; seed++) runScenario(expandSeed(seed), { modules });
   const idle = measure([lightFaults({ clients: 0, perSecond: 0 }, MINUTES)]);
   const light = measure([lightFaults({ clients: 2, perSecond: 1, mix: { transfer: 1 } }, MINUTES)]);

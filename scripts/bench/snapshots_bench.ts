@@ -1,5 +1,5 @@
-/** What a snapshot costs the store, without the network between: writing it (E28), serving (E29), and beginning with it (E30).
- *  Run: node scripts/bench/snapshots_bench.ts [accounts] */
+/** The store's cost of a snapshot, without the network: writing it (E28), serving it (E29), and starting from it (E30). Run: node
+ *  scripts/bench/snapshots_bench.ts [accounts] */
 
 import path from "node:path";
 import process from "node:process";
@@ -12,7 +12,7 @@ import { inDirectory } from "./harness.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
 import { STATES } from "./states.ts";
 
-/** Processor time, but for `wallMs`. */
+/** CPU time, except for `wallMs`. */
 interface Cost {
   readonly mainThreadMs: number;
   readonly processMs: number;
@@ -21,11 +21,11 @@ interface Cost {
 
 export interface SnapshotFigures {
   readonly stateMB: number;
-  /** Read by the one who serves, judged by its root, and written by the newcomer. */
+  /** Pages are read by the server, verified against their root, and written by the new node. */
   readonly loadedMBPerSecond: number;
   readonly openMs: number;
   readonly restoreMs: number;
-  /** Of the whole state each. */
+  /** Each cost is for the whole state. */
   readonly write: Cost;
   readonly read: Cost;
   readonly keep: Cost;
@@ -87,7 +87,7 @@ async function benchLoading(accounts: number, open: (name: string) => Snapshots)
 
 const msOf = ({ user, system }: { readonly user: number; readonly system: number }): number => (user + system) / 1_000;
 
-/** For long work only: the system counts the time of a thread in ticks. */
+/** Only for long work, since the system counts a thread's CPU time in ticks. */
 async function costOf(work: () => Promise<void>): Promise<Cost> {
   const [threadMs, allMs, startMs] = [msOf(process.threadCpuUsage()), msOf(process.cpuUsage()), performance.now()];
   await work();

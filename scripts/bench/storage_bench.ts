@@ -53,7 +53,7 @@ const SAVES = 600;
 const BLOCK_SAVES = 120;
 const TRANSACTIONS = 1_000;
 const TRANSACTION_BYTES = 200;
-/** What the journal appends for a vote, and the block store for a block, about. */
+/** The approximate bytes that the journal appends for a vote, and the block store for a block. */
 const VOTE_BYTES = 500;
 const BLOCK_BYTES = TRANSACTIONS * (TRANSACTION_BYTES + 4);
 

@@ -8,7 +8,8 @@ import { runTestnet, type TestnetSummary } from "./cluster.ts";
 
 const SECONDS = 12;
 
-/** What is offered, the arguments of the testnet, and how many times as long the run is: large sets take long over their sealing key. */
+/** The offered load, the testnet's arguments, and a factor for the run's duration, since large sets take long to generate their sealing
+ *  key. */
 const ROWS: readonly (readonly [offered: string, args: string, times?: number])[] = [
   ["20 transfers/s", "--load 20"],
   ["200 transfers/s", "--load 200"],

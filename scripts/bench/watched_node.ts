@@ -1,5 +1,5 @@
-/** A node in a process of its own that tells when it has started, loads a snapshot, and writes one. It is the product's node with the product's limits.
- *  It ends with its standard input. */
+/** A production node with production limits in its own process, which reports when it has started, loads a snapshot or writes one. It
+ *  ends with its standard input. */
 
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -15,15 +15,15 @@ import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 
 export interface NodePlan {
   readonly configFile: string;
-  /** It stands for a node on another machine: it gets the processor only when nobody else wants it, and ends when it has loaded a snapshot. */
+  /** Stands in for a node on another machine: it gets only idle CPU time, and ends when it has loaded a snapshot. */
   readonly isOnlyReader?: boolean;
 }
 
 export interface NodeEvent {
   readonly type: "started" | "loading" | "loaded" | "making" | "made";
-  /** Since its process began. */
+  /** The time since its process started. */
   readonly ms: number;
-  /** Of all its threads so far. */
+  /** The CPU time of all its threads so far. */
   readonly processorMs: number;
   readonly rpcUrl: string;
 }
@@ -37,7 +37,7 @@ export interface WatchedNode {
 export const watchNode = (plan: NodePlan, onEvent?: (event: NodeEvent) => void): WatchedNode =>
   watchProcess(import.meta.filename, plan, onEvent);
 
-/** `script` gets the plan as its argument, and speaks by `notifyEvent`. */
+/** `script` gets the plan as its argument, and reports through `notifyEvent`. */
 export function watchProcess(script: string, plan: Pick<NodePlan, "configFile">, onEvent?: (event: NodeEvent) => void): WatchedNode {
   const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), script, JSON.stringify(plan)];
   const child = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
@@ -72,12 +72,12 @@ export function notifyEvent(type: NodeEvent["type"], rpcUrl = ""): void {
   process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
 }
 
-/** On Linux each thread has a priority of its own, which those that it starts inherit. A thread of the lowest one still ends its time slice
- *  before a validator that wakes gets the core; one of the idle class does not. */
+/** On Linux each thread has its own priority, which the threads that it starts inherit. A thread of the lowest priority still finishes
+ *  its time slice before a waking validator gets the core, but one of the idle class does not. */
 export function takeLowestPriority(): void {
   const threads = fs.existsSync("/proc/self/task") ? fs.readdirSync("/proc/self/task").map(Number) : [0];
   for (const thread of threads) os.setPriority(thread, os.constants.priority.PRIORITY_LOW);
-  // Where there is no such program, the priority has to do.
+  // Without `chrt`, the low priority has to suffice.
   spawnSync("chrt", ["--idle", "--all-tasks", "--pid", "0", String(process.pid)], { stdio: "ignore" });
 }
 

@@ -25,10 +25,10 @@ export interface CheckResult {
   readonly process: ProcessResult;
 }
 
-/** Folders whose promises typescript-eslint watches. */
+/** The folders in which typescript-eslint checks promises. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
 const CHECK_DEADLINE_MS = 480_000;
-/** On real processes. The quick gate's is about messages; these are about connections, processes and a changing validator set. */
+/** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 
 /** All checks, in the order in which they are started. Without Deno its compiler's check is left out. */
@@ -87,7 +87,7 @@ function simulations(tool: MakeCheck): Check[] {
   return [...quick, ...others.map(long)];
 }
 
-/** Npm makes and installs the package; with Deno alone there is none. */
+/** The package check needs npm, so it is left out with Deno alone. */
 function packageCheck(tool: MakeCheck): Check[] {
   return findNpm() === undefined ? [] : [tool("the package, installed and run", "package", "scripts/package.ts", "--check")];
 }
@@ -101,13 +101,13 @@ function isInProject(folder: string): boolean {
   return existsSync(join(PROJECT_ROOT, folder));
 }
 
-/** Types are checked in sources only: tests need none. */
+/** Only sources are type-checked, not tests. */
 function sourceFolders(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   return folders.map(({ name }) => name).filter((name) => name !== "test" && existsSync(join(PROJECT_ROOT, name, "README.md")));
 }
 
-/** Pure folders: each has a project of its own, without the types of any runtime. */
+/** Each pure folder has its own TypeScript project, without the types of any runtime. */
 function nestedProjects(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter(
     (entry) => entry.isDirectory() && entry.name !== "node_modules",

@@ -1,5 +1,5 @@
-/** Environment for everything the gate starts: no colours, no look-ups on the network, compiled code kept between runs. tap's own
- *  limit per test, in seconds, is for people who wait; a busy machine only needs the deadline of the file. */
+/** The environment of every process that the gate starts: no colours, no network lookups, and a compile cache. tap's timeout per test, in
+ *  seconds, is too short for a busy machine, which relies on the deadline of the file. */
 
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
 

@@ -1,10 +1,10 @@
-/** Where npm is: the one that runs this, or the first on the PATH. */
+/** Finds npm: the one that runs this script, or the first on the PATH. */
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
 
-/** A program, or a script for Node; undefined where there is none. */
+/** Returns a program or a script for Node, or undefined if there is no npm. */
 export function findNpm(): string | undefined {
   const own = process.env.npm_execpath;
   if (own !== undefined && /npm-cli\.js$/.test(own) && existsSync(own)) return own;

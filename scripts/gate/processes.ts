@@ -55,7 +55,7 @@ export function runProcess(plan: ProcessPlan): Promise<ProcessResult> {
   });
 }
 
-/** For Ctrl-C: ends all that runs, at once. */
+/** Kills all running processes, for Ctrl-C. */
 export function endAllProcesses(): void {
   for (const child of running) endGroup(child);
 }

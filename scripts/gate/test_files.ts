@@ -12,7 +12,7 @@ export interface FileResult {
   readonly file: string;
   readonly report: TapReport;
   readonly process: ProcessResult;
-  /** Why the file as a whole counts as one failed case more; undefined when its TAP says it all. */
+  /** Why the whole file counts as one more failed case. Undefined if its TAP output reports every failure. */
   readonly fileFailure: string | undefined;
 }
 

@@ -10,7 +10,8 @@ import { buildPage } from "../../node/dashboard/files.ts";
 export const TARGET = join(PROJECT_ROOT, "dist");
 const ASSETS = [".yaml", ".css", ".js", ".html"];
 
-/** Is this `npm ci` in a checkout, which runs from its sources? Npm prepares a package elsewhere than where it was called. */
+/** Whether this is `npm ci` in a checkout, which runs from its sources. npm prepares a package in another directory than the one it was
+ *  called in. */
 export function isOwnCheckout(): boolean {
   const calledIn = process.env.INIT_CWD;
   return calledIn !== undefined && resolve(calledIn) === resolve(PROJECT_ROOT);
@@ -19,7 +20,7 @@ export function isOwnCheckout(): boolean {
 export async function buildPackage(): Promise<void> {
   rmSync(TARGET, { recursive: true, force: true });
   const compiler = join(PROJECT_ROOT, "node_modules", "typescript", "bin", "tsc");
-  // What the compiler says goes to standard error: npm reads what this prints.
+  // The compiler's output goes to standard error, because npm parses our standard output.
   execFileSync(process.execPath, [compiler, "-p", "tsconfig.package.json"], { cwd: PROJECT_ROOT, stdio: ["ignore", 2, 2] });
   for (const folder of readdirSync(TARGET)) copyAssets(folder);
   // `sealstone init` copies the sources of the examples.
@@ -40,8 +41,8 @@ function copyAssets(folder: string): void {
   }
 }
 
-/** Worker threads are named by their file, which the compiler leaves alone. What helps and messages call `npm run testnet -- …` in a checkout is
- *  `sealstone testnet …` here. */
+/** Rewrites the file names of worker threads, which the compiler leaves alone, and replaces `npm run testnet -- …` with `sealstone
+ *  testnet …` in help texts and messages. */
 function adapt(path: string): void {
   const text = readFileSync(path, "utf8");
   const named = text.replace(/(new URL\("[^"]+)\.ts"/g, '$1.js"');

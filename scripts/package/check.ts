@@ -1,4 +1,4 @@
-/** Does the package work where nothing of a checkout is? Packed, installed into an empty folder, and run there. */
+/** Checks that the package works without a checkout: packs it, installs it into an empty folder, and runs it there. */
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -24,7 +24,7 @@ await testnet.stop();
 if (!status.ok || status.value.finalHeight < 1 || accountFromSeed(generateSeed()) === undefined) process.exit(1);
 `;
 
-/** `nodeMajor`: a version of Node to install and run it on; undefined: the project's. Throws CommandFailure "crash" with what went wrong. */
+/** `nodeMajor` is the version of Node to install and run it on, by default the project's. Throws CommandFailure "crash" with the cause. */
 export function checkPackage(nodeMajor: number | undefined): void {
   const npm = findNpm();
   const node = findRuntime("node");
@@ -62,7 +62,7 @@ export function checkPackage(nodeMajor: number | undefined): void {
   }
 }
 
-/** What a browser loads, packed as it is sent. */
+/** Bounds the compressed size of what a browser loads. */
 function requireSmallPage(): void {
   const folder = join(TARGET, "client", "dashboard", "built");
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -70,7 +70,7 @@ function requireSmallPage(): void {
   assert(files.length > 0 && bytes <= PAGE_BYTES_MAX, `the dashboard has ${bytes} bytes, and may have ${PAGE_BYTES_MAX}`);
 }
 
-/** Settings that npm hands to its scripts would steer the npm that is started here. */
+/** Leaves out the settings that npm passes to its scripts, which would affect the npm that is started here. */
 function environment(folder: string): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(([name]) => !/^npm_(config_(prefix|local_prefix|global)|package_|lifecycle_)/i.test(name));
   return { ...Object.fromEntries(own), INIT_CWD: folder };

@@ -1,4 +1,5 @@
-/** Makes the prebuild that node/command/prebuild.ts finds. Several processes may do so at once: each builds beside the place, and moves the whole there. */
+/** Makes the prebuild that node/command/prebuild.ts finds. Several processes may do so at once: each builds in a sibling directory and
+ *  renames it into place. */
 
 import {
   chmodSync,
@@ -21,15 +22,15 @@ import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildDirectory } from "../../node/command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 
-/** Programs that run read parts of theirs late, so earlier prebuilds stay for a while. Each has about 5 MB. */
+/** Running programs load parts of their prebuild lazily, so earlier ones are kept for a while. Each has about 5 MB. */
 export const PREBUILDS_MAX = 32;
 
-/** They find their binaries beside themselves. */
+/** These packages load binaries relative to their own path. */
 const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtree"];
 /** For packages that are written as CommonJS. */
 const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
 
-/** Threads, and files that modules read, are found from where the module's source is. */
+/** Worker threads and data files resolve relative to the module's source. */
 const SOURCE_URLS: Plugin = {
   name: "source URLs",
   setup(build) {
@@ -41,14 +42,14 @@ const SOURCE_URLS: Plugin = {
   },
 };
 
-/** Makes the prebuild where it is wanted and missing. Never rejects: without the development packages, without the right to write, or with a mistake in
- *  a source, the sources run, and say best what is wrong with them. */
+/** Makes the prebuild if it is wanted and missing. Never rejects: without the development packages or write permission, or with an error
+ *  in a source, the sources run directly and report the error best. */
 export async function providePrebuild(place = prebuildDirectory()): Promise<void> {
   if (place === undefined || existsSync(place)) return;
   await makePrebuild(place, () => prebuildDirectory() === place).catch(() => undefined);
 }
 
-/** `isCurrent`: asked at the end, since a source may be saved meanwhile. */
+/** `isCurrent` is checked at the end, since a source may change during the build. */
 export async function makePrebuild(place: string, isCurrent: () => boolean): Promise<void> {
   const { build } = await import("esbuild");
   mkdirSync(dirname(place), { recursive: true });
@@ -64,9 +65,9 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
       const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && input.endsWith(".ts"));
       assert(isNamed, `a change of ${input} changes the name of the prebuild`);
     }
-    // Whoever installs is often not the user that runs.
+    // The user who installs is often not the one who runs it.
     chmodSync(beside, statSync(dirname(place)).mode);
-    // After a power cut, an empty program would end at once, and with success.
+    // Syncs the files. A power cut could otherwise leave an empty program, which would exit with success.
     for (const name of [...readdirSync(beside), "."]) sync(join(beside, name));
     if (isCurrent() && !existsSync(place)) renameSync(beside, place);
   } finally {

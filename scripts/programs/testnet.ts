@@ -12,7 +12,8 @@ import { loadTestnetModules, type TestnetModule } from "../../testnet/module_tes
 import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
 import { runningMs } from "../../testnet/running_time.ts";
 
-/** npm and Deno pass on a Ctrl-C that the terminal has sent to all, on a busy machine a while later. One that comes later still means "now". */
+/** npm and Deno forward the Ctrl-C that the terminal already sent to the whole group, with some delay on a busy machine. Only one after
+ *  this time aborts at once. */
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
@@ -37,7 +38,7 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[]): 
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const started = startRun({ options, modules, output, ending, nowMs });
   process.on("exit", () => started.abandon());
-  // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
+  // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   return started.finished;
 }

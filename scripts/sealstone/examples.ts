@@ -1,4 +1,4 @@
-/** What `--help` of each small command ends with. Capitals stand for what the user knows. */
+/** The examples at the end of each small command's `--help`. Words in capitals are placeholders. */
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],

@@ -1,4 +1,4 @@
-/** Commands that are scripts of their own. `before` stands in front of what the user wrote; `options` are for completion. */
+/** Commands that are separate scripts. `before` is prepended to the user's arguments, and `options` is for shell completion. */
 
 import { MODULES } from "../../modules/index.ts";
 import type { OptionTable } from "../../node/command/options.ts";

@@ -1,4 +1,5 @@
-/** `sealstone pay`: one payment, open or sealed, followed until it is executed. Exit code 128: it is not, and the answer says until when it may be. */
+/** `sealstone pay`: sends one payment, open or sealed, and follows it until it is executed. Exit code 128 means that it was not, and the
+ *  output says until when it still may be. */
 
 import type { Command } from "commander";
 import {

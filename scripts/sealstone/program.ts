@@ -22,21 +22,21 @@ import { addWhy } from "./why.ts";
 
 export async function runProgram(args: readonly string[]): Promise<number> {
   const ending: Ending = { exitCode: EXIT_CODES.ok };
-  // Only completion asks for them, and they cost time.
+  // Only shell completion needs these options, and loading them is slow.
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
     await createProgram(ending, options, await loadCommands(MODULES)).parseAsync(args.length === 0 ? ["--help"] : [...args], {
       from: "user",
     });
   } catch (error) {
-    // It has said what was wrong, or printed what was asked for.
+    // Commander has already printed the error, or the requested output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
     throw error;
   }
   return ending.exitCode;
 }
 
-/** `options`: of the large commands, in their order. */
+/** `options` are those of the large commands, in their order. */
 export function createProgram(ending: Ending, options: readonly OptionTable[], modules: readonly ModuleCommands[]): Command {
   const program = new Command("sealstone")
     .description("A BFT consensus cluster for trading venues. Each command explains itself with --help.")
@@ -62,7 +62,7 @@ function hidePasswords(command: Command): void {
   for (const each of command.commands) hidePasswords(each);
 }
 
-/** Examples, and `--json` also where nothing else is printed: a script need not know which commands those are. */
+/** Adds examples to each command, and `--json` even to those that print only JSON, so that scripts can always pass it. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   const examples = byName[command.name()];
   if (examples === undefined) return;

@@ -7,7 +7,7 @@ import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption
 import { CommandFailure } from "../../node/command/failure.ts";
 import { integerOf, printResult } from "../../node/command/options.ts";
 
-/** What each kind of question is asked about, and where the node answers. */
+/** For each subject of a query, the argument that it needs and the node's route. */
 const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; readonly path: (name: string) => string }>> = {
   status: { needs: undefined, path: () => "status" },
   genesis: { needs: undefined, path: () => "genesis" },

@@ -1,4 +1,4 @@
-/** `sealstone store`: what a data directory holds, whether it is whole, a copy of it beside its running node, and a store out of a copy. */
+/** `sealstone store`: inspects a data directory, checks it, backs it up while its node runs, and restores a backup. */
 
 import type { Command } from "commander";
 import { MODULES } from "../../modules/index.ts";

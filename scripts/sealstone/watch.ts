@@ -1,4 +1,4 @@
-/** `sealstone watch`: one line for each block as it becomes final, without a gap, until Ctrl-C or a reader that has enough. */
+/** `sealstone watch`: prints one line for each final block, without gaps, until Ctrl-C or until its output is closed. */
 
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";

@@ -11,7 +11,7 @@ import { select } from "../../types/schema/index.ts";
 
 const statusSchema = select(statusRoute.response, ["height", "whyNotFinal"]);
 
-/** An idle chain has a block each second, and a lost leader costs a few views. */
+/** An idle chain makes a block each second, and a failed leader costs a few views. */
 const PATIENCE_MS = 4_000;
 const LOOK_INTERVAL_MS = 100;
 
@@ -29,7 +29,7 @@ export function addWhy(program: Command, ending: Ending): void {
     });
 }
 
-/** What a busy node waits for at this moment says nothing: only no new block does. */
+/** A busy node is always waiting for something, so only the absence of new blocks counts as a stall. */
 async function validate(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
   const look = () => fetchAs(options, "status", statusSchema);
   const first = await look();

@@ -42,7 +42,7 @@ function checkLength(file: SourceFile): Finding[] {
   return [{ path: file.path, line: FILE_LINES_MAX + 1, rule: "file-length", message: `${lines} lines; at most ${FILE_LINES_MAX}` }];
 }
 
-/** A function's lines without those of functions declared inside of it: those are counted for themselves. */
+/** A function's length excludes the functions declared inside it, which are counted separately. */
 function checkFunctions(file: SourceFile): Finding[] {
   const findings: Finding[] = [];
   walk(file.tree, (node) => {

@@ -26,7 +26,7 @@ interface CaseWords {
 export type ScenarioCase = CaseWords & { readonly type: "scenario"; readonly scenario: Scenario; readonly plan: PlanResult };
 export type ProcessScenarioCase = CaseWords & {
   readonly type: "story";
-  readonly story: ProcessScenario;
+  readonly scripted: ProcessScenario;
   readonly checkout: string | undefined;
 };
 export type Case = ScenarioCase | ProcessScenarioCase;
@@ -38,7 +38,7 @@ const SEEDS = 2 ** 32;
 export function readCases(options: ChaosRunOptions): readonly Case[] {
   if (options.soak !== undefined) return [soakCase(options, options.soak)];
   const cases = options.scenarios.map((name) => scriptedCase(name, options) ?? readCase(name, options));
-  if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.story.takesCheckout)) {
+  if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.scripted.takesCheckout)) {
     throw new CommandFailure(
       "usage",
       `--from goes with ${PROCESS_SCENARIOS.filter(({ takesCheckout }) => takesCheckout)
@@ -58,19 +58,19 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
 
 /** Undefined if no process scenario has this name. */
 function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCase | undefined {
-  const story = PROCESS_SCENARIOS.find((each) => each.name === name);
-  if (story === undefined) return undefined;
+  const scripted = PROCESS_SCENARIOS.find((each) => each.name === name);
+  if (scripted === undefined) return undefined;
   const { driver, checkout } = options;
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
-  if (story.takesCheckout && checkout === undefined) {
+  if (scripted.takesCheckout && checkout === undefined) {
     throw new CommandFailure("usage", `${name} needs a checkout of the older release, with its packages installed: --from DIR`);
   }
   if (checkout !== undefined && !existsSync(join(checkout, "testnet", "launcher.ts"))) {
     throw new CommandFailure("usage", `--from ${checkout} is no checkout of this project: it has no testnet/launcher.ts`);
   }
   const words = [`--scenario ${name}`, ...(checkout === undefined ? [] : [`--from ${quoted(checkout)}`])];
-  const own = { name, purpose: story.purpose, replayCommand: commandOf(words, undefined, options) };
-  return { type: "story", ...own, story, checkout: checkout === undefined ? undefined : resolve(checkout) };
+  const own = { name, purpose: scripted.purpose, replayCommand: commandOf(words, undefined, options) };
+  return { type: "story", ...own, scripted, checkout: checkout === undefined ? undefined : resolve(checkout) };
 }
 
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {

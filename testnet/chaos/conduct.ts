@@ -91,7 +91,7 @@ export async function createConduct(options: {
     tally,
     answersAreLate: true,
   });
-  const judge = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
+  const checker = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
   const reader = createFactReader(options.directories, { removesFiles: true });
   const begunAtUs = new Map<number, number>();
   const built = new Set<number>();
@@ -102,7 +102,7 @@ export async function createConduct(options: {
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
     if (!reader.isWhole) return true;
     for (const fact of reader.read(untilUs)) {
-      judge.observe(fact);
+      checker.observe(fact);
       if (fact.type === "finalized") for (const block of fact.blocks) if (block.built !== undefined) built.add(block.header.height);
       facts++;
       if (performance.now() > deadlineMs) return false;
@@ -127,14 +127,14 @@ export async function createConduct(options: {
       // Reading is slow after a long run, and whatever is in flight now gets no response in that time.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(untilUs);
-      if (reader.isWhole) judge.finish(endUs);
-      const guilty = judge.offences;
+      if (reader.isWhole) checker.finish(endUs);
+      const guilty = checker.offences;
       const { expect } = scenario;
-      const decisive = decisiveOf(judge.violations, { expect, atUs: 0 });
-      const violations = expect !== "break" ? judge.violations : decisive === undefined ? [] : [decisive];
+      const decisive = decisiveOf(checker.violations, { expect, atUs: 0 });
+      const violations = expect !== "break" ? checker.violations : decisive === undefined ? [] : [decisive];
       const findings = violations.map((violation): Finding => {
         const { invariant, kind, validators, detail, atUs } = violation;
-        const event = judge.eventOf(violation);
+        const event = checker.eventOf(violation);
         return {
           ...{ invariant, kind, validators, detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" ") },
           ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeFact(event) }),

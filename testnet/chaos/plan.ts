@@ -20,7 +20,7 @@ export interface ProcessPlan {
   readonly application: "ledger" | "null";
   /** The code of the scenario's modules that are not in the list. */
   readonly applicationFile: string | undefined;
-  readonly drill: ChaosRun;
+  readonly chaos: ChaosRun;
   readonly faults: readonly PlannedFault[];
   /** The time by which all faults have ended. */
   readonly healMs: number;
@@ -68,13 +68,13 @@ export function planProcesses(scenario: Scenario, modules: readonly (GenesisHook
   const planned = faults.filter((fault) => typeof fault !== "string");
   const watches = planned.flatMap(({ index, when }) => (when.on === "time" ? [] : [{ fault: index, when }]));
   const begin = PARTS.flatMap((part) => part.setup?.(scenario) ?? []);
-  const drill: ChaosRun = { timing: protocol, chain: chainOf(scenario, modules), late: [], begin, watches, seed };
+  const chaos: ChaosRun = { timing: protocol, chain: chainOf(scenario, modules), late: [], begin, watches, seed };
   const plan: ProcessPlan = {
     scenario,
     validators: weights.length,
     application,
     applicationFile,
-    drill: Object.assign(drill, ...PARTS.map((part) => part.drill?.(scenario) ?? {})) as ChaosRun,
+    chaos: Object.assign(chaos, ...PARTS.map((part) => part.chaos?.(scenario) ?? {})) as ChaosRun,
     faults: planned,
     healMs: phases.faultsMs,
     graceMs: stallGraceMs(scenario),

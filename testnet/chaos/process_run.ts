@@ -13,7 +13,7 @@ import type { Tally } from "../../simulator/modules/tally.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
-import { claimDirectory, placeOf } from "../control/directories.ts";
+import { claimDirectory, testnetDirectoryOf } from "../control/directories.ts";
 import { keepTestnet } from "../control/keeper.ts";
 import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
@@ -70,12 +70,12 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const impure = probeApplications(scenario, options.modules);
   if (impure !== undefined) return { findings: [impure], recoveryMs: undefined, finalHeight: 0, transactionsFinal: 0 };
   let weights: readonly number[] | undefined;
-  const drill = { ...plan.drill, presentWeights: () => weights };
+  const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
-  claimDirectory(placeOf(name));
+  claimDirectory(testnetDirectoryOf(name));
   const kept = await keepTestnet({
-    ...{ name, validators, application, applicationFile, load: 0, runtime, drill },
+    ...{ name, validators, application, applicationFile, load: 0, runtime, chaos },
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
@@ -86,7 +86,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   let clients: Clients | undefined;
   try {
     const status = await untilAborted(testnet.start(), ended);
-    const directory = placeOf(name).network;
+    const directory = testnetDirectoryOf(name).network;
     const genesis = await readGenesis(join(directory, "genesis.json"));
     const directories = factsOf(directory, { validators, builders: scenario.builders?.length ?? 0 });
     const members =
@@ -112,9 +112,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     });
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const drilling = createChaosRun(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
-    schedule = drilling.schedule;
-    const { checkedUntilUs, ...result } = await untilAborted(drilling.run(), ended);
+    const chaosRun = createChaosRun(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
+    schedule = chaosRun.schedule;
+    const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("judging what the validators did");
     const { findings, ...judged } = conduct.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });

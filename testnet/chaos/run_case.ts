@@ -63,7 +63,7 @@ export async function runCase(
   const { name, purpose, replayCommand } = each;
   const about =
     each.type === "story"
-      ? { name, purpose, replayCommand, validators: each.story.validators }
+      ? { name, purpose, replayCommand, validators: each.scripted.validators }
       : { name: each.scenario.name, purpose, replayCommand, validators: each.scenario.weights.length, expect: each.scenario.expect };
   const wholeMs = each.type === "scenario" && each.plan.ok ? each.plan.plan.healMs : undefined;
   const recorder = createProcessRecorder({
@@ -118,13 +118,13 @@ async function runReal(
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
 ): Promise<Pick<ProcessRunResult, "findings" | "recoveryMs">> {
   if (each.type === "story") {
-    const { story, checkout } = each;
-    const { validators } = story;
-    const { drill, tell } = story.prepare(checkout);
+    const { scripted, checkout } = each;
+    const { validators } = scripted;
+    const { chaos, tell } = scripted.prepare(checkout);
     if (checkout !== undefined) {
-      return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, drill, tell }), recoveryMs: undefined };
+      return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell }), recoveryMs: undefined };
     }
-    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, run, drill), tell });
+    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell });
     return { findings, recoveryMs: undefined };
   }
   assert(each.plan.ok, "what has no plan was refused before");

@@ -24,10 +24,10 @@ import {
   findNames,
   findProcesses,
   isBeginning,
-  placeOf,
   readState,
   type TestnetDirectory,
   type TestnetState,
+  testnetDirectoryOf,
 } from "./directories.ts";
 import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
 import { INSIDE_USAGE } from "./inside_words.ts";
@@ -160,7 +160,7 @@ async function up(words: readonly string[], values: Values, output: Output, modu
     modulePlans,
     moduleName: activatedOf(modules, { moduleName: values.module, application }).at(-1)?.name,
   };
-  const place = placeOf(plan.name);
+  const place = testnetDirectoryOf(plan.name);
   claimDirectory(place);
   let dashboard: string | undefined;
   const update = await startHost(place, plan, {
@@ -262,14 +262,14 @@ async function chooseDirectory(name: string | undefined): Promise<TestnetDirecto
   if (name === undefined && others.length > 0) {
     throw usage(`several testnets are there: say --name, one of ${(await Promise.all(names.map(nameOf))).join(", ")}`);
   }
-  const place = placeOf(name ?? first);
+  const place = testnetDirectoryOf(name ?? first);
   if (!names.includes(place.name)) throw usage(`there is no testnet "${place.name}"; there is ${names.join(", ")}`);
   return place;
 }
 
 /** Marks a testnet whose host process is gone. */
 async function nameOf(name: string): Promise<string> {
-  const place = placeOf(name);
+  const place = testnetDirectoryOf(name);
   return isBeginning(place) || (await isKept(place.socket)) ? name : `${name} (crashed)`;
 }
 

@@ -43,7 +43,7 @@ const GONE_MS_MAX = 10_000;
 const LOOK_INTERVAL_MS = 50;
 
 /** Throws CommandFailure "usage" for an invalid name. */
-export function placeOf(name: string): TestnetDirectory {
+export function testnetDirectoryOf(name: string): TestnetDirectory {
   if (!NAME.test(name)) {
     throw new CommandFailure(
       "usage",
@@ -55,17 +55,17 @@ export function placeOf(name: string): TestnetDirectory {
 }
 
 /** Creates the directory of a new testnet. Throws CommandFailure if one of that name exists, running or not. */
-export function claimDirectory(place: TestnetDirectory): void {
-  if (Buffer.byteLength(place.socket) > SOCKET_BYTES_MAX) {
-    throw new CommandFailure("environment", `${place.socket} is too long for a socket; set TMPDIR to a shorter directory`);
+export function claimDirectory(directory: TestnetDirectory): void {
+  if (Buffer.byteLength(directory.socket) > SOCKET_BYTES_MAX) {
+    throw new CommandFailure("environment", `${directory.socket} is too long for a socket; set TMPDIR to a shorter directory`);
   }
   try {
-    mkdirSync(place.path, { mode: 0o700 });
+    mkdirSync(directory.path, { mode: 0o700 });
   } catch (error) {
-    if (systemCodeOf(error) !== "EEXIST") throw new CommandFailure("environment", `${place.path} cannot be made: ${messageOf(error)}`);
+    if (systemCodeOf(error) !== "EEXIST") throw new CommandFailure("environment", `${directory.path} cannot be made: ${messageOf(error)}`);
     throw new CommandFailure(
       "usage",
-      `there is a testnet "${place.name}" already, running or left behind: "status --name ${place.name}" says which, "down --name ${place.name}" ends it; or choose another --name`,
+      `there is a testnet "${directory.name}" already, running or left behind: "status --name ${directory.name}" says which, "down --name ${directory.name}" ends it; or choose another --name`,
     );
   }
 }
@@ -77,16 +77,16 @@ export function findNames(): readonly string[] {
     .sort();
 }
 
-export function writeState(place: TestnetDirectory, state: TestnetState): void {
-  const path = join(place.path, "state.json");
+export function writeState(directory: TestnetDirectory, state: TestnetState): void {
+  const path = join(directory.path, "state.json");
   writeFileSync(`${path}.new`, JSON.stringify(state), { mode: 0o600 });
   renameSync(`${path}.new`, path);
 }
 
 /** Undefined if the state file is missing or unreadable. */
-export function readState(place: TestnetDirectory): TestnetState | undefined {
+export function readState(directory: TestnetDirectory): TestnetState | undefined {
   try {
-    return stateSchema.safeParse(JSON.parse(readFileSync(join(place.path, "state.json"), "utf8"))).data;
+    return stateSchema.safeParse(JSON.parse(readFileSync(join(directory.path, "state.json"), "utf8"))).data;
   } catch {
     // The file is missing or truncated. The rest of the directory can still be removed.
     return undefined;
@@ -94,33 +94,33 @@ export function readState(place: TestnetDirectory): TestnetState | undefined {
 }
 
 /** Whether the testnet was created a moment ago and has not written its state yet. */
-export function isBeginning(place: TestnetDirectory): boolean {
-  return readState(place) === undefined && existsSync(place.path) && Date.now() - statSync(place.path).mtimeMs < BEGIN_MS_MAX;
+export function isBeginning(directory: TestnetDirectory): boolean {
+  return readState(directory) === undefined && existsSync(directory.path) && Date.now() - statSync(directory.path).mtimeMs < BEGIN_MS_MAX;
 }
 
 /** TN9: the testnet's processes that still run. */
-export function findProcesses(place: TestnetDirectory): readonly number[] {
-  const state = readState(place);
-  return state === undefined ? [] : [state.pid, ...state.processes].filter((pid) => commandLineOfProcess(pid).includes(place.path));
+export function findProcesses(directory: TestnetDirectory): readonly number[] {
+  const state = readState(directory);
+  return state === undefined ? [] : [state.pid, ...state.processes].filter((pid) => commandLineOfProcess(pid).includes(directory.path));
 }
 
 /** Ends the testnet's remaining processes and removes its files. Returns the number of processes. */
-export async function clear(place: TestnetDirectory): Promise<number> {
-  const found = findProcesses(place);
+export async function clear(directory: TestnetDirectory): Promise<number> {
+  const found = findProcesses(directory);
   for (const pid of found) endProcess(pid);
   const untilMs = runningMs() + GONE_MS_MAX;
-  while (findProcesses(place).length > 0) {
+  while (findProcesses(directory).length > 0) {
     if (runningMs() > untilMs) {
-      throw new CommandFailure("environment", `processes ${findProcesses(place).join(", ")} of "${place.name}" do not end`);
+      throw new CommandFailure("environment", `processes ${findProcesses(directory).join(", ")} of "${directory.name}" do not end`);
     }
     await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
   }
-  removeDirectory(place);
+  removeDirectory(directory);
   return found.length;
 }
 
-export function removeDirectory(place: TestnetDirectory): void {
-  rmSync(place.path, { recursive: true, force: true, maxRetries: 5 });
+export function removeDirectory(directory: TestnetDirectory): void {
+  rmSync(directory.path, { recursive: true, force: true, maxRetries: 5 });
 }
 
 /** The user's own directory for testnets. One that another user created in advance is refused. */

@@ -5,7 +5,7 @@ import process from "node:process";
 import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
 import { type Dashboard, openDashboard } from "../dashboard/server.ts";
-import { placeOf, removeDirectory, writeState } from "./directories.ts";
+import { removeDirectory, testnetDirectoryOf, writeState } from "./directories.ts";
 import { createLiveTestnet, type LiveOptions, type LiveTestnet } from "./live_testnet.ts";
 import type { LiveStatus } from "./status.ts";
 import { openControl } from "./wire.ts";
@@ -32,21 +32,21 @@ const ANSWER_MS = 100;
 /** The directory must have been claimed. Nothing starts before `testnet.start`. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
   const { name, validators, onDown } = options;
-  const place = placeOf(name);
+  const testnetDirectory = testnetDirectoryOf(name);
   const token = randomBytes(32).toString("hex");
   const processes: number[] = [];
   const gone = Promise.withResolvers<void>();
   let dashboard: Dashboard | undefined;
   let status: LiveStatus | undefined;
-  const note = (): void => writeState(place, { pid: process.pid, token, validators, processes });
+  const note = (): void => writeState(testnetDirectory, { pid: process.pid, token, validators, processes });
   const testnet = createLiveTestnet({
     ...options,
     onLook(seen) {
       status = seen;
       options.onLook?.(seen);
     },
-    directory: place.network,
-    control: { socket: place.socket, token },
+    directory: testnetDirectory.network,
+    control: { socket: testnetDirectory.socket, token },
     onProcess(pid) {
       processes.push(pid);
       note();
@@ -56,7 +56,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   const killAllNow = (): void => testnet.killAllNow();
   process.on("exit", killAllNow);
   const control = await openControl({
-    path: place.socket,
+    path: testnetDirectory.socket,
     token,
     faults: () => testnet.inForce,
     async onCommand(command) {
@@ -88,7 +88,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
       dashboard?.close();
       await testnet.stop();
       process.off("exit", killAllNow);
-      removeDirectory(place);
+      removeDirectory(testnetDirectory);
       gone.resolve();
       // Lets the response to `down` go out.
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));

@@ -45,7 +45,7 @@ export interface LiveOptions extends LiveModulesOptions {
   readonly load: number;
   readonly control: { readonly socket: string; readonly token: string };
   /** The extra settings of a chaos scenario. */
-  readonly drill?: ChaosRun;
+  readonly chaos?: ChaosRun;
   /** Called when a validator's process has started. */
   readonly onProcess: (pid: number) => void;
   readonly onFaults: (faults: readonly FaultInForce[]) => void;
@@ -109,27 +109,27 @@ const PAYLOAD_BYTES = 512;
 type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
-  const { drill, validators: count, control, applicationFile, onProcess } = options;
+  const { chaos, validators: count, control, applicationFile, onProcess } = options;
   const nowMs = (): number => performance.now();
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
-  const builders = drill?.chain?.builders.length ?? 0;
+  const builders = chaos?.chain?.builders.length ?? 0;
   /** The states of the validators, followed by those of the builders. */
-  const states = firstStates(count + builders, drill);
+  const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
-  const faults = createLiveFaults({ count, seed: drill?.seed ?? 0, begin: drill?.begin ?? [], nowMs });
+  const faults = createLiveFaults({ count, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
   let lastFinal = { height: 0, atMs: nowMs() };
   let load: Load | undefined;
   let loadPerSecond = options.load;
   let isStopping = false;
 
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
-  const connections = drill === undefined || drill.breaksConnections === true ? createConnections(nowMs) : undefined;
+  const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
     ...processOptionsOf(options),
     ...modules.genesis,
-    ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
+    ...(chaos === undefined ? {} : clusterPartsOf(chaos, directory.path)),
     onReady,
     onCrash(exit) {
       states[exit.index] = "ended";
@@ -154,7 +154,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       name: options.name,
       sample: { ...sample, finalHeight: lastFinal.height },
       states: shown,
-      weights: drill?.presentWeights?.() ?? drill?.chain?.weights ?? shown.map(() => 1),
+      weights: chaos?.presentWeights?.() ?? chaos?.chain?.weights ?? shown.map(() => 1),
       rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
       isOpen: (from, to) => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false,
       lastFinalMs: lastFinal.atMs,
@@ -189,7 +189,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   async function startLoad(files: NetworkFiles): Promise<void> {
     const { createTraffic } = await import("../traffic.ts");
     const { application, applicationFile, validators } = options;
-    const memory = drill === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
+    const memory = chaos === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
       ...{ application, applicationFile, validators, load: LIVE_LOAD_MAX, sealed: 0, bundles: 0 },
       activated: modules.genesis.activated,
@@ -205,7 +205,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   async function start(): Promise<LiveStatus> {
     options.onProgress(`starting ${count} validators`);
     const files = await cluster.start();
-    if (drill?.chain === undefined) await startLoad(files);
+    if (chaos?.chain === undefined) await startLoad(files);
     if (builders > 0) await cluster.startBuilders();
     const untilMs = runningMs() + FIRST_FINAL_DEADLINE_MS;
     for (;;) {
@@ -332,7 +332,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         };
       }
       case "load":
-        if (drill?.chain !== undefined) throw new CommandFailure("usage", "the clients of a scenario are its own");
+        if (chaos?.chain !== undefined) throw new CommandFailure("usage", "the clients of a scenario are its own");
         loadPerSecond = command.perSecond;
         load?.pace(loadPerSecond);
         return { done: loadPerSecond === 0 ? "no more transactions" : `${loadPerSecond} transactions/s from now on` };
@@ -361,7 +361,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
     isBroken: () => monitor.agreement.divergences.length > 0,
     conclude(untilMs) {
-      const mayLag = (validator: number): boolean => faults.isByzantine(validator) || drill?.exempt?.includes(validator) === true;
+      const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;
       return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
     async stop() {
@@ -381,8 +381,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   };
 }
 
-const firstStates = (nodes: number, drill: ChaosRun | undefined): ValidatorState[] =>
-  Array.from({ length: nodes }, (_, index) => (drill?.late.includes(index) === true ? "absent" : "starting"));
+const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
+  Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
 function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks = [] }: ChaosRun, directory: string) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];

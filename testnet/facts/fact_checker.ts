@@ -13,7 +13,7 @@ import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
 
-export interface Judge {
+export interface FactChecker {
   /** Facts must arrive in order of their time, which counts from 1970. */
   observe(fact: Fact): void;
   /** The run is over. */
@@ -38,7 +38,7 @@ export function createFactChecker(options: {
   readonly genesisTimeMs: number;
   /** The checkers for the scenario's clients. */
   readonly auditor: readonly Checker[];
-}): Judge {
+}): FactChecker {
   const { cluster, genesisTimeMs } = options;
   const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
   const scenario = { ...options.scenario, protocol };

@@ -31,7 +31,7 @@ export function listFactFiles(directory: string): readonly FactFile[] {
   return files.sort((left, right) => left.life - right.life || left.number - right.number);
 }
 
-export const hasStoppedTelling = (directory: string): boolean => existsSync(join(directory, FULL));
+export const hasStoppedRecording = (directory: string): boolean => existsSync(join(directory, FULL));
 
 export interface FactWriter {
   /** Counts the starts of this validator from 1. */
@@ -48,7 +48,7 @@ export function createFactWriter(directory: string, { fileBytesMax, filesMax }: 
   let file: number | undefined = open();
 
   function open(): number | undefined {
-    if (hasStoppedTelling(directory)) return undefined;
+    if (hasStoppedRecording(directory)) return undefined;
     if (listFactFiles(directory).length >= filesMax) {
       writeFileSync(join(directory, FULL), "");
       return undefined;

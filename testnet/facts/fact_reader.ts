@@ -3,7 +3,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Fact, FactType } from "../../simulator/trace/facts.ts";
-import { type FactFile, hasStoppedTelling, listFactFiles } from "./fact_files.ts";
+import { type FactFile, hasStoppedRecording, listFactFiles } from "./fact_files.ts";
 import { factFromText } from "./fact_text.ts";
 
 export interface FactReader {
@@ -57,7 +57,7 @@ export function createFactReader(directories: readonly string[], options: FactRe
       return directories.some((directory) => listFactFiles(directory).length > FILES_WAITING_MAX);
     },
     get isWhole() {
-      return !directories.some(hasStoppedTelling);
+      return !directories.some(hasStoppedRecording);
     },
   };
 }

@@ -46,7 +46,7 @@ export function withFacts(
     },
   };
   const watches = createWatches(watched, reached);
-  const tell = (fact: Fact): void => {
+  const record = (fact: Fact): void => {
     writer?.write(factToText(fact));
     watches.onFact(fact);
   };
@@ -56,7 +56,7 @@ export function withFacts(
       const store = await openStore(options);
       const interrupted = readInterrupted(directory, store);
       writer = createFactWriter(directory, FACT_FILES_LIMITS);
-      if (interrupted !== undefined) tell({ type: "saved", atUs: nowUs(), validator, durable: interrupted });
+      if (interrupted !== undefined) record({ type: "saved", atUs: nowUs(), validator, durable: interrupted });
       return watchStore(store, { writer, watches, underWay: openUnderWay(directory), validator });
     },
     wrapMachine(given) {
@@ -64,8 +64,8 @@ export function withFacts(
       const { executedHeight } = machine.replica.status;
       const isSigning = machine.identity.isValidator;
       links = machine.epochs?.links;
-      tell({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning });
-      return watchInputs(machine, { tell, validator, nodes });
+      record({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning });
+      return watchInputs(machine, { record, validator, nodes });
     },
     wrapPerform(given) {
       const perform = wrapPerform?.(given) ?? given;
@@ -74,7 +74,7 @@ export function withFacts(
         const atUs = nowUs();
         const signed = perform(effect);
         const fact = factOf(effect, signed, { atUs, validator }, nodes);
-        if (fact !== undefined) tell(fact);
+        if (fact !== undefined) record(fact);
         return signed;
       };
     },
@@ -109,13 +109,13 @@ function watchStore(store: Store, { writer, watches, underWay, validator }: Stor
   });
 }
 
-interface Told {
-  readonly tell: (fact: Fact) => void;
+interface Recording {
+  readonly record: (fact: Fact) => void;
   readonly validator: number;
   readonly nodes: Nodes;
 }
 
-function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machine {
+function watchInputs(machine: Machine, { record, validator, nodes }: Recording): Machine {
   const { replica, keygen } = machine;
   let reported: Replica["sealingKey"];
 
@@ -126,7 +126,7 @@ function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machin
     const own = keygen?.secretShare && machine.identity.sealing?.suite.publicKeyOf(keygen.secretShare);
     const shareIndex = live.key.shareKeys.findIndex((shareKey) => own !== undefined && bytesEqual(shareKey, own));
     const isSharePublic = keygen?.status.revealed.some((index) => index === shareIndex) === true;
-    tell({ type: "keyLive", atUs: nowUs(), validator, ...live, secretShare: keygen?.secretShare, isSharePublic });
+    record({ type: "keyLive", atUs: nowUs(), validator, ...live, secretShare: keygen?.secretShare, isSharePublic });
   }
 
   const watched = withInstead(replica, {
@@ -134,7 +134,7 @@ function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machin
       const message = messageOf(input);
       if (message !== undefined) {
         const from = "from" in input ? senderOf(input.from, validator, nodes) : validator;
-        tell({ type: "delivered", atUs: nowUs(), from, to: validator, kind: kindOf(message), view: viewOf(message), nth: 0, message });
+        record({ type: "delivered", atUs: nowUs(), from, to: validator, kind: kindOf(message), view: viewOf(message), nth: 0, message });
       }
       const step = replica.step(input, moment);
       reportKey();

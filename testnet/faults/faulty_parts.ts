@@ -21,7 +21,7 @@ export interface FaultyPartsOptions {
 export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOptions): Partial<ReplaceableParts> {
   const self = Number(/^v(\d+)$/.exec(basename(directory))?.[1] ?? Number.NaN);
   setClock(feed, self);
-  const misbehaviour = createMisbehaviour({ feed, conspire, tell: createTeller("byzantine") });
+  const misbehaviour = createMisbehaviour({ feed, conspire, tell: createLogWriter("byzantine") });
   return {
     openStore: createFaultyDisk(feed, { self, directory }),
     wrapMachine: misbehaviour.wrapMachine,
@@ -33,7 +33,7 @@ export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOpti
 const LINES_MAX = 10;
 
 /** Writes to the validator's log, in the logger's format. */
-function createTeller(name: string): (detail: string) => void {
+function createLogWriter(name: string): (detail: string) => void {
   let second = 0;
   let lines = 0;
   return (detail) => {

@@ -84,7 +84,7 @@ export function ValidatorActs({
             {state === "byzantine" ? (
               <Act label="Honest again" command={`byzantine ${validator} honest`} run={run} isOn />
             ) : (
-              <Act label="Turn traitor" command={`byzantine ${validator} ${strategy}`} run={run} isAllowed={state === "up"} />
+              <Act label="Make Byzantine" command={`byzantine ${validator} ${strategy}`} run={run} isAllowed={state === "up"} />
             )}
           </span>
         )}

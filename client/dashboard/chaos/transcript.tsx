@@ -4,7 +4,7 @@ import type { CommandResult, TestnetControl } from "../feed/testnet.ts";
 import { createStore, useStore } from "../store.ts";
 import { clockText } from "../words.ts";
 
-interface Told {
+interface TranscriptEntry {
   readonly id: number;
   readonly atMs: number;
   readonly command: string;
@@ -14,7 +14,7 @@ interface Told {
 
 const TOLD_MAX = 50;
 /** Module state, so that it survives navigation to another panel. */
-const reported = createStore<readonly Told[]>([]);
+const reported = createStore<readonly TranscriptEntry[]>([]);
 let count = 0;
 
 export async function tell(control: TestnetControl, command: string): Promise<void> {

@@ -14,14 +14,14 @@ export interface TimeAxis {
 
 export function paintBands(plot: uPlot, bands: readonly Band[], { fromMs, toMs, xOf }: TimeAxis): void {
   const { ctx, bbox } = plot;
-  const placeOf = (timeMs: number): number => plot.valToPos(xOf(Math.min(toMs, Math.max(fromMs, timeMs))), "x", true);
+  const pixelOf = (timeMs: number): number => plot.valToPos(xOf(Math.min(toMs, Math.max(fromMs, timeMs))), "x", true);
   const seen = bands.filter((band) => (band.toMs ?? toMs) > fromMs && band.fromMs < toMs);
   /** The right end of each row of labels. A label that would overlap another is left out. */
   const written = [0, 0, 0];
   ctx.save();
   ctx.font = `${11 * devicePixelRatio}px system-ui, sans-serif`;
   for (const [index, band] of seen.entries()) {
-    const [left, right] = [placeOf(band.fromMs), placeOf(band.toMs ?? toMs)];
+    const [left, right] = [pixelOf(band.fromMs), pixelOf(band.toMs ?? toMs)];
     ctx.fillStyle = colour("fault-area");
     ctx.fillRect(left, bbox.top, Math.max(2, right - left), bbox.height);
     ctx.fillStyle = colour("fault");

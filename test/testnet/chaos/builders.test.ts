@@ -16,7 +16,7 @@ const at = (action: Fault["action"]): Fault => ({ when: { on: "time", atMs: 1 },
 t.test("planProcesses: a builder has the scenario's key and strategy, and can be killed", async (t) => {
   const result = planProcesses(withBuilder({ strategy: "unheldTails" }, [at({ type: "crash", validator: 4, unsynced: "kept" })]), modules);
   if (!result.ok) throw new Error(result.obstacles.join());
-  t.match(result.plan.drill.chain?.builders, [{ strategy: "plain", bidsUnheld: true }]);
+  t.match(result.plan.chaos.chain?.builders, [{ strategy: "plain", bidsUnheld: true }]);
   t.match(result.plan.faults, [{ process: 4, begin: [{ act: "kill", validator: 4 }] }]);
 });
 

@@ -1,4 +1,4 @@
-/** A drill whose reader goes away, as with `| head`: it ends in order, and leaves nothing. */
+/** A chaos run whose reader goes away, as with `| head`: it ends in order, and leaves nothing. */
 
 import { spawn } from "node:child_process";
 import { mkdtemp, readdir, rm } from "node:fs/promises";

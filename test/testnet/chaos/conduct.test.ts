@@ -1,4 +1,4 @@
-/** The verdict on what validators tell in their files. */
+/** The verdict on what validators record in their files. */
 
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import t from "tap";
@@ -7,9 +7,9 @@ import { createConduct } from "../../../testnet/chaos/conduct.ts";
 import { factToText } from "../../../testnet/facts/fact_text.ts";
 import { createWorld, findScenario, modules } from "../../support/simulator.ts";
 
-t.test("createConduct: much has piled up, it is judged during the run, a slice at a time", async (t) => {
+t.test("createConduct: much has piled up, it is checked during the run, a slice at a time", async (t) => {
   const found = findScenario("halves");
-  if (!found.ok) throw new Error("halves is a drill");
+  if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
   const { genesis } = createWorld(scenario, "fast");
   const directory = t.testdir();
@@ -22,9 +22,9 @@ t.test("createConduct: much has piled up, it is judged during the run, a slice a
   t.match(conduct.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: { length: 0 } });
 });
 
-t.test("createConduct: a run of which validators told more than anybody read has not passed", async (t) => {
+t.test("createConduct: a run of which validators recorded more than anybody read has not passed", async (t) => {
   const found = findScenario("halves");
-  if (!found.ok) throw new Error("halves is a drill");
+  if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
   const { genesis } = createWorld(scenario, "fast");
   const directory = t.testdir();

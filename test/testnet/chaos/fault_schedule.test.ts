@@ -31,16 +31,19 @@ t.test("createFaultSchedule: a fault begins at its time, and ends at the heal at
   t.same(told, ["kill 1", "kill 0", "restart 0", "restart 1"]);
 });
 
-t.test("createFaultSchedule: a triggered fault is under way when the validator gets its answer; before the drill it waits", async (t) => {
-  const when = { on: "save", validator: 2, content: "vote", edge: "after", nth: 1 } as const;
-  const { schedule, told } = scheduleOf([crashOf(2, { when }), crashOf(3, { when: { ...when, validator: 3 } })], 100);
-  t.equal(schedule.reached(2), false);
-  const running = schedule.run();
-  t.equal(schedule.reached(2), true);
-  t.same(told, ["kill 2"]);
-  await running;
-  t.same(told, ["kill 2", "restart 2", "crash 3 missed"]);
-});
+t.test(
+  "createFaultSchedule: a triggered fault is under way when the validator gets its answer; before the chaos run it waits",
+  async (t) => {
+    const when = { on: "save", validator: 2, content: "vote", edge: "after", nth: 1 } as const;
+    const { schedule, told } = scheduleOf([crashOf(2, { when }), crashOf(3, { when: { ...when, validator: 3 } })], 100);
+    t.equal(schedule.reached(2), false);
+    const running = schedule.run();
+    t.equal(schedule.reached(2), true);
+    t.same(told, ["kill 2"]);
+    await running;
+    t.same(told, ["kill 2", "restart 2", "crash 3 missed"]);
+  },
+);
 
 t.test("createFaultSchedule: one fault at a time has a validator's process", async (t) => {
   const paused = { begin: act("pause", 1), end: act("resume", 1), label: "pause" };

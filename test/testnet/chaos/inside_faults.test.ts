@@ -12,16 +12,16 @@ function planOf(name: string): ProcessPlan {
 }
 
 t.test("planProcesses: Byzantine validators, each with all its strategies from the start, and not waited for", async (t) => {
-  const { drill } = planOf("gossip_spam");
+  const { chaos } = planOf("gossip_spam");
   const strategies = ["delayedReplay", "malformedMessages", "byteFlood"].map((strategy) => ({ type: "byzantine", validator: 3, strategy }));
-  t.match(drill.begin, [{ slot: "byzantine 3", actions: strategies }]);
-  t.same(drill.exempt, [3]);
+  t.match(chaos.begin, [{ slot: "byzantine 3", actions: strategies }]);
+  t.same(chaos.exempt, [3]);
 });
 
 t.test("planProcesses: too many Byzantine validators, the honest are apart before anybody runs", async (t) => {
-  const { drill, faults } = planOf("too_many_traitors");
+  const { chaos, faults } = planOf("too_many_traitors");
   const [fault] = faults;
-  const apart = drill.begin.find(({ actions }) => actions[0]?.type === "partition");
+  const apart = chaos.begin.find(({ actions }) => actions[0]?.type === "partition");
   t.same(apart, fault?.begin[0], "the fault takes its own place");
 });
 
@@ -36,6 +36,6 @@ t.test("planProcesses: stores, a start that must be refused, and one that nothin
 });
 
 t.test("planProcesses: a full disk, small and its own where the process lasts and the run is short", async (t) => {
-  t.same(planOf("disk_full").drill.smallDisks, [1]);
-  t.same(planOf("slow_disk").drill.smallDisks, []);
+  t.same(planOf("disk_full").chaos.smallDisks, [1]);
+  t.same(planOf("slow_disk").chaos.smallDisks, []);
 });

@@ -1,4 +1,4 @@
-/** Two lines that say where a drill stands. */
+/** Two lines that say where a chaos run stands. */
 
 import t from "tap";
 import { renderLiveView } from "../../../testnet/chaos/live_view.ts";

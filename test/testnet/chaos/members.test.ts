@@ -16,7 +16,7 @@ t.test("planProcesses: with members, the first nodes are the validators of genes
   for (const name of ["members_partition_sealed", "members_halves", "members_restarts"])
     t.ok(planProcesses(readScenario(name, modules), modules).ok, name);
   const result = planProcesses(SCENARIO, modules);
-  const chain = result.ok ? result.plan.drill.chain : undefined;
+  const chain = result.ok ? result.plan.chaos.chain : undefined;
   t.strictSame([chain?.weights, chain?.members?.seats, chain?.members?.seeds.length], [[1, 1, 1, 1, 0, 0], 4, 6]);
   const { members: _, ...fixed } = SCENARIO;
   t.match(clusterMismatch([SCENARIO, fixed]), /need different clusters/);

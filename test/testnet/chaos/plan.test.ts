@@ -41,7 +41,7 @@ t.test("planProcesses: faults, begun and ended by the commands of a live testnet
     ],
   });
   const plan = planOf(given);
-  t.match(plan, { validators: 4, drill: { late: [3] }, healMs: given.phases.faultsMs });
+  t.match(plan, { validators: 4, chaos: { late: [3] }, healMs: given.phases.faultsMs });
   t.match(plan.faults, [
     { when: { atMs: 2_000 }, process: 1, begin: [{ act: "kill", validator: 1 }], end: [{ act: "restart", validator: 1 }] },
     {
@@ -53,20 +53,20 @@ t.test("planProcesses: faults, begun and ended by the commands of a live testnet
     { lastsMs: 900, begin: { length: 0 }, end: [{ type: "process", act: "restart", validator: 3 }] },
     { lastsMs: 200, begin: [{ act: "stop", validator: 0 }], end: [{ act: "restart", validator: 0 }] },
   ]);
-  const commands = [...plan.drill.begin, ...plan.faults.flatMap(({ begin, end }) => [...begin, ...end])];
+  const commands = [...plan.chaos.begin, ...plan.faults.flatMap(({ begin, end }) => [...begin, ...end])];
   for (const command of commands) t.same(checkCommand(command, 4), command);
 });
 
 t.test("planProcesses: the chain has the scenario's weights, and its clients own what they need", async (t) => {
-  const { chain } = planOf(quiet({ weights: [4, 3, 3, 2], protocol: { ...quiet().protocol, deltaMsMax: 1_234 } })).drill;
+  const { chain } = planOf(quiet({ weights: [4, 3, 3, 2], protocol: { ...quiet().protocol, deltaMsMax: 1_234 } })).chaos;
   t.match(chain, { weights: [4, 3, 3, 2], parameters: { deltaMsMax: 1_234, sealingSuite: 0 } });
   t.ok((chain?.balances.length ?? 0) > 0);
-  t.equal(planOf(quiet({ sealing: DEFAULT_SEALING })).drill.chain?.parameters.sealingSuite, 1);
+  t.equal(planOf(quiet({ sealing: DEFAULT_SEALING })).chaos.chain?.parameters.sealingSuite, 1);
 });
 
 t.test("planProcesses: regions, half the round trip each way and the jitter on top", async (t) => {
   const regions = ["north", "west", "east", "far"];
-  const { begin: topology } = planOf(quiet({ topology: { type: "regions", regions, matrix: SMALL_MATRIX, jitter: 0.5 } })).drill;
+  const { begin: topology } = planOf(quiet({ topology: { type: "regions", regions, matrix: SMALL_MATRIX, jitter: 0.5 } })).chaos;
   t.equal(topology.length, 4);
   t.match(topology[0], { slot: "topology from 0", actions: [{ from: [0], to: [1], extraDelayMs: [12, 18] }, { to: [2] }, { to: [3] }] });
   for (const command of topology) t.same(checkCommand(command, 4), command);
@@ -78,7 +78,7 @@ t.test("planProcesses: what faults wait for, for the validators to look out for;
     faults: [{ when, action: { type: "crash", validator: 1, unsynced: "lost" }, forMs: 200 }],
     byzantine: [{ validator: 0, strategy: "silentLeader", chance: 1 }],
   });
-  const { watches, begin } = planOf(given).drill;
+  const { watches, begin } = planOf(given).chaos;
   t.same(watches, [{ fault: 0, when }]);
   const role = { type: "byzantine", validator: 0, strategy: "silentLeader" };
   t.match(
@@ -139,12 +139,12 @@ t.test("planProcesses: a scenario that a name stands for, planned; another one, 
 
 t.test("planProcesses: connections that break are led through the relay; reset and halfOpen are over at once, freeze ends", async (t) => {
   const read = findScenario("dead_connections");
-  if (!read.ok) throw new Error("it is a drill");
+  if (!read.ok) throw new Error("it is a scenario");
   const [frozen, lost] = read.scenario.faults;
   const reset = { when: { on: "time", atMs: 9 }, action: { type: "reset", from: [0], to: [1] } } as const;
   const plan = planOf({ ...read.scenario, faults: [reset, lost, frozen].flatMap((fault) => fault ?? []) });
   t.match(plan, {
-    drill: { breaksConnections: true },
+    chaos: { breaksConnections: true },
     faults: [
       { when: { atMs: 9 }, lastsMs: 0, begin: [{ act: "reset" }], end: { length: 0 } },
       { lastsMs: 0, begin: [{ act: "halfOpen", ways: [{ from: [3], to: [0, 1, 2] }] }], end: { length: 0 } },
@@ -153,5 +153,5 @@ t.test("planProcesses: connections that break are led through the relay; reset a
   });
   t.equal(plan.faults[2]?.begin.map((command) => "label" in command && command.label).join(), "faults[2] freeze(3>0,1,2)@1000ms+8000ms");
   for (const { begin, end } of plan.faults) for (const command of [...begin, ...end]) t.same(checkCommand(command, 4), command);
-  t.equal(planOf(quiet()).drill.breaksConnections, undefined);
+  t.equal(planOf(quiet()).chaos.breaksConnections, undefined);
 });

@@ -9,7 +9,15 @@ import process from "node:process";
 import t from "tap";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
-import { claimDirectory, clear, findNames, findProcesses, isBeginning, placeOf, writeState } from "../../../testnet/control/directories.ts";
+import {
+  claimDirectory,
+  clear,
+  findNames,
+  findProcesses,
+  isBeginning,
+  testnetDirectoryOf,
+  writeState,
+} from "../../../testnet/control/directories.ts";
 import { ask, followFaultsAt, isKept, openControl } from "../../../testnet/control/wire.ts";
 import type { FaultInForce } from "../../../testnet/faults/in_force.ts";
 
@@ -23,7 +31,7 @@ t.teardown(() => {
 });
 
 t.test("TN9: clear: ends the process that names the testnet's directory and no other, and removes the files", async (t) => {
-  const place = placeOf("crashed");
+  const place = testnetDirectoryOf("crashed");
   claimDirectory(place);
   t.ok(isBeginning(place), "it has not said anything yet");
   const script = join(place.path, "left.mjs");
@@ -39,7 +47,7 @@ t.test("TN9: clear: ends the process that names the testnet's directory and no o
   t.equal(await clear(place), 1);
   t.equal(await gone, "SIGKILL");
   t.notOk(existsSync(place.path));
-  t.throws(() => placeOf("../other"), { code: "usage", message: /small letters, digits and hyphens/ });
+  t.throws(() => testnetDirectoryOf("../other"), { code: "usage", message: /small letters, digits and hyphens/ });
 });
 
 t.test("openControl: answers and failures, followers hear of changes, and nothing without the token", async (t) => {

@@ -4,7 +4,7 @@
 import t from "tap";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
-import { createFactChecker, type Judge } from "../../../testnet/facts/fact_checker.ts";
+import { createFactChecker, type FactChecker } from "../../../testnet/facts/fact_checker.ts";
 import { factFromText, factToText } from "../../../testnet/facts/fact_text.ts";
 import type { BlockHash, StateRoot } from "../../../types/ids.ts";
 import { ALL_SAMPLES } from "../../simulator/report/sample_facts.ts";
@@ -23,7 +23,7 @@ function factsOf(scenario: Scenario): readonly Fact[] {
 }
 
 /** Simulated times count from genesis, those of real validators from 1970. */
-function judge(scenario: Scenario, facts: readonly Fact[]): Judge {
+function judge(scenario: Scenario, facts: readonly Fact[]): FactChecker {
   const { checked: cluster, genesis } = createWorld(scenario, "fast");
   const made = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor: [] });
   for (const fact of facts) made.observe(factFromText(factToText({ ...fact, atUs: fact.atUs + genesis.timeMs * 1_000 })));

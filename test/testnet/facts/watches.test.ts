@@ -20,7 +20,7 @@ t.test("createWatches: the write waits until the testnet has acted, once, at the
   const save = (edge: "before" | "after", records = [TIMEOUT]): Promise<void> =>
     watches.onSaving({ validator: 1, durable: { ...NOTHING, records }, edge });
   for (const edge of ["before", "after", "after"] as const) await save(edge);
-  t.same(reported, [7], "before the drill it counts anew");
+  t.same(reported, [7], "before the chaos run it counts anew");
   isBegun = true;
   await save("after", []);
   for (let times = 0; times < 4; times++) await save("after");

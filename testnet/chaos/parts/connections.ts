@@ -8,5 +8,5 @@ const LED: readonly FaultType[] = CONNECTION_FAULTS;
 
 export const connectionsPart: ScenarioPart = {
   obstacles: () => [],
-  drill: ({ faults }) => (faults.some(({ action }) => LED.includes(action.type)) ? { breaksConnections: true } : {}),
+  chaos: ({ faults }) => (faults.some(({ action }) => LED.includes(action.type)) ? { breaksConnections: true } : {}),
 };

@@ -8,7 +8,7 @@ const SHORT_MS = 60_000;
 
 export const disksPart: ScenarioPart = {
   obstacles: () => [],
-  drill({ faults, phases }) {
+  chaos({ faults, phases }) {
     const ending = faults.flatMap(({ action }) =>
       kindOf(action.type)?.takesProcess === true && "validator" in action ? [action.validator] : [],
     );

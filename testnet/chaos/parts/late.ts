@@ -14,5 +14,5 @@ export const latePart: ScenarioPart = {
     const early = scenario.weights.map((_, index) => index).filter((index) => !late.includes(index));
     return obstacleIf(!isQuorumOf(early, firstWeightsOf(scenario)), "faults: without those that start late there is no first final block");
   },
-  drill: (scenario) => ({ late: lateIn(scenario) }),
+  chaos: (scenario) => ({ late: lateIn(scenario) }),
 };

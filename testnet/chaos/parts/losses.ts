@@ -5,7 +5,7 @@ import type { ScenarioPart } from "./part.ts";
 
 export const lossesPart: ScenarioPart = {
   obstacles: () => [],
-  drill(scenario) {
+  chaos(scenario) {
     const lasting = lastingHonest(scenario);
     return { exempt: scenario.weights.map((_, validator) => validator).filter((validator) => !lasting.includes(validator)) };
   },

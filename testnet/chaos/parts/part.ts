@@ -8,7 +8,7 @@ export interface ScenarioPart {
   /** What cannot be done, one line each, as `path: why`. */
   obstacles(scenario: Scenario): readonly string[];
   /** The testnet's settings for this part. Called only if there are no obstacles. */
-  drill?(scenario: Scenario): Partial<ChaosRun>;
+  chaos?(scenario: Scenario): Partial<ChaosRun>;
   /** Faults that are active for the whole run. Called only if there are no obstacles. */
   setup?(scenario: Scenario): readonly FaultCommand[];
 }

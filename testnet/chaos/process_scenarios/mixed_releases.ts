@@ -5,7 +5,7 @@ import { CommandFailure } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
 import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
 import type { Finding } from "../../control/conclusion.ts";
-import { claimDirectory, placeOf } from "../../control/directories.ts";
+import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";
 import { keepTestnet } from "../../control/keeper.ts";
 import type { ChaosRun, LiveOptions } from "../../control/live_testnet.ts";
 import { untilAborted } from "../waiting.ts";
@@ -13,7 +13,7 @@ import type { ProcessScenario } from "./scenario.ts";
 import { describeScenario, stageOf } from "./stage.ts";
 
 export interface MixedReleasesOptions {
-  readonly drill: Partial<ChaosRun> | undefined;
+  readonly chaos: Partial<ChaosRun> | undefined;
   readonly tell: ReturnType<ProcessScenario["prepare"]>["tell"];
   /** Other terminals find the testnet under this name. */
   readonly name: string;
@@ -29,12 +29,12 @@ const LOAD = 20;
 const SETTLE_MS_MAX = 60_000;
 
 export async function runMixedReleases(options: MixedReleasesOptions): Promise<readonly Finding[]> {
-  const { name, validators, drill, tell, runtime, output } = options;
+  const { name, validators, chaos, tell, runtime, output } = options;
   const down = new AbortController();
-  claimDirectory(placeOf(name));
+  claimDirectory(testnetDirectoryOf(name));
   const kept = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
-    drill: { timing: TIMING, late: [], begin: [], seed: 0, ...drill },
+    chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
     onReached: () => false,

@@ -10,7 +10,7 @@ import type { ProcessScenario } from "./scenario.ts";
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
   choice: LoadedChoice,
-  drill: Partial<ChaosRun> = {},
+  chaos: Partial<ChaosRun> = {},
 ): ProcessPlan {
   const plain = scenario(name, {
     validators,
@@ -20,5 +20,5 @@ export function planProcessScenario(
   }).build();
   const planned = planProcesses(withChosen(plain, choice), choice.modules);
   assert(planned.ok, "real processes can do without faults");
-  return { ...planned.plan, drill: { ...planned.plan.drill, ...drill } };
+  return { ...planned.plan, chaos: { ...planned.plan.chaos, ...chaos } };
 }

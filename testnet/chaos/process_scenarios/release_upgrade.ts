@@ -12,7 +12,7 @@ export const releaseUpgrade: ProcessScenario = {
   prepare(checkout) {
     const upgraded = new Set<number>();
     return {
-      drill: { checkoutOf: (validator) => (upgraded.has(validator) ? undefined : checkout) },
+      chaos: { checkoutOf: (validator) => (upgraded.has(validator) ? undefined : checkout) },
       async tell(stage) {
         await stage.goOn();
         for (let validator = 0; validator < VALIDATORS; validator++) {

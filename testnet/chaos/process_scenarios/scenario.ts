@@ -13,7 +13,7 @@ export interface ProcessScenario {
   readonly takesCheckout: boolean;
   /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
-    readonly drill?: Partial<ChaosRun>;
+    readonly chaos?: Partial<ChaosRun>;
     /** Throws CommandFailure on a violation. */
     readonly tell: (stage: Stage) => Promise<void>;
   };

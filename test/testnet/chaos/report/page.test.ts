@@ -1,4 +1,4 @@
-/** The page of a drill: the verdict in words, one file without script, and nothing of a run's text as markup. How it looks is for eyes. */
+/** The page of a chaos run: the verdict in words, one file without script, and nothing of a run's text as markup. How it looks is for eyes. */
 
 import t from "tap";
 import { INVARIANTS } from "../../../../simulator/checks/checker.ts";

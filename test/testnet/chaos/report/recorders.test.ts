@@ -8,7 +8,7 @@ import type { LiveStatus } from "../../../../testnet/control/status.ts";
 import { findScenario, runScenario } from "../../../support/simulator.ts";
 
 const read = findScenario("halves");
-if (!read.ok) throw new Error("halves is a drill");
+if (!read.ok) throw new Error("halves is a scenario");
 const { scenario } = read;
 
 t.test("createSimulatedRecorder: heights grow, stand still while the halves are apart, and grow again", async (t) => {

@@ -8,7 +8,7 @@ import { findScenario, modules } from "../../../support/simulator.ts";
 
 function chaosRun(name: string): Scenario {
   const read = findScenario(name);
-  if (!read.ok) throw new Error(`${name} is a drill`);
+  if (!read.ok) throw new Error(`${name} is a scenario`);
   return read.scenario;
 }
 
