@@ -5,6 +5,7 @@ import { AssertionError } from "../../types/assert.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModuleFailure } from "../../types/modules/event.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { discardPromise } from "./discard_promise.ts";
 import { BLOCK_FAILURES_MAX, FAILURE_LENGTH_MAX } from "./limits.ts";
 
 /** An operation may write and has a sender. A hook that may write has none. */
@@ -48,6 +49,8 @@ export class Frame {
     let result: R | undefined;
     try {
       result = callable.run(first, second);
+      if (discardPromise(result))
+        throw new TypeError(`${callable.module}.${callable.name} returned a promise, but execution is synchronous`);
     } catch (error) {
       if (error instanceof AssertionError || (error instanceof RangeError && HOST_FAILURE.test(error.message))) throw error;
       if (this.code === 0) this.fail(callable, textOf(error));

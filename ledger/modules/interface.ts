@@ -4,6 +4,7 @@
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
+import { discardPromise } from "./discard_promise.ts";
 import type { LegacyState } from "./legacy.ts";
 
 export type * from "./context.ts";
@@ -99,7 +100,7 @@ export function decoded<A extends ModuleApi, K extends keyof A["operations"] & s
     const input = layout.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
     const result: unknown = handler(input as ValuesOf<A["operations"][K]>);
     if (typeof result === "string" && result in codes) return codes[result as "ok"];
-    const got = typeof result === "string" ? `"${result}"` : result instanceof Object && "then" in result ? "a promise" : typeof result;
+    const got = typeof result === "string" ? `"${result}"` : discardPromise(result) ? "a promise" : typeof result;
     throw new TypeError(`${api.name}.${name} must return "ok" or the name of a declared error, and returned ${got}`);
   };
 }

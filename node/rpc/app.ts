@@ -50,7 +50,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
     ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
   const declarations = routes.map(({ route }) => route);
-  mountRoutes(app, [...routes, serveOpenApi(declarations, core.identity.version)]);
+  mountRoutes(app, [serveOpenApi(declarations, core.identity.version), ...routes]);
   const ofModules = modules.map(({ name }) => `/v1/${name}`).filter((path) => declarations.some((route) => route.path === path));
   const served = [...FIRST_PATHS, ...ofModules, ...LAST_PATHS, ...(core.builder === undefined ? [] : BUILDER_PATHS)];
   app.notFound((context) => {

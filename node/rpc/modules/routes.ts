@@ -2,8 +2,9 @@
 
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import { Height } from "../../../types/ids.ts";
-import type { Layout, ModuleApi, QueryApi, TableApi } from "../../../types/modules/declaration.ts";
+import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { messageOf } from "../../command/failure.ts";
 import { badRequest, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
@@ -19,7 +20,10 @@ interface Served extends ModulesCore {
 export function moduleRoutes(core: ModulesCore): ServedRoute[] {
   // Legacy modules have routes of their own.
   const declared = core.ledger.modules.known.filter(({ legacy }) => legacy === undefined);
-  return [...upgradeRoutes(core), ...declared.flatMap((api) => routesOfVersion(api, core))];
+  const ownPaths = new Set(declared.flatMap(({ queries }) => Object.values(queries).map(({ path }) => path)));
+  const routes = declared.flatMap((api) => routesOfVersion(api, core));
+  const isOwn = ({ route }: ServedRoute): boolean => ownPaths.has(route.path);
+  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn)];
 }
 
 function routesOfVersion(api: ModuleApi, core: ModulesCore): ServedRoute[] {
@@ -86,12 +90,32 @@ function queryRoutes({ api, ledger, active, onQueryFailure }: Served, query: Que
   return routes.map((route) =>
     serve(route, (input) => {
       const result = active().query(query.name, input);
-      if (result.ok) return { height: ledger.height, output: result.output ?? null };
-      onQueryFailure({ query: name, message: result.message });
+      const message = result.ok ? findOutputError(query, result.output) : result.message;
+      if (message === undefined) return { height: ledger.height, output: (result.ok && result.output) || null };
+      onQueryFailure({ query: name, message });
       const advice = "report it to the module's author; the node's log has the reason";
       return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
     }),
   );
+}
+
+/** Writing a response trusts its value, and a handler may return anything. Each field explains itself, since its schema may be of another copy of
+ *  the package. */
+function findOutputError(query: QueryApi, output: Values | undefined): string | undefined {
+  if (output === undefined) return undefined;
+  for (const [name, schema] of Object.entries(query.output)) {
+    try {
+      const value = output[name];
+      const json = value === undefined ? undefined : schema.write(value);
+      const error = schema.explain(json);
+      if (error !== undefined) return `${name}: ${error}`;
+      // `t.json` accepts values that JSON cannot carry.
+      JSON.stringify(json);
+    } catch (error) {
+      return `${name}: ${messageOf(error)}`;
+    }
+  }
+  return undefined;
 }
 
 function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {
