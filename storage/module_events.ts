@@ -70,12 +70,12 @@ export class ModuleEvents extends ChainDatabase {
   }
 
   /** Deletes a few heights below `below` or before a gap; false when none is left. */
-  forgetSome(below: Height): boolean {
+  forgetSome(below: Height, heightsMax: number = HEIGHTS_FORGOTTEN_AT_ONCE): boolean {
     const { oldest, forgetEvents, forgetKeys } = this.#statements;
     if (below > this.first) this.setFirst(below);
     const from = Number(oldest.get()?.height ?? this.first);
     if (from >= this.first) return false;
-    const to = Math.min(this.first, from + HEIGHTS_FORGOTTEN_AT_ONCE);
+    const to = Math.min(this.first, from + heightsMax);
     inTransaction(this.#database, () => {
       forgetKeys.run(to);
       forgetEvents.run(to);

@@ -86,6 +86,8 @@ export function createModuleEventRecorder(options: {
     file().write(fresh.map((block) => ({ ...block, events: block.events.map((event) => rowOf(event, known)) })));
     queue.splice(0, blocks);
     queued -= count;
+    // Under steady load the queue is never empty, so each write also deletes, and faster than it adds.
+    file().forgetSome(options.oldestHeight(), 2 * blocks);
     return queue.length > 0;
   }
 

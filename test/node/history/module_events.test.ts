@@ -14,7 +14,7 @@ const versionWith = (version: number, number: typeof field.u8) =>
 const [first, second] = [versionWith(1, field.u8), versionWith(2, field.u32)];
 const chainId = "ab".repeat(32) as ChainId;
 
-function recorderOn(t: Test, file: string, { isBroken = () => false, chain = chainId } = {}) {
+function recorderOn(t: Test, file: string, { isBroken = () => false, chain = chainId, oldest = () => 1 } = {}) {
   const warnings: unknown[] = [];
   let events: ModuleEvents | undefined;
   const open = (): ModuleEvents => {
@@ -23,7 +23,7 @@ function recorderOn(t: Test, file: string, { isBroken = () => false, chain = cha
     return events;
   };
   const log = { warn: (fields: unknown) => void warnings.push(fields) };
-  const recorder = createModuleEventRecorder({ open, known: [first, second], oldestHeight: () => Height.of(1), log });
+  const recorder = createModuleEventRecorder({ open, known: [first, second], oldestHeight: () => Height.of(oldest()), log });
   let isStopped = false;
   const stop = (): void => {
     if (!isStopped) recorder.stop();
@@ -91,4 +91,17 @@ t.test("a file that cannot be written stops no block: events wait up to a bound,
   isBroken = false;
   t.equal(positionsOf(1), "2-0");
   t.equal(recorder.first, 2);
+});
+
+t.test("E34: the file does not grow while events come faster than the timer writes them", async (t) => {
+  let height = 0;
+  const { recorder, note } = recorderOn(t, join(t.testdir(), "events.sqlite"), { oldest: () => Math.max(1, height - 40) });
+  const bytesAfter = (blocks: number): number => {
+    for (let count = 0; count < blocks; count++) note(++height, Array(20).fill(1));
+    recorder.flush();
+    return recorder.bytes;
+  };
+  const [early, , , , late] = Array.from({ length: 5 }, () => bytesAfter(40));
+  t.equal(recorder.first, height - 40);
+  t.ok(late < 2 * early, `${early} bytes, then ${late}`);
 });
