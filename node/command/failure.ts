@@ -47,12 +47,16 @@ export function systemCodeOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
+/** Text from users, files and nodes must not control the terminal or reorder a line. Line feeds and tabs stay, and JSON keeps its value. */
+export const escapeControls = (text: string): string =>
+  text.replace(/(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
 /** The exit code for whatever ended a command. */
 export const exitCodeOf = (error: unknown): number => failureOf(error).exitCode;
 
 /** Prints the error that ended a command on standard error, and returns its exit code. */
 export function reportFailure(error: unknown, name?: string): number {
   const { code, message, exitCode } = failureOf(error);
-  process.stderr.write(`${name !== undefined && code === "usage" ? `${name}: ` : ""}${message}\n`);
+  process.stderr.write(`${name !== undefined && code === "usage" ? `${name}: ` : ""}${escapeControls(message)}\n`);
   return exitCode;
 }

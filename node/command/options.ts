@@ -4,7 +4,7 @@
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
 import { meantHint } from "../../types/near.ts";
-import { CommandFailure } from "./failure.ts";
+import { CommandFailure, escapeControls } from "./failure.ts";
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
@@ -160,7 +160,8 @@ export function choiceOf<Choice extends string>(
 
 /** Prints a command's result as JSON. Amounts are decimal strings, as in all our JSON. */
 export function printResult(value: unknown): void {
-  process.stdout.write(`${JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? each.toString() : each), 2)}\n`);
+  const json = JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? each.toString() : each), 2);
+  process.stdout.write(escapeControls(`${json}\n`));
 }
 
 /** An error message quotes the bad argument, which may be an address with `user:password@`. */
