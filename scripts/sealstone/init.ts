@@ -1,7 +1,7 @@
 /** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators. It replaces no file,
  *  and to an existing package.json it only adds the keys that are missing. */
 
-import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import type { Command } from "commander";
@@ -83,7 +83,13 @@ export function initProject(path: string): { readonly directory: string; readonl
       );
     }
     const manifestFile = join(directory, "package.json");
-    const manifest = completeManifest(existsSync(manifestFile) ? readManifest(manifestFile) : { name: nameOf(directory), private: true });
+    const given = existsSync(manifestFile) ? readManifest(manifestFile) : { name: nameOf(directory), private: true };
+    const script = given.type === "module" || !existsSync(directory) ? undefined : findScript(directory);
+    if (script !== undefined) {
+      const advice = 'if that is right, run "npm pkg set type=module"; otherwise name another directory';
+      throw new CommandFailure("usage", `the project needs "type": "module", which would make ${script} an ES module; ${advice}`);
+    }
+    const manifest = completeManifest(given);
     const texts = {
       ...Object.fromEntries(Object.entries(EXAMPLE_FILES).map(([name, example]) => [name, exampleText(example)])),
       "tsconfig.json": jsonText(TSCONFIG),
@@ -93,15 +99,32 @@ export function initProject(path: string): { readonly directory: string; readonl
     const files = Object.entries(texts).filter(([name]) => !has(name));
     mkdirSync(directory, { recursive: true });
     for (const [name, text] of files) writeFileSync(join(directory, name), text, { flag: "wx" });
-    // A full disk must not leave the user's package.json half written.
-    const draft = `${manifestFile}.${process.pid}`;
-    writeFileSync(draft, jsonText(manifest), { flag: "wx" });
-    renameSync(draft, manifestFile);
+    replaceFile(manifestFile, jsonText(manifest));
     return { directory, files: [...files.map(([name]) => name), "package.json"], next: nextCommands(path, manifest) };
   } catch (error) {
     if (error instanceof CommandFailure || systemCodeOf(error) === undefined) throw error;
     throw new CommandFailure("environment", `${directory} cannot be used (${messageOf(error)}); name another directory`, { cause: error });
   }
+}
+
+/** A .js file whose meaning depends on the `type` in the package.json of `directory`. */
+function findScript(directory: string): string | undefined {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (!entry.isDirectory() && entry.name.endsWith(".js")) return path;
+    const isOwn = entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name) && !existsSync(join(path, "package.json"));
+    const found = isOwn ? findScript(path) : undefined;
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** A full disk must not leave the file half written. It keeps its permissions, and a link to it stays a link. */
+function replaceFile(path: string, text: string): void {
+  const [file, mode] = existsSync(path) ? [realpathSync(path), statSync(path).mode & 0o777] : [path, 0o666];
+  const draft = `${file}.${process.pid}`;
+  writeFileSync(draft, text, { flag: "wx", mode });
+  renameSync(draft, file);
 }
 
 /** The example as a user writes it: with the package's entries in place of relative imports. */

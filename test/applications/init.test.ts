@@ -1,6 +1,6 @@
 /** `sealstone init`. The long gate installs and runs the project from the packed package (scripts/package/guide.ts). */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { loadApplication } from "../../node/modules/application_file.ts";
@@ -53,4 +53,30 @@ t.test("init: changes nothing where it cannot write the whole project", async (t
     t.same(contentsOf(path), [[name, text]]);
   }
   t.throws(() => initProject(createFolder(t).write("file", "")), { code: "environment", message: /cannot be used/ });
+});
+
+t.test("init: does not turn the user's CommonJS files into ES modules", async (t) => {
+  const { path, write } = createFolder(t);
+  for (const folder of ["lib", "node_modules"]) mkdirSync(join(path, folder));
+  write("node_modules/other.js", "");
+  write("lib/server.js", "module.exports = 1;");
+  const refusal = { code: "usage", message: /server\.js.*npm pkg set type=module/ };
+  t.throws(() => initProject(path), refusal);
+  write("package.json", "{}");
+  t.throws(() => initProject(path), refusal);
+  t.same([readdirSync(path).sort(), read(path, "package.json")], [["lib", "node_modules", "package.json"], "{}"]);
+  write("package.json", '{ "type": "module" }');
+  t.ok(initProject(path).files.includes("names.ts"));
+});
+
+t.test("init: a package.json keeps its permissions, and a link to one stays a link", async (t) => {
+  const { path, write } = createFolder(t);
+  mkdirSync(join(path, "node_modules"));
+  write("node_modules/other.js", "");
+  const real = write("shared.json", "{}");
+  chmodSync(real, 0o600);
+  symlinkSync(real, join(path, "package.json"));
+  initProject(path);
+  t.ok(lstatSync(join(path, "package.json")).isSymbolicLink());
+  t.same([statSync(real).mode & 0o777, JSON.parse(read(real)).type], [0o600, "module"]);
 });
