@@ -3,6 +3,7 @@
 import "./codecs.ts";
 
 import { type ChainId, Height } from "../types/ids.ts";
+import { HEIGHT_MAX } from "../types/rpc/values.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { ChainTrust } from "./certified_header.ts";
@@ -102,6 +103,8 @@ export function createSender(options: SenderOptions, light: LightClient = create
       await light.trustOf(own.value.certified);
     }
     const { finalHeight } = status.value;
+    if (finalHeight > HEIGHT_MAX)
+      return unanswered({ type: "malformed", message: `the node reports the impossible height ${finalHeight}` });
     const { base, used } = own.value.nonces ?? { base: 0, used: [] };
     const expiryHeight = Height.plus(finalHeight, EXPIRES_AFTER);
     const common = { account, chainId, finalHeight, nonce: (used.at(-1) ?? base - 1) + 1, expiryHeight, operations };

@@ -114,3 +114,13 @@ t.test("E25: createTrader: seals to the key of later validators, where a quorum 
   t.match(await sendAfter([0, 1, 2]), { type: "executed" });
   t.match(await sendAfter([0, 1]), { type: "notSent", reason: "noQuorum" });
 });
+
+t.test("CL4: createTrader: a node that reports an impossible height gets nothing signed, and nothing throws", async (t) => {
+  const status: Rpc["status"] = async () => {
+    const answer = await options.rpc.status();
+    return { ...answer, value: { ...answer.value, finalHeight: Number.MAX_SAFE_INTEGER } };
+  };
+  const trader = createTrader({ ...options, rpc: { ...options.rpc, status } });
+  for (const isSealed of [false, true])
+    t.match(await trader.send([placeOrder(ORDER)], { isSealed }), { type: "notSent", failure: { type: "malformed" } });
+});
