@@ -64,3 +64,6 @@ function nobleBls(): BlsSuite {
   noble ??= createNobleSuite();
   return noble;
 }
+
+/** The names in earlier releases. */
+export { type CertificateError as CertificateFlaw, findCertificateError as flawOfCertificate };

@@ -105,3 +105,6 @@ function isInRange({ kind, flags, index, asset, account, amount, reference }: Op
   const areNumbers = isUnsigned(kind, 8) && isUnsigned(flags, 8) && isUnsigned(index, 16) && isUnsigned(asset, 32);
   return areNumbers && isUnsigned(reference, 53) && parseHash(account) !== undefined && amount >= 0n && amount < 2n ** 128n;
 }
+
+/** The name in earlier releases. */
+export { findOperationsError as flawOfOperations };
