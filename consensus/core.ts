@@ -5,7 +5,7 @@
 import { unreachable } from "../types/assert.ts";
 import { Height, type Moment, type View } from "../types/ids.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
-import { askForSignatures, endDoubleSignCheck, hearWhenDue, heldSignaturesOf, onHeldSignatures } from "./double_sign_check.ts";
+import { askForSignatures, endDoubleSignCheck, heldSignaturesOf, onHeldSignatures, retryDoubleSignCheck } from "./double_sign_check.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
@@ -119,7 +119,7 @@ function isBeforeGenesis(machine: Machine): boolean {
 
 function decide(machine: Machine): void {
   askWhenDue(machine);
-  hearWhenDue(machine);
+  retryDoubleSignCheck(machine);
   if (!machine.hasEnded) finalizeCertified(machine);
   if (machine.hasEnded) return;
   machine.pacemaker.setUnfinal(unfinalHeightsOf(machine));

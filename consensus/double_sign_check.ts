@@ -20,7 +20,7 @@ import { onOwnVote } from "./vote_flow.ts";
 export function createDoubleSignCheck({ self, validators, harness }: ConsensusOptions): Machine["doubleSignCheck"] {
   const own = self === undefined ? undefined : validators.set.validators[self]?.weight;
   const isAlone = own === undefined || isQuorum(own, validators.totalWeight);
-  return { told: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.isHeard === true };
+  return { responses: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.isHeard === true };
 }
 
 /** `held` is undefined if the peer runs an older release without this check. Its report still counts, or a rolling upgrade would be
@@ -30,10 +30,10 @@ export function onHeldSignatures(machine: Machine, from: Sender, held: HeldSigna
   if (self === undefined || from.type !== "validator" || (held !== undefined && held.epoch !== ownEpochOf(machine))) return;
   // Only the first report of each peer is verified, which bounds the work. A peer that could not report before may have been upgraded
   // since.
-  const hasProof = doubleSignCheck.told.get(from.validator);
+  const hasProof = doubleSignCheck.responses.get(from.validator);
   if (hasProof === true || (hasProof === false && held === undefined)) return;
   if (held !== undefined && !verifyHeldSignatures(machine, from, held, self)) return;
-  doubleSignCheck.told.set(from.validator, held !== undefined);
+  doubleSignCheck.responses.set(from.validator, held !== undefined);
 }
 
 /** The epoch as it is sent: the first epoch is left out, for compatibility with releases without epochs. */
@@ -70,7 +70,7 @@ export function endDoubleSignCheck(machine: Machine): void {
   const { doubleSignCheck, self, options, pacemaker, nowMs } = machine;
   if (doubleSignCheck.isOver || self === undefined) return;
   if (doubleSignCheck.finalView === undefined) {
-    if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.told.keys()]), options.validators.totalWeight)) return;
+    if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses.keys()]), options.validators.totalWeight)) return;
     doubleSignCheck.finalView = machine.certificates.commits()[0]?.ballot.view ?? finalViewOf(machine);
   }
   if (finalViewOf(machine) < doubleSignCheck.finalView) return;
@@ -93,7 +93,7 @@ export function askForSignatures(machine: Machine): void {
 
 /** Repeats the request on its own schedule: a chain that progresses without us keeps postponing the resend timer, and a response may have
  *  been lost. */
-export function hearWhenDue(machine: Machine): void {
+export function retryDoubleSignCheck(machine: Machine): void {
   if (machine.nowMs - machine.doubleSignCheck.askedAtMs >= machine.options.config.resendMs) askForSignatures(machine);
 }
 

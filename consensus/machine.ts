@@ -44,7 +44,7 @@ export interface BestParent {
 /** R16: what a validator waits for before its first signature. */
 export interface DoubleSignCheck {
   /** Validators that have reported; false for an older release, whose report carries no proof. */
-  readonly told: Map<ValidatorIndex, boolean>;
+  readonly responses: Map<ValidatorIndex, boolean>;
   /** Set once a quorum has reported: the highest view that they proved final. */
   finalView: View | undefined;
   askedAtMs: number;
@@ -71,7 +71,7 @@ export interface Machine {
   readonly accused: Map<ValidatorIndex, View>;
   /** Validators that once sent a wrong signature: theirs are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
-  readonly heardIn: Map<ValidatorIndex, View>;
+  readonly lastVoteViews: Map<ValidatorIndex, View>;
   readonly pausesByParent: BoundedMap<BlockHash, Pauses>;
   view: View;
   admittedBy: Certificate | undefined;

@@ -64,7 +64,7 @@ export function resumeSigning(machine: Machine): void {
   const { resumption, doubleSignCheck, options } = machine;
   if (machine.stop === undefined || resumption === undefined) return;
   if (resumption.aboveView === undefined) {
-    const others = [...doubleSignCheck.told].filter(([, hasProof]) => hasProof).map(([validator]) => validator);
+    const others = [...doubleSignCheck.responses].filter(([, hasProof]) => hasProof).map(([validator]) => validator);
     if (!isQuorum(weightOf(machine, others), options.validators.totalWeight)) return;
     resumption.aboveView = View.next(machine.view);
   }

@@ -65,7 +65,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     wanted: new Map(),
     accused: new Map(),
     suspects: new Set(),
-    heardIn: new Map(),
+    lastVoteViews: new Map(),
     pausesByParent: createBoundedMap(PAUSES_KEPT_MAX),
     view,
     admittedBy: records.get(view).admittedBy ?? recovered.finalCertificate,

@@ -19,7 +19,7 @@ export function statusOf(machine: Machine): ConsensusStatus {
     highestCertifiedView: certificates.highestQuorum?.ballot.view ?? View.ZERO,
     deltaMs: pacemaker.deltaMs,
     consecutiveTimeouts: pacemaker.consecutiveTimeouts,
-    heardFrom: [...machine.heardIn]
+    heardFrom: [...machine.lastVoteViews]
       .filter(([, view]) => view >= oldest)
       .map(([validator]) => validator)
       .sort((left, right) => left - right),

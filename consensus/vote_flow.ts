@@ -22,7 +22,7 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   if (isDirect(from, vote)) helpLaggard(machine, vote);
   const slot = fillSlot(machine, from, vote);
   if (slot === undefined) return;
-  machine.heardIn.set(validator, ballot.view);
+  machine.lastVoteViews.set(validator, ballot.view);
   considerLeadersTimeout(machine, vote);
   if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
   const { certificate, bad } = machine.votes.certify(ballot);

@@ -14,7 +14,7 @@ import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerAddresses, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { assertLimits } from "./limits.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
-import { isAfterthought, isCarried, isOwnWord, linkRoleOf, readFrame, speaksBatchProtocol } from "./links/link_roles.ts";
+import { isCarried, isLowPriority, isNeverRelayed, linkRoleOf, needsV2, readFrame } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
@@ -199,8 +199,8 @@ class LibP2pNetwork implements Network {
     const frame = lengthPrefixed(body);
     for (const { link, linkRole } of this.#peers.all) {
       if (linkRole === undefined || !isCarried(linkRole, message.type)) continue;
-      if (isAfterthought(linkRole, message)) link?.queueAlong(message.type, frame);
-      else if (link?.isReportedTo === true || !speaksBatchProtocol(message.type)) link?.queueFrame(message.type, frame);
+      if (isLowPriority(linkRole, message)) link?.queueAlong(message.type, frame);
+      else if (link?.isOutboundV2 === true || !needsV2(message.type)) link?.queueFrame(message.type, frame);
     }
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
     if (message.type === "proposal") this.#turnEnd.now(); // V9.
@@ -209,7 +209,7 @@ class LibP2pNetwork implements Network {
   send(validator: ValidatorIndex, message: Message): void {
     const peer = this.#peers.ofValidator(validator);
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
-    if (speaksBatchProtocol(message.type) && peer.link?.isReportedTo !== true) return;
+    if (needsV2(message.type) && peer.link?.isOutboundV2 !== true) return;
     peer.link?.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
   }
 
@@ -323,7 +323,7 @@ class LibP2pNetwork implements Network {
       if (role === "toValidator" && this.#builderRelay.isRepeated(body)) return;
     }
     // A validator may relay another validator's messages to a builder, but opening messages are always its own.
-    const isOwn = role !== "toValidator" || isOwnWord(message.type);
+    const isOwn = role !== "toValidator" || isNeverRelayed(message.type);
     this.#options.handlers.onMessage(isOwn ? peer.sender : { type: "relay", peer: peer.key }, message);
   }
 

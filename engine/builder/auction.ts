@@ -149,7 +149,7 @@ class BoundedAuction implements Auction {
   refusalOf(offered: OfferedBid, isParentHeld = ALL_HELD): AuctionRefusal | undefined {
     const { bid } = offered;
     const record = this.#heights.get(bid.height)?.get(bid.builder);
-    const refusal = this.#refusalOfPlace(bid, record);
+    const refusal = this.#refusalOfSlot(bid, record);
     if (refusal !== undefined) return refusal;
     const hasTries = record === undefined || record.tries < this.#limits.triesMax;
     return hasTries ? this.#refusalOfRoom(offered, { record, isParentHeld }) : "tooManyTries";
@@ -161,7 +161,7 @@ class BoundedAuction implements Auction {
 
   offer(offered: OfferedBid, isParentHeld = ALL_HELD): OfferResult {
     const { bid } = offered;
-    const refusal = this.#refusalOfPlace(bid, this.#heights.get(bid.height)?.get(bid.builder));
+    const refusal = this.#refusalOfSlot(bid, this.#heights.get(bid.height)?.get(bid.builder));
     if (refusal !== undefined) return refusal;
     const record = this.#recordOf(bid);
     const isRoomy = this.#refusalOfRoom(offered, { record, isParentHeld }) === undefined;
@@ -207,7 +207,7 @@ class BoundedAuction implements Auction {
     return builders !== undefined && builders.size >= this.#limits.buildersMax && !builders.has(builder);
   }
 
-  #refusalOfPlace(bid: Bid, record: BuilderRecord | undefined): AuctionRefusal | undefined {
+  #refusalOfSlot(bid: Bid, record: BuilderRecord | undefined): AuctionRefusal | undefined {
     if (!this.#isWithinWindow(bid.height)) return bid.height <= this.#floor ? "stale" : "tooFar";
     if (record === undefined) return this.#isCrowdedFor(bid) ? "tooManyBuilders" : undefined;
     const slot = record.slots.get(bid.parentHash);
@@ -236,7 +236,7 @@ class BoundedAuction implements Auction {
     let count = this.#count + 1 - (own === undefined ? 0 : 1);
     let bytes = this.#bytes + bytesInMemory(offered) - (own === undefined ? 0 : bytesInMemory(own));
     if (this.#isWithin(count, bytes)) return undefined;
-    for (const { offered: other } of this.#places()) {
+    for (const { offered: other } of this.#positions()) {
       if (other === own || this.#compareClaims(offered.bid, other.bid, isParentHeld) >= 0) continue;
       count--;
       bytes -= bytesInMemory(other);
@@ -251,7 +251,7 @@ class BoundedAuction implements Auction {
   /** Evicts the weakest bids until the limits hold. Only bids weaker than the new one ever need to go. */
   #evictBelow(newcomer: OfferedBid, isParentHeld: IsParentHeld): void {
     if (this.#isWithin(this.#count, this.#bytes)) return;
-    const worstFirst = this.#places().sort((left, right) => this.#compareClaims(right.offered.bid, left.offered.bid, isParentHeld));
+    const worstFirst = this.#positions().sort((left, right) => this.#compareClaims(right.offered.bid, left.offered.bid, isParentHeld));
     for (const { record, offered } of worstFirst) {
       if (this.#isWithin(this.#count, this.#bytes)) return;
       assert(this.#compareClaims(newcomer.bid, offered.bid, isParentHeld) < 0, "a full auction gives way to a better bid only");
@@ -277,14 +277,14 @@ class BoundedAuction implements Auction {
     this.#bytes -= bytesInMemory(kept.offered);
   }
 
-  #places(): BidPosition[] {
-    const places: BidPosition[] = [];
+  #positions(): BidPosition[] {
+    const positions: BidPosition[] = [];
     for (const builders of this.#heights.values()) {
       for (const record of builders.values()) {
-        for (const { kept } of record.slots.values()) if (kept !== undefined) places.push({ record, offered: kept.offered });
+        for (const { kept } of record.slots.values()) if (kept !== undefined) positions.push({ record, offered: kept.offered });
       }
     }
-    return places;
+    return positions;
   }
 
   /** Sorts the better bid first (B9). */

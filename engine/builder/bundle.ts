@@ -54,7 +54,7 @@ export type NotIncludedReason =
   /** It was in our bid, but somebody else built the block at that height. */
   | { readonly type: "lostAuction"; readonly height: Height }
   /** Another bundle or a public transaction used one of its nonces. */
-  | { readonly type: "conflict"; readonly with: Rival }
+  | { readonly type: "conflict"; readonly with: Conflict }
   /** It is in the block, but one of its transactions is not a correctly signed open transaction of this chain. */
   | { readonly type: "unfit" }
   /** It is in the block, but the sealed bundle failed to decrypt. */
@@ -77,7 +77,9 @@ export interface OperationFailure {
   readonly code: number;
 }
 
-export type Rival = { readonly type: "bundle"; readonly id: BundleId } | { readonly type: "transaction"; readonly hash: TransactionHash };
+export type Conflict =
+  | { readonly type: "bundle"; readonly id: BundleId }
+  | { readonly type: "transaction"; readonly hash: TransactionHash };
 
 export type BundleStatus =
   /** Pending. `last` is why it was left out of the last block that it was considered for. */

@@ -114,7 +114,7 @@ class BoundedBundlePool implements BundlePool {
   /** Counts only bundles with a positive worth. */
   readonly #searcherCounts = new Map<string, number>();
   /** Nonce keys of public transactions that conflict with a bundle. */
-  readonly #rivals: BoundedMap<TransactionHash, string>;
+  readonly #conflicts: BoundedMap<TransactionHash, string>;
   #arrivals = 0;
   #bytes = 0;
   #finalHeight = 0;
@@ -122,7 +122,7 @@ class BoundedBundlePool implements BundlePool {
   constructor(limits: BundlePoolLimits) {
     this.#limits = limits;
     this.#finished = createBoundedMap(limits.finishedMax);
-    this.#rivals = createBoundedMap(limits.conflictsMax);
+    this.#conflicts = createBoundedMap(limits.conflictsMax);
   }
 
   get count(): number {
@@ -211,9 +211,9 @@ class BoundedBundlePool implements BundlePool {
       if (this.#finished.has(id)) this.#finished.set(id, { type: "included", ...at });
       return;
     }
-    const rivals = new Set(entry.bundle.transactions.flatMap((each) => [...(this.#byNonce.get(nonceKeyOf(each)) ?? [])]));
-    rivals.delete(id);
-    for (const conflicting of rivals) this.finish(conflicting, { type: "conflict", with: { type: "bundle", id } });
+    const conflicts = new Set(entry.bundle.transactions.flatMap((each) => [...(this.#byNonce.get(nonceKeyOf(each)) ?? [])]));
+    conflicts.delete(id);
+    for (const conflicting of conflicts) this.finish(conflicting, { type: "conflict", with: { type: "bundle", id } });
     this.#close(entry, { type: "included", ...at });
   }
 
@@ -226,15 +226,15 @@ class BoundedBundlePool implements BundlePool {
     for (const transaction of transactions) {
       const { hash } = transaction;
       const key = nonceKeyOf(transaction);
-      if (!this.#byNonce.has(key) || this.#rivals.has(hash)) continue;
-      this.#rivals.set(hash, key);
+      if (!this.#byNonce.has(key) || this.#conflicts.has(hash)) continue;
+      this.#conflicts.set(hash, key);
     }
   }
 
   finishConflicts(hash: TransactionHash): void {
-    const key = this.#rivals.get(hash);
+    const key = this.#conflicts.get(hash);
     if (key === undefined) return;
-    this.#rivals.delete(hash);
+    this.#conflicts.delete(hash);
     for (const id of [...(this.#byNonce.get(key) ?? [])]) this.finish(id, { type: "conflict", with: { type: "transaction", hash } });
   }
 

@@ -7,7 +7,7 @@ import { bundleMessageBytes } from "../../types/blocks/bid.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { BUNDLE_GROUPS_MAX, BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
-import { type BundleId, type CandidateBundle, type NotIncludedReason, nonceKeyOf, type Rival } from "./bundle.ts";
+import { type BundleId, type CandidateBundle, type Conflict, type NotIncludedReason, nonceKeyOf } from "./bundle.ts";
 import { compareDensity, type Dense, groupCostOf } from "./density.ts";
 import type { PricedTransaction } from "./tail.ts";
 
@@ -106,8 +106,8 @@ class Choice implements GroupChoice {
       this.#transactionCount + nonceKeys.length <= BUNDLE_TRANSACTIONS_MAX &&
       this.#messageBytes + messageBytes <= MESSAGE_BYTES_MAX;
     if (!isRoomy) return { type: "noRoom" };
-    const place = this.#placeOf(group);
-    if (typeof place === "object") return { type: "conflict", with: place };
+    const position = this.#positionOf(group);
+    if (typeof position === "object") return { type: "conflict", with: position };
     const behind = this.#displacedBy(group);
     const lost = behind.reduce((sum, { gain }) => sum + gain, 0n);
     const [first] = behind;
@@ -115,14 +115,14 @@ class Choice implements GroupChoice {
       return { type: "conflict", with: { type: "transaction", hash: first.transaction.hash } };
     this.displace(group);
     for (const key of nonceKeys) this.#holders.set(key, bundle.id);
-    this.#groups.splice(place, 0, group);
+    this.#groups.splice(position, 0, group);
     this.#transactionCount += nonceKeys.length;
     this.#messageBytes += messageBytes;
     return undefined;
   }
 
   /** Finds a nonce conflict (K4). */
-  #conflictOf({ nonceKeys }: Group): Rival | undefined {
+  #conflictOf({ nonceKeys }: Group): Conflict | undefined {
     for (const key of nonceKeys) {
       const id = this.#holders.get(key);
       if (id !== undefined) return { type: "bundle", id };
@@ -131,17 +131,17 @@ class Choice implements GroupChoice {
   }
 
   /** The latest position that the nonces allow, or the conflicting group if there is none (K5). */
-  #placeOf(group: Group): number | Rival {
-    let place = this.#groups.length;
-    let placeMin = 0;
+  #positionOf(group: Group): number | Conflict {
+    let position = this.#groups.length;
+    let positionMin = 0;
     for (let index = this.#groups.length - 1; index >= 0; index--) {
       const other = this.#groups[index] as Group;
       const order = orderOf(group, other);
-      if (order === "before") place = index;
-      else if (order === "after") placeMin = Math.max(placeMin, index + 1);
-      if (order === "mixed" || place < placeMin) return { type: "bundle", id: other.bundle.id };
+      if (order === "before") position = index;
+      else if (order === "after") positionMin = Math.max(positionMin, index + 1);
+      if (order === "mixed" || position < positionMin) return { type: "bundle", id: other.bundle.id };
     }
-    return place;
+    return position;
   }
 
   /** Tail transactions that use one of the group's nonces, or a lower nonce of one of its senders. */

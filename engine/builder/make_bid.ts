@@ -48,11 +48,11 @@ export function makeBid(options: BuilderOptions, request: BidRequest): { readonl
   const { opportunity, packed, sequence, terms } = request;
   const { height, parentHash, view } = opportunity;
   const tailHashes = packed.tail.map(({ hash }) => hash);
-  const place = { height, parentHash, builder: account, sequence, value: terms.value };
+  const slot = { height, parentHash, builder: account, sequence, value: terms.value };
   const content: BidContent = {
-    ...place,
+    ...slot,
     ...terms,
-    ...sealBundle(options, request, place),
+    ...sealBundle(options, request, slot),
     expiryView: View.plus(view, limits.expiryViews),
     tailRoot: bodyRootOf(tailHashes),
     tailCount: tailHashes.length,
@@ -66,7 +66,7 @@ export function makeBid(options: BuilderOptions, request: BidRequest): { readonl
 function sealBundle(
   { domain, suite }: BuilderOptions,
   { packed, key, randomness }: BidRequest,
-  place: Pick<BidContent, "height" | "parentHash" | "builder" | "sequence" | "value">,
+  slot: Pick<BidContent, "height" | "parentHash" | "builder" | "sequence" | "value">,
 ): Pick<BidContent, "keyId" | "bundle"> {
   if (packed.groups.length === 0) return { keyId: ZERO_HASH as string as KeyId, bundle: new Uint8Array(0) };
   assert(suite !== undefined, "groups are packed only where they can be sealed");
@@ -74,6 +74,6 @@ function sealBundle(
   assert(randomness.length === RANDOMNESS_BYTES, "a bundle is sealed with RANDOMNESS_BYTES fresh bytes");
   const { keyId, publicKey } = key;
   const message = encodeBundle({ groups: packed.groups.map(({ bundle }) => bundle.transactions.map(({ bytes }) => bytes)) });
-  const label = bundleLabelOf(domain.chainId, { ...place, keyId });
+  const label = bundleLabelOf(domain.chainId, { ...slot, keyId });
   return { keyId, bundle: suite.seal({ publicKey, label, message, randomness }) };
 }

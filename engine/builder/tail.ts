@@ -87,7 +87,7 @@ function createRoom(limits: TailLimits) {
  *  overtakes an earlier one of its sender, and a cheap one holds back those after it. Ties keep the given order. */
 function byDensity(candidates: readonly PricedTransaction[], limits: TailLimits): readonly PricedTransaction[] {
   const least = new Map<string, Dense>();
-  const ranked = candidates.map((candidate, place) => {
+  const ranked = candidates.map((candidate, position) => {
     const { transaction, gain } = candidate;
     let rank: Dense = { gain, cost: tailCostOf(transaction, limits) };
     if (hasChain(transaction)) {
@@ -95,11 +95,11 @@ function byDensity(candidates: readonly PricedTransaction[], limits: TailLimits)
       if (before !== undefined && compareDensity(before, rank) > 0) rank = before;
       least.set(transaction.sender, rank);
     }
-    return { candidate, rank, place, isFirst: transaction.keygen !== undefined };
+    return { candidate, rank, position, isFirst: transaction.keygen !== undefined };
   });
   ranked.sort((left, right) => {
     if (left.isFirst !== right.isFirst) return left.isFirst ? -1 : 1;
-    return compareDensity(left.rank, right.rank) || left.place - right.place;
+    return compareDensity(left.rank, right.rank) || left.position - right.position;
   });
   return ranked.map(({ candidate }) => candidate);
 }

@@ -60,7 +60,7 @@ export interface Pool {
   get(hash: TransactionHash): ParsedTransaction | undefined;
   has(hash: TransactionHash): boolean;
   /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
-  rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
+  conflicts(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   /** Removes what was ordered or dropped; unknown hashes are ignored. */
   remove(hashes: readonly TransactionHash[]): void;
   /** M3: removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered. */
@@ -155,16 +155,16 @@ class BoundedPool implements OpenPool {
   }
 
   refusalOf(transaction: ParsedTransaction): Refusal | undefined {
-    const place = this.#placeFor(transaction);
-    return "code" in place ? place : undefined;
+    const vacancy = this.#vacancyFor(transaction);
+    return "code" in vacancy ? vacancy : undefined;
   }
 
   add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult {
-    const place = this.#placeFor(transaction);
-    if ("code" in place) return { ok: false, refusal: place };
-    for (const entry of place.evictions) this.#drop(entry);
-    this.#insert({ transaction, batch, promised: place.promised, weight: weightOf(transaction) });
-    return { ok: true, evicted: place.evictions.map((entry) => entry.transaction) };
+    const vacancy = this.#vacancyFor(transaction);
+    if ("code" in vacancy) return { ok: false, refusal: vacancy };
+    for (const entry of vacancy.evictions) this.#drop(entry);
+    this.#insert({ transaction, batch, promised: vacancy.promised, weight: weightOf(transaction) });
+    return { ok: true, evicted: vacancy.evictions.map((entry) => entry.transaction) };
   }
 
   *transactions(): Iterable<ParsedTransaction> {
@@ -189,7 +189,7 @@ class BoundedPool implements OpenPool {
     return selected;
   }
 
-  rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
+  conflicts(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
     const found: ParsedTransaction[] = [];
     for (const transaction of ordered) {
       const entry = this.#senders.get(transaction.sender)?.entries.get(keyOf(transaction));
@@ -289,7 +289,7 @@ class BoundedPool implements OpenPool {
   }
 
   /** Finds space for the transaction, or the reason why there is none (M5, M6). Changes nothing. */
-  #placeFor(transaction: ParsedTransaction): Vacancy | Refusal {
+  #vacancyFor(transaction: ParsedTransaction): Vacancy | Refusal {
     const conflict = this.#conflictOf(transaction);
     if (conflict !== undefined) return conflict;
     const { sender } = transaction;

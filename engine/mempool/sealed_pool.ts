@@ -135,8 +135,8 @@ class SealedPoolOverOpen implements SealedPool {
     return selected.map((transaction) => entryOf(transaction.hash, envelopeOf(transaction)));
   }
 
-  rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
-    return this.#pool.rivals(ordered);
+  conflicts(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
+    return this.#pool.conflicts(ordered);
   }
 
   remove(ids: readonly TransactionHash[]): void {

@@ -28,7 +28,7 @@ export type PendingRequest = { readonly request: SyncRequest; readonly blockHash
 
 export interface Context {
   /** The current epoch. `config`, `authors`, `consensus` and the certificate checks belong to it: see `moveTo`. */
-  readonly place: EpochContext;
+  readonly epochContext: EpochContext;
   /** Undefined on a chain with a fixed validator set. */
   readonly epochs: Epochs | undefined;
   readonly config: ReplicaConfig;
@@ -59,12 +59,12 @@ export interface Context {
 }
 
 /** E8: the next epoch begins. */
-export function moveTo(context: Writable<Context>, place: EpochContext): void {
-  context.place = place;
-  context.config = place.config;
-  context.isObserver = place.self === undefined;
-  context.authors = place.authors;
-  context.consensus = place.consensus;
+export function moveTo(context: Writable<Context>, epochContext: EpochContext): void {
+  context.epochContext = epochContext;
+  context.config = epochContext.config;
+  context.isObserver = epochContext.self === undefined;
+  context.authors = epochContext.authors;
+  context.consensus = epochContext.consensus;
 }
 
 /** Recounts the contents of the blocks in flight. */

@@ -27,7 +27,7 @@ import { openPoolFees } from "./builders/promises.ts";
 import type { ReplicaConfig } from "./config.ts";
 import type { Context } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
-import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, seatingOf } from "./epochs/epochs.ts";
+import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
 import { createOutbox } from "./outbox.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
@@ -54,13 +54,19 @@ export interface ReplicaOptions {
 export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
   const { application, recovered, domain, validators } = options;
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
-  const nextPlace: Epochs["placeOf"] = (seating, before) =>
-    createEpochContext({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
-  const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
-  const seating: EpochMembership =
-    options.epochs === undefined ? { domain, validators, self: options.self, start: undefined } : seatingOf(options.epochs, domain.chainId);
-  const place = createEpochContext(options, seating, recovered.consensus);
-  const { config } = place;
+  const nextEpochContext: Epochs["contextOf"] = (membership, before) =>
+    createEpochContext(
+      { ...options, resumesSigning: before.consensus.status.isResuming },
+      membership,
+      recoveredAt(context, before, membership),
+    );
+  const epochs = options.epochs && createEpochs(options.epochs, nextEpochContext, createReports(options, options.epochs.accusations ?? []));
+  const membership: EpochMembership =
+    options.epochs === undefined
+      ? { domain, validators, self: options.self, start: undefined }
+      : membershipOf(options.epochs, domain.chainId);
+  const epochContext = createEpochContext(options, membership, recovered.consensus);
+  const { config } = epochContext;
   const { finalHead } = recovered.consensus;
   const pool = createOpenPool(
     config.pool,
@@ -68,22 +74,22 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   );
   pool.expire(Height.next(finalHead.height));
   const bodies = createBodies();
-  const sealing = sealingOf({ ...options, ...seating });
+  const sealing = sealingOf({ ...options, ...membership });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const builderOf = (account: AccountId) => application.query("builder", account);
   const builders = application.takesBids ? createBuilders({ ...options, ...recovered, builderOf, head: finalHead }) : undefined;
-  holdPending({ parse, bodies, sealing, builders }, recovered, seating.domain);
-  const blocks = createBlocks(options, { place, epochs, parse, bodies, pool, sealing });
+  holdPending({ parse, bodies, sealing, builders }, recovered, membership.domain);
+  const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, sealing });
   const context: Context = {
-    place,
+    epochContext,
     config,
-    isObserver: place.self === undefined,
-    authors: place.authors,
-    consensus: place.consensus,
+    isObserver: epochContext.self === undefined,
+    authors: epochContext.authors,
+    consensus: epochContext.consensus,
     epochs,
-    isCertificateValid: (certificate) => context.place.isCertificateValid(certificate),
-    isJustified: (block) => context.place.isJustified(block),
+    isCertificateValid: (certificate) => context.epochContext.isCertificateValid(certificate),
+    isJustified: (block) => context.epochContext.isJustified(block),
     application,
     parse,
     pool,
@@ -109,15 +115,15 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
 function createBlocks(
   { application, recovered, verifyEd25519, validators }: ReplicaOptions,
   {
-    place,
+    epochContext,
     epochs,
     parse,
     bodies,
     pool,
     sealing,
-  }: Pick<Context, "place" | "epochs" | "parse" | "pool" | "sealing"> & Pick<Blocks, "bodies">,
+  }: Pick<Context, "epochContext" | "epochs" | "parse" | "pool" | "sealing"> & Pick<Blocks, "bodies">,
 ): Blocks {
-  const { config } = place;
+  const { config } = epochContext;
   const { finalHead, recentFinalHeaders } = recovered.consensus;
   return {
     bodies,
@@ -157,11 +163,11 @@ function createBlocks(
 
 /** E8: the starting state of the next epoch's core. This store has no signatures for it; the startup double-sign check asks the peers
  *  (R16). */
-function recoveredAt({ blocks, application }: Context, { consensus }: EpochContext, seating: EpochMembership): RecoveredConsensus {
+function recoveredAt({ blocks, application }: Context, { consensus }: EpochContext, membership: EpochMembership): RecoveredConsensus {
   const { finalHeader, execution } = blocks;
   assert(finalHeader !== undefined && finalHeader.height === application.height, "the closing block was executed last");
   const finalHead = { ...finalHeader, blockHash: execution.final.blockHash };
-  const stop = isNewlyNamed(seating) ? undefined : consensus.status.stop;
+  const stop = isNewlyNamed(membership) ? undefined : consensus.status.stop;
   return { records: [], finalHead, finalCertificate: undefined, proposals: [], recentFinalHeaders: [], stop };
 }
 

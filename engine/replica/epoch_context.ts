@@ -39,22 +39,22 @@ export function createEpochContext(
     readonly config: ReplicaConfig;
     readonly resumesSigning?: boolean;
   },
-  seating: EpochMembership,
+  membership: EpochMembership,
   recovered: RecoveredConsensus,
 ): EpochContext {
   const { bls, verifyEd25519 } = parts;
-  const config = seating.self === undefined ? observerConfig(parts.config) : parts.config;
-  const context = { ...seating, bls, verifyEd25519 };
+  const config = membership.self === undefined ? observerConfig(parts.config) : parts.config;
+  const context = { ...membership, bls, verifyEd25519 };
   return {
-    ...seating,
+    ...membership,
     config,
     consensus: createConsensus({
       ...context,
       config: config.consensus,
-      recovered: seating.start === undefined ? recovered : ofEpoch(recovered, seating.domain),
+      recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
     }),
-    authors: createAuthorShares(shareOf(config.pool, seating.validators.set.validators.length)),
+    authors: createAuthorShares(shareOf(config.pool, membership.validators.set.validators.length)),
     isCertificateValid: (certificate) => isCertificateValid(certificate, context),
     isJustified: (block) => isBlockJustified(block, context),
   };

@@ -121,7 +121,7 @@ class Machine implements Replica {
       sendListOnEntry(context, context.consensus.view);
     }
     refreshList(context);
-    const { domain, self } = context.place;
+    const { domain, self } = context.epochContext;
     resumeBuild(context, self === undefined ? undefined : { domain, self });
     this.#drain();
     advanceOpenings(context);
@@ -147,8 +147,8 @@ class Machine implements Replica {
 function takeIn(context: Context, input: ReplicaInput): void {
   if (context.epochs === undefined) return accept(context, input);
   if (isOfOtherEpoch(context, input)) return;
-  const seated = inputFromLink(context, input);
-  if (seated !== undefined) accept(context, seated);
+  const mapped = inputFromLink(context, input);
+  if (mapped !== undefined) accept(context, mapped);
 }
 
 function goOut(context: Context): Step {
@@ -193,7 +193,7 @@ function accept(context: Context, input: ReplicaInput): void {
       return input.from.type === "self" ? undefined : acceptBoundary(context, input.proof, input.from.peer);
     case "peerStatus":
       context.blocks.syncPeers.noteStatus(input.peer, input.status);
-      if (input.status.epoch > context.place.domain.epoch) askForBoundary(context, input.peer);
+      if (input.status.epoch > context.epochContext.domain.epoch) askForBoundary(context, input.peer);
       return considerCatchUp(context);
     case "peerGone":
       return context.blocks.syncPeers.forget(input.peer);
@@ -253,7 +253,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
       effects.push({ type: "broadcastCertificate", certificate: effect.certificate });
       return;
     case "build": {
-      const { domain, self } = context.place;
+      const { domain, self } = context.epochContext;
       assert(self !== undefined, "an observer never builds");
       return buildBlock(context, effect, { domain, self });
     }

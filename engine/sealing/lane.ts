@@ -136,7 +136,7 @@ function isWithinWindow(entry: ListEntry, height: Height): boolean {
 /** LN2, LN3, LN7. Ids differ, so no two candidates rank alike. */
 function compareRanks({ threshold, lot }: Pick<SealedLaneInput, "threshold" | "lot">): (left: Candidate, right: Candidate) => number {
   const draws = new Map<TransactionHash, string>();
-  const placeOf = ({ entry: { id } }: Candidate): string => {
+  const tieBreakOf = ({ entry: { id } }: Candidate): string => {
     if (lot === undefined) return id;
     const draw = draws.get(id) ?? drawOf(lot, id);
     draws.set(id, draw);
@@ -145,7 +145,7 @@ function compareRanks({ threshold, lot }: Pick<SealedLaneInput, "threshold" | "l
   return (left, right) => {
     const group = Number(right.listCount >= threshold) - Number(left.listCount >= threshold);
     const rank = group || right.entry.feeClass - left.entry.feeClass || left.firstListed - right.firstListed;
-    return rank || (placeOf(left) < placeOf(right) ? -1 : 1);
+    return rank || (tieBreakOf(left) < tieBreakOf(right) ? -1 : 1);
   };
 }
 

@@ -1,7 +1,7 @@
 /** The members in a node. `GET /v1/members` lists the validator set, the next one and the candidates (E13). `GET /v1/boundaries` has the proofs by which
  *  light clients follow the set (E25). */
 
-import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
+import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { EpochsCore } from "../../node/machine/epochs.ts";
 import type { NodeModule } from "../../node/modules/interface.ts";
@@ -68,7 +68,7 @@ export function membersOf(
     startHeight: state.startHeight,
     startTimeMs: state.startMs,
     seats,
-    next: next === undefined ? null : { seats: next.set.validators.map(validatorJson), readyHeight: state.cut?.readyHeight ?? null },
+    next: next === undefined ? null : { seats: next.set.validators.map(validatorJson), readyHeight: state.selection?.readyHeight ?? null },
     members: members.map(memberJson),
     convictions: convictions.map(({ member, ed25519PublicKey: key, epoch, view, height, fine }) => ({
       member,
@@ -83,7 +83,7 @@ export function membersOf(
 }
 
 function validatorJson(validator: Validator) {
-  const { member, store } = validatorIndexOf(validator);
+  const { member, store } = memberBindingOf(validator);
   return { member, key: validator.ed25519PublicKey, store, weight: validator.weight };
 }
 

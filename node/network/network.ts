@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
+import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
@@ -71,7 +71,7 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
   const found = new Map<ValidatorIndex, readonly string[]>();
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);
-    const { member } = validatorIndexOf(validator);
+    const { member } = memberBindingOf(validator);
     const genesisIndex = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
     const addresses = [reported.get(member) ?? "", ...(configured.get(genesisIndex) ?? [])].filter((address) => address !== "");
     if (number !== undefined && (addresses.length > 0 || ownNumberOf(epochs) !== undefined)) found.set(number, [...new Set(addresses)]);

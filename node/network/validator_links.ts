@@ -1,6 +1,6 @@
 /** E12: maps link numbers to validator indices, which are what operators see. */
 
-import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
+import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -42,7 +42,7 @@ export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
   const key = epochs.links.keyOf(link);
   const validator = epochs.links.sets.flatMap(({ validators }) => validators).find(({ ed25519PublicKey }) => ed25519PublicKey === key);
   if (validator === undefined) return "a former validator";
-  const member = `member ${validatorIndexOf(validator).member.slice(0, 8)}`;
+  const member = `member ${memberBindingOf(validator).member.slice(0, 8)}`;
   const validatorIndex = indexOfLink(epochs, link);
   return validatorIndex === undefined
     ? `${member} (key ${validator.ed25519PublicKey.slice(0, 8)}, inactive)`

@@ -142,13 +142,13 @@ export function createGossip(options: GossipOptions): Gossip {
       strangerPublishedMs = atMs;
       refreshDirectPeers(atMs);
     }
-    if (decoded.message.type === "transactions") return judged(peer, options.onTransactions(peer, decoded.message.transactions));
+    if (decoded.message.type === "transactions") return validated(peer, options.onTransactions(peer, decoded.message.transactions));
     if (!recent.has(hashOf(received.data))) options.onMessage(peer, decoded.message);
     return isForwardNeeded(peer) ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 
   /** Transactions are forwarded only after validation, since the receiver would blame us for invalid ones. */
-  function judged(peer: Peer, isWanted: Promise<boolean>): TopicValidatorResult | Promise<TopicValidatorResult> {
+  function validated(peer: Peer, isWanted: Promise<boolean>): TopicValidatorResult | Promise<TopicValidatorResult> {
     if (!isForwardNeeded(peer)) return TopicValidatorResult.Ignore;
     return isWanted.then((isYes) => (isYes ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore));
   }

@@ -9,6 +9,7 @@ import {
   addressBytes,
   addressOf,
   batchBytesMax,
+  CONSENSUS_V2_PROTOCOL,
   CONTROL_DUPLICATE,
   CONTROL_PING,
   CONTROL_PONG,
@@ -16,7 +17,6 @@ import {
   controlFrame,
   type LinkStatus,
   linkStatusCodec,
-  CONSENSUS_V2_PROTOCOL,
   tokenBytes,
   tokenOf,
 } from "../wire.ts";
@@ -57,9 +57,9 @@ export interface DirectLink {
   readonly lastSeenMs: number;
   /** The send time of the last ping that was answered. */
   readonly answeredMs: number;
-  /** Do both ends speak CONSENSUS_V2_PROTOCOL? */
-  readonly isReportedTo: boolean;
-  readonly speaksBatchProtocol: boolean;
+  /** Whether our outbound stream, and the inbound one, use CONSENSUS_V2_PROTOCOL. */
+  readonly isOutboundV2: boolean;
+  readonly isInboundV2: boolean;
   /** Frames dropped from the queue since the last call. */
   takeDropped(): number;
   /** `frame` is length-prefixed. */
@@ -198,10 +198,10 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     get answeredMs() {
       return answeredMs;
     },
-    get isReportedTo() {
+    get isOutboundV2() {
       return outbound?.protocol === CONSENSUS_V2_PROTOCOL;
     },
-    get speaksBatchProtocol() {
+    get isInboundV2() {
       return inbound?.protocol === CONSENSUS_V2_PROTOCOL;
     },
     takeDropped() {
@@ -217,7 +217,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     queueStatus: (status) => queueFrame("status", controlFrame(CONTROL_STATUS, linkStatusCodec.encode(status))),
     queuePing: () => queueFrame("ping", controlFrame(CONTROL_PING, tokenBytes(Math.trunc(nowMs())))),
     queueDuplicateNotice(address) {
-      if (link.isReportedTo) queueFrame("rival", controlFrame(CONTROL_DUPLICATE, addressBytes(address)));
+      if (link.isOutboundV2) queueFrame("rival", controlFrame(CONTROL_DUPLICATE, addressBytes(address)));
     },
     attachOutbound(stream) {
       outbound = stream;

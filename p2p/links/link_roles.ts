@@ -70,13 +70,13 @@ export function readFrame(
 const FOR_BUILDERS: ReadonlySet<Message["type"]> = new Set(["proposal", "certificate", "transactions", "shares", "seeds"]);
 const isForBuilders = (type: Message["type"]): boolean => FOR_BUILDERS.has(type);
 /** These messages are attributed to the peer that sends them, so they are never relayed. */
-export const isOwnWord = (type: Message["type"]): boolean => type === "shares" || type === "seeds";
+export const isNeverRelayed = (type: Message["type"]): boolean => type === "shares" || type === "seeds";
 
 /** Messages added in CONSENSUS_V2_PROTOCOL. An older release would treat them as malformed. */
-export const speaksBatchProtocol = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
+export const needsV2 = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
 
 const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || type === "transactions";
 
 /** A validator receives the commit votes itself, and needs our CC only if some were withheld from it. No view waits for that (V3). */
-export const isAfterthought = (role: LinkRole, message: Message): boolean =>
+export const isLowPriority = (role: LinkRole, message: Message): boolean =>
   role === "peerValidator" && message.type === "certificate" && message.certificate.ballot.kind === "commit";

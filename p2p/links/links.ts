@@ -17,7 +17,7 @@ import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { createDeadline } from "../requests/stream_io.ts";
-import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, CONSENSUS_V2_PROTOCOL } from "../wire.ts";
+import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, CONSENSUS_V2_PROTOCOL, type LinkStatus } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
 import type { TurnEnd } from "./turn_end.ts";
@@ -110,7 +110,7 @@ export function createLinks(options: LinksOptions): Links {
     options.onUp(peer);
     if (peer.linkRole === "peerBuilder") report("builderUp", `builder ${peer.identity.builder}`, peer.key);
     else if (peer.sender.type === "validator") handlers.onValidatorLink(peer.sender.validator, true);
-    if (peer.linkRole === "peerValidator" && !link.speaksBatchProtocol) handlers.onOldRelease(peer.sender);
+    if (peer.linkRole === "peerValidator" && !link.isInboundV2) handlers.onOldRelease(peer.sender);
   }
 
   /** For a builder, a closed stream only means that it is not registered now. The connection stays useful. */
@@ -137,7 +137,7 @@ export function createLinks(options: LinksOptions): Links {
       const stream = await peer.connection.newStream(protocols, { signal: deadline.signal });
       if (peer.link !== link) return refuse(stream, "the link has ended");
       link.attachOutbound(stream);
-      if (link.isReportedTo) await openBatches(peer, link, deadline.signal);
+      if (link.isOutboundV2) await openBatches(peer, link, deadline.signal);
     } catch (error) {
       if (peer.link === link) drop(peer, `no consensus stream: ${describeError(error)}`);
     } finally {

@@ -9,7 +9,7 @@ import type { Candidate, PeerTable } from "./peer_table.ts";
 import type { ScoreTable } from "./scores.ts";
 
 export interface Admission {
-  judge(candidate: Candidate): HandshakeRefusal | undefined;
+  check(candidate: Candidate): HandshakeRefusal | undefined;
   /** The same check at registration time. It counts an admitted peer against the rate limit. */
   admit(candidate: Candidate): HandshakeRefusal | undefined;
   /** A separate rate limit for new links. */
@@ -21,7 +21,7 @@ export function createAdmission(options: {
   readonly limits: Pick<NetworkLimits, "builderAttemptsPerSecond" | "pacedAccountsMax">;
   readonly nowMs: () => number;
   readonly scores: Pick<ScoreTable, "isBanned">;
-  readonly peers: Pick<PeerTable, "judge">;
+  readonly peers: Pick<PeerTable, "check">;
   readonly isBuilder: (account: AccountId) => boolean;
 }): Admission {
   const { self, limits, nowMs, scores, peers, isBuilder } = options;
@@ -29,15 +29,15 @@ export function createAdmission(options: {
   const newPace = (): AccountPace => createAccountPace({ perSecond, burst: 2 * perSecond, accountsMax, nowMs });
   const connectionPace = newPace();
 
-  const judge = (candidate: Candidate): HandshakeRefusal | undefined =>
-    scores.isBanned(candidate.key, nowMs()) ? "banned" : peers.judge(candidate);
+  const check = (candidate: Candidate): HandshakeRefusal | undefined =>
+    scores.isBanned(candidate.key, nowMs()) ? "banned" : peers.check(candidate);
 
   return {
-    judge,
+    check,
     admit(candidate) {
       const { builder } = candidate.identity;
       const isPaced = self !== undefined && builder !== undefined && isBuilder(builder);
-      return judge(candidate) ?? (isPaced && !connectionPace.take(builder) ? "full" : undefined);
+      return check(candidate) ?? (isPaced && !connectionPace.take(builder) ? "full" : undefined);
     },
     linkPace: newPace(),
   };

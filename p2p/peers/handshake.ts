@@ -66,7 +66,7 @@ export interface HandshakeContext {
   readonly verifyEd25519: VerifyEd25519;
   readonly randomBytes: (length: number) => Uint8Array;
   /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
-  readonly judge: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
+  readonly check: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
 }
 
 interface ProofParts {
@@ -194,7 +194,7 @@ function validateAll(
   if (bytesEqual(sides.own.challenge, sides.remote.challenge)) return "wrongProof";
   if (!isProofValid(context, sides)) return "wrongProof";
   const identity = identityOf(context, sides.remote);
-  return context.judge(identity) ?? identity;
+  return context.check(identity) ?? identity;
 }
 
 function identityOf({ validators, numbers }: HandshakeContext, { validator, builder, session }: Hello): ProvenIdentity {
@@ -214,15 +214,15 @@ export async function shakeHandsAsDialer(stream: Stream, context: HandshakeConte
   if (reply === undefined) return ours("malformed");
   if (reply.verdict !== "accepted") return theirs(reply.verdict);
   if (reply.hello === undefined) return ours("malformed");
-  const judged = validateAll(context, { own, remote: reply.hello, signature: reply.signature });
-  if (typeof judged === "string") {
-    await send(stream, { verdict: judged, hello: undefined, signature: undefined }, signal);
-    return ours(judged);
+  const validated = validateAll(context, { own, remote: reply.hello, signature: reply.signature });
+  if (typeof validated === "string") {
+    await send(stream, { verdict: validated, hello: undefined, signature: undefined }, signal);
+    return ours(validated);
   }
   await send(stream, { verdict: "accepted", hello: undefined, signature: proofOf(context, own, reply.hello) }, signal);
   const verdict = await receive(reader, signal);
   if (verdict === undefined) return ours("malformed");
-  if (verdict.verdict === "accepted") return { ok: true, identity: judged };
+  if (verdict.verdict === "accepted") return { ok: true, identity: validated };
   const holder = verdict.verdict === "twoNodesOneKey" ? await reader.next(signal) : undefined;
   return { ok: false, refusal: verdict.verdict, isOurs: false, holder: holder === undefined ? undefined : addressOf(holder) };
 }
@@ -239,8 +239,8 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   const proof = await receive(reader, signal);
   if (proof === undefined || proof.hello !== undefined) return ours("malformed");
   if (proof.verdict !== "accepted") return theirs(proof.verdict);
-  const judged = validateAll(context, { own, remote: first.hello, signature: proof.signature });
-  return typeof judged === "string" ? ours(judged) : { ok: true, identity: judged };
+  const validated = validateAll(context, { own, remote: first.hello, signature: proof.signature });
+  return typeof validated === "string" ? ours(validated) : { ok: true, identity: validated };
 }
 
 export async function sendVerdict(stream: Stream, verdict: HandshakeMessage["verdict"], signal: AbortSignal): Promise<void> {

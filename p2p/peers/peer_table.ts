@@ -59,7 +59,7 @@ export interface Peer {
   readonly attemptLimiter: RateLimiter;
   gossipMissingSinceMs: number | undefined;
   /** The number of noise frames received at the last check, and how long there have been no new ones. */
-  heard: { readonly frames: number; readonly atMs: number; readonly silentMs: number };
+  activity: { readonly frames: number; readonly atMs: number; readonly silentMs: number };
   /** Since when another connection has been trying to replace this one. */
   challengedMs: number | undefined;
 }
@@ -78,7 +78,7 @@ export interface PeerTable {
   get(key: PeerKey): Peer | undefined;
   ofValidator(validator: ValidatorIndex): Peer | undefined;
   /** Returns why `candidate` is refused. If undefined, it is admitted and replaces any peer that holds its slot. */
-  judge(candidate: Candidate): HandshakeRefusal | undefined;
+  check(candidate: Candidate): HandshakeRefusal | undefined;
   /** Returns the peers that it displaces, already removed. */
   add(peer: Peer): readonly Peer[];
   /** Does nothing if another connection has replaced the peer. */
@@ -126,7 +126,7 @@ export function createPeer(options: {
     builderPassLimiter: limiter(limits.builderPassedBytesPerSecond, limits.builderPassedBytesPerSecond),
     attemptLimiter: limiter(limits.builderAttemptsPerSecond, 2 * limits.builderAttemptsPerSecond),
     gossipMissingSinceMs: undefined,
-    heard: { frames: 0, atMs: nowMs, silentMs: 0 },
+    activity: { frames: 0, atMs: nowMs, silentMs: 0 },
     challengedMs: undefined,
   };
 }
@@ -169,7 +169,7 @@ export function createPeerTable(options: {
     return isOther ? "twoNodesOneKey" : undefined;
   }
 
-  function judge(candidate: Candidate): HandshakeRefusal | undefined {
+  function check(candidate: Candidate): HandshakeRefusal | undefined {
     const { validator, session } = candidate.identity;
     if (validator === undefined) return validateFullNode(candidate);
     if (validator === options.self) return "twoNodesOneKey";
@@ -226,7 +226,7 @@ export function createPeerTable(options: {
     },
     get: (key) => byKey.get(key),
     ofValidator: (validator) => byValidator.get(validator),
-    judge,
+    check,
     add(peer) {
       const gone: Peer[] = [];
       const { validator } = peer.identity;

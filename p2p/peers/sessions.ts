@@ -59,7 +59,7 @@ export function createSessions(options: {
   readonly host: Host;
   readonly session: Uint8Array;
   /** Checks for duplicates, bans and capacity. */
-  readonly judge: (candidate: Candidate) => HandshakeRefusal | undefined;
+  readonly check: (candidate: Candidate) => HandshakeRefusal | undefined;
   /** The same check at registration time. It counts an admitted peer. */
   readonly admit: (candidate: Candidate) => HandshakeRefusal | undefined;
   readonly register: (connection: Connection, identity: ProvenIdentity) => Peer;
@@ -101,9 +101,9 @@ export function createSessions(options: {
       session: options.session,
       ownNodeKey,
       remoteNodeKey,
-      judge(identity) {
+      check(identity) {
         if (expected !== undefined && identity.validator !== expected) return "unexpectedValidator";
-        const refusal = options.judge(candidateOf(connection, identity));
+        const refusal = options.check(candidateOf(connection, identity));
         if (refusal === "twoNodesOneKey" && identity.validator !== undefined) {
           const holder = options.onTwoNodes(identity.validator, connection.remoteAddr.toString());
           if (holder !== undefined) holders.set(connection, holder);

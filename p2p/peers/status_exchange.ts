@@ -158,11 +158,11 @@ export function createStatusExchange(options: {
 }
 
 function isSame(left: LinkStatus, right: LinkStatus): boolean {
-  const isSamePlace =
+  const isSameStatus =
     left.status.epoch === right.status.epoch &&
     left.status.view === right.status.view &&
     left.status.finalHeight === right.status.finalHeight &&
     left.status.finalHash === right.status.finalHash &&
     left.status.oldestHeight === right.status.oldestHeight;
-  return isSamePlace && bytesEqual(left.links, right.links);
+  return isSameStatus && bytesEqual(left.links, right.links);
 }

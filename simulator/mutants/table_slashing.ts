@@ -68,7 +68,7 @@ export const SLASHING_MUTANTS: readonly Mutant[] = [
     rule: "E24",
     class: "epochs",
     file: "engine/replica/create_context.ts",
-    find: "isNewlyNamed(seating) ? undefined : ",
+    find: "isNewlyNamed(membership) ? undefined : ",
     replace: "",
     what: "A restored store stays silent although the chain has named it.",
     scenario: "epochs/lost-disk",

@@ -123,7 +123,7 @@ function machineTargets(): readonly Target[] {
     retryMs: timeMs,
     custody: new Uint8Array(8),
     newcomers,
-    cut: { timeMs, nextSet: validatorSet, answered: [ALICE], readyHeight: height },
+    selection: { timeMs, nextSet: validatorSet, answered: [ALICE], readyHeight: height },
     absent: [{ member: BOB, untilMs: timeMs }],
   });
   const checkKeygen = roundTrip(

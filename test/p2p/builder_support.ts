@@ -74,7 +74,7 @@ export async function shakeHandsAsBuilder(
       session: new Uint8Array(16).fill(1),
       ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
       remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-      judge: () => undefined,
+      check: () => undefined,
     },
     AbortSignal.timeout(10_000),
   );

@@ -100,7 +100,7 @@ t.test("links: a bid from a validator that does not keep to this, never handed o
     session: new Uint8Array(16).fill(1),
     ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
     remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-    judge: () => undefined,
+    check: () => undefined,
   };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
   const stream = await connection.newStream(CONSENSUS_PROTOCOL);

@@ -122,7 +122,7 @@ async function connectRaw(node: TestNode) {
       session: new Uint8Array(16),
       ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
       remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-      judge: () => undefined,
+      check: () => undefined,
     },
     AbortSignal.timeout(10_000),
   );
@@ -165,7 +165,7 @@ async function startLiar(answer: () => Uint8Array | undefined): Promise<{ readon
         session: new Uint8Array(16).fill(1),
         ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
         remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-        judge: () => undefined,
+        check: () => undefined,
       },
       signal,
     );

@@ -72,7 +72,7 @@ t.test("X8: a validator that does not know the question is an older release, and
     session: new Uint8Array(16).fill(1),
     ownNodeKey: older.peerId.publicKey?.raw ?? new Uint8Array(),
     remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-    judge: () => undefined,
+    check: () => undefined,
   };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
   await connection.newStream(CONSENSUS_PROTOCOL);

@@ -93,7 +93,7 @@ t.test("links: a validator that has lost its seat may try for a link now and the
     session: new Uint8Array(16).fill(1),
     ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
     remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-    judge: () => undefined,
+    check: () => undefined,
   };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
   const attempt = async (): Promise<void> => {

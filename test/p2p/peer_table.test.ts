@@ -26,16 +26,16 @@ function linkedTable({ isAlive }: { readonly isAlive: boolean }) {
 t.test("createPeerTable: one process dials back, the connection that the lower index dialed stays while it answers", async (t) => {
   const { table, clock } = linkedTable({ isAlive: true });
   for (let attempt = 0; attempt < 6; attempt++) {
-    t.equal(table.judge(COMES_BACK), "duplicate");
+    t.equal(table.check(COMES_BACK), "duplicate");
     clock.nowMs += NETWORK_LIMITS.takeoverMs;
   }
 });
 
 t.test("createPeerTable: one process dials back, a connection that it has lost is replaced after takeoverMs", async (t) => {
   const { table, clock } = linkedTable({ isAlive: false });
-  t.equal(table.judge(COMES_BACK), "duplicate");
+  t.equal(table.check(COMES_BACK), "duplicate");
   clock.nowMs += NETWORK_LIMITS.takeoverMs - 1;
-  t.equal(table.judge(COMES_BACK), "duplicate");
+  t.equal(table.check(COMES_BACK), "duplicate");
   clock.nowMs += 1;
-  t.equal(table.judge(COMES_BACK), undefined);
+  t.equal(table.check(COMES_BACK), undefined);
 });

@@ -100,7 +100,7 @@ t.test("gossip: a message of the sealed lane on any topic, not handed over and c
       session: new Uint8Array(16).fill(1),
       ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
       remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-      judge: () => undefined,
+      check: () => undefined,
     },
     AbortSignal.timeout(10_000),
   );

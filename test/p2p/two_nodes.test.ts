@@ -34,7 +34,7 @@ async function linkSilently(t: Test, node: TestNode): Promise<void> {
     ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
     remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
   };
-  const context = { ...options, ...keys, session: new Uint8Array(16), judge: () => undefined };
+  const context = { ...options, ...keys, session: new Uint8Array(16), check: () => undefined };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
   await connection.newStream(CONSENSUS_PROTOCOL);
   await until("the link is up", () => node.links.get(1) === true);

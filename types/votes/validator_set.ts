@@ -19,10 +19,10 @@ export interface Validator {
   /** Voting weight, 1 to WEIGHT_MAX. */
   readonly weight: number;
   /** The member and store behind this validator. Set in every validator set but that of genesis. */
-  readonly seat?: Seat | undefined;
+  readonly seat?: MemberBinding | undefined;
 }
 
-export interface Seat {
+export interface MemberBinding {
   /** Names the member (E13). */
   readonly member: AccountId;
   /** The only store that signs for it (E24); all zero: any. */
@@ -30,7 +30,7 @@ export interface Seat {
 }
 
 /** The member and store behind a validator. In the genesis set the member is the account of the validator's key. */
-export const validatorIndexOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
+export const memberBindingOf = ({ seat, ed25519PublicKey }: Validator): MemberBinding =>
   seat ?? { member: ed25519PublicKey as string as AccountId, store: ANY_STORE };
 
 export interface ValidatorSet {

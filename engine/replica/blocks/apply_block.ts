@@ -25,7 +25,7 @@ import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { orderOfExecution } from "../../sealing/lane_draw.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
 import { isBeforeMembers } from "../epochs/before_members.ts";
-import { validatorIndexOf } from "../epochs/choose_set.ts";
+import { memberBindingOf } from "../epochs/choose_set.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
@@ -102,7 +102,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     opened: order.map((position) => opened[position] as OpenResult),
     built,
     bundle: groups,
-    ...(turned === undefined ? {} : { epoch: turned.news }),
+    ...(turned === undefined ? {} : { epoch: turned.update }),
   });
   const receipts = [...result.receipts];
   for (const [turn, position] of order.entries()) receipts[position] = result.receipts[turn] as TransactionReceipt;
@@ -124,7 +124,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
 function applyToEpochs(
   { epochs, application }: ExecutionParts,
   { header, transactions }: ApplicableBlock,
-): { readonly verdicts: readonly string[]; readonly news: EpochUpdate } | undefined {
+): { readonly verdicts: readonly string[]; readonly update: EpochUpdate } | undefined {
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
   const before = epochs.validators;
@@ -132,7 +132,7 @@ function applyToEpochs(
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
-    news: {
+    update: {
       digest: epochs.digest,
       seats: { view, parentView, proposer, before, after: epochs.validators, next: epochs.next },
       ...(seated === undefined ? {} : { seated }),
@@ -167,7 +167,7 @@ function builtOf(
   assert(proposer !== undefined, "a final block's proposer is in the set");
   const { builder, value, share } = bid;
   // L19: the member's owner account is paid, since validator keys get rotated and lost.
-  const { member } = validatorIndexOf(proposer);
+  const { member } = memberBindingOf(proposer);
   const payee = application.query("candidates").all.find(({ id }) => id === member)?.owner ?? member;
   return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
 }

@@ -13,7 +13,7 @@ export interface HashedHeader {
 }
 
 /** A chain of headers, descending from a certified block, that has not yet reached a block we hold. */
-export interface Climb {
+export interface HeaderSync {
   readonly certificate: Certificate;
   /** E6: the certificate is of this tail block, which names the closing block that `chain` begins with. */
   readonly tail?: BlockHeader | undefined;
@@ -37,9 +37,9 @@ export interface CatchUp {
   commit: Certificate | undefined;
   quorum: Certificate | undefined;
   /** The header chain below a CC. */
-  final: Climb | undefined;
+  final: HeaderSync | undefined;
   /** The header chain below a QC. */
-  certified: Climb | undefined;
+  certified: HeaderSync | undefined;
   /** E25: the latest request for a page of headers below the checkpoint. */
   walking: SyncRequest | undefined;
   /** R16: validators of an older release that connected while we were below the checkpoint. They are not announced again, so they are
@@ -48,7 +48,7 @@ export interface CatchUp {
   /** How many peers were asked for a nearer certificate than that of `final`. */
   proofsAsked: number;
   /** The last request for a proof failed, so certified blocks are fetched before peers' claims are followed again. */
-  isProofVain: boolean;
+  hasProofFailed: boolean;
   /** Certified blocks that consensus lacks, ascending. */
   ancestry: readonly HashedHeader[];
   /** Downloaded blocks that wait for execution; bounded by the look-ahead. */
@@ -69,6 +69,6 @@ export function createCatchUp(height: Height): CatchUp {
     slowOpenings: 0,
     olderValidators: new Map(),
     isStuck: false,
-    isProofVain: false,
+    hasProofFailed: false,
   };
 }

@@ -17,7 +17,7 @@ export type ProvenVerdict = "right" | "unknown" | "foreign" | "tooOld";
 export interface CheckpointWalk {
   isAbove(height: Height): boolean;
   /** Checks certified blocks, ascending. */
-  judge(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenVerdict;
+  check(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenVerdict;
   /** After "unknown": the next page of headers to request. */
   readonly wanted: { readonly fromHeight: Height; readonly last: Checkpoint["hash"] } | undefined;
   /** Takes that page, descending and checked by hash. Returns false if it does not help. */
@@ -44,7 +44,7 @@ export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefi
 
   return {
     isAbove: (height) => trustedHeight > height,
-    judge(blocks, wallMs) {
+    check(blocks, wallMs) {
       const highest = blocks.findLast(({ header }) => header.height <= trustedHeight);
       target = highest?.header.height === reached?.height ? undefined : highest?.header.height;
       while (target !== undefined && (marks.at(-1) as Checkpoint).height < target) marks.pop();

@@ -29,7 +29,7 @@ export const RETAINED_BODIES = 16;
 /** Hashes of lately final transactions kept against late gossip: at least so many, at most twice. */
 export const RECENTLY_FINAL_MAX = 32_768;
 
-/** Final blocks, ascending, with their certificate; `tail` as in `Climb`. */
+/** Final blocks, ascending, with their certificate; `tail` as in `HeaderSync`. */
 interface Proven {
   readonly blocks: readonly HashedHeader[];
   readonly certificate: Certificate;
@@ -156,7 +156,7 @@ function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
   sealing?.lanes.execute(next.blockHash);
   const transactions = [...next.transactions, ...applied.bundleTransactions];
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
-    for (const conflicting of pool.rivals(transactions)) {
+    for (const conflicting of pool.conflicts(transactions)) {
       const checked = application.check(conflicting);
       if (checked.ok) continue;
       pool.remove([conflicting.hash]);

@@ -12,7 +12,7 @@ import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, isRequested, penalizePeer, sendRequest } from "../context.ts";
 import { seekBlocks } from "./block_flow.ts";
-import type { Climb, HashedHeader } from "./catch_up_state.ts";
+import type { HashedHeader, HeaderSync } from "./catch_up_state.ts";
 import type { FinalPosition } from "./execution.ts";
 import { queueProven } from "./final_flow.ts";
 import { armSync } from "./sync_timer.ts";
@@ -47,12 +47,12 @@ export function seekHeaders(context: Context): void {
   const { commit, quorum } = catchUp;
   const isClaimed = context.blocks.syncPeers.claimedHeight(context.nowMs) > head.height;
   // A CC near enough is as good as any that peers could show.
-  const isNear = commit !== undefined && (!isClaimed || catchUp.isProofVain || commit.ballot.height - head.height <= PAGE_HEADERS_MAX);
+  const isNear = commit !== undefined && (!isClaimed || catchUp.hasProofFailed || commit.ballot.height - head.height <= PAGE_HEADERS_MAX);
   if (catchUp.final === undefined && isNear) catchUp.final = { certificate: commit, chain: [] };
   if (catchUp.final !== undefined && !isNearerSought(context, catchUp.final)) return askPage(context, catchUp.final);
   const isCertifiedWanted = catchUp.isStuck && quorum !== undefined && catchUp.ancestry.length === 0;
   // A Byzantine peer can keep claiming heights under new identities.
-  const isProofNext = isClaimed && !(catchUp.isProofVain && isCertifiedWanted);
+  const isProofNext = isClaimed && !(catchUp.hasProofFailed && isCertifiedWanted);
   if (isProofNext || catchUp.final !== undefined) return askProof(context);
   if (!isCertifiedWanted) return;
   catchUp.certified ??= { certificate: quorum, chain: [] };
@@ -71,26 +71,26 @@ export function acceptHeaders(
   if (request === catchUp.walking) return acceptBelowCheckpoint(context, { request, headers: response.headers, peer });
   // Nodes of release 35ac78c respond with a proof of their own instead of the headers below the named block.
   const isProof = request.last === undefined || response.certificate !== undefined;
-  const climb = isProof
-    ? climbOf(context, request, { certificate: response.certificate, from: peer })
+  const sync = isProof
+    ? headerSyncOf(context, request, { certificate: response.certificate, from: peer })
     : [catchUp.final, catchUp.certified].find((each) => each !== undefined && nextOf(each) === request.last);
   // What was asked for may have become final meanwhile.
-  if (climb === undefined && !isProof) return seekHeaders(context);
-  const page = climb === undefined ? undefined : validatePage(response.headers, nextOf(climb));
-  if (climb === undefined || page === undefined || page.length === 0) {
+  if (sync === undefined && !isProof) return seekHeaders(context);
+  const page = sync === undefined ? undefined : validatePage(response.headers, nextOf(sync));
+  if (sync === undefined || page === undefined || page.length === 0) {
     // A peer that cannot prove its claimed height may be honest and still catching up. A peer that started from a snapshot has one
     // certificate for all blocks below it, possibly of a later epoch than ours (E11).
-    const isOfLaterEpoch = context.epochs !== undefined && (response.certificate?.ballot.epoch ?? 0) > context.place.domain.epoch;
+    const isOfLaterEpoch = context.epochs !== undefined && (response.certificate?.ballot.epoch ?? 0) > context.epochContext.domain.epoch;
     if (response.headers.length > 0 && !isOfLaterEpoch) penalizePeer(context, peer, "wrongResponse");
     context.blocks.syncPeers.noteFailure(peer, context.nowMs);
     return failHeaders(context, request);
   }
   context.blocks.syncPeers.noteAnswer(peer);
-  if (isProof) catchUp.isProofVain = false;
-  climb.chain.push(...page);
-  const isNearer = climb.certificate.ballot.height < (catchUp.final?.certificate.ballot.height ?? Number.POSITIVE_INFINITY);
+  if (isProof) catchUp.hasProofFailed = false;
+  sync.chain.push(...page);
+  const isNearer = sync.certificate.ballot.height < (catchUp.final?.certificate.ballot.height ?? Number.POSITIVE_INFINITY);
   const isWhole = page.at(-1)?.header.height === finalHeadOf(context).height + 1;
-  if (isProof && (isNearer || isWhole)) catchUp.final = climb;
+  if (isProof && (isNearer || isWhole)) catchUp.final = sync;
   if (catchUp.final !== undefined) finish(context, catchUp.final);
   if (catchUp.certified !== undefined) finishCertified(context, catchUp.certified);
   seekHeaders(context);
@@ -100,7 +100,7 @@ export function acceptHeaders(
 /** A timer retries the request, so that an immediate failure does not cause a tight loop. */
 export function failHeaders(context: Context, request: HeadersRequest): void {
   const { catchUp } = context.blocks;
-  catchUp.isProofVain = request.last === undefined;
+  catchUp.hasProofFailed = request.last === undefined;
   // E25: old keys can certify a block to which no headers lead.
   if (isBelowCheckpoint(context) && catchUp.final !== undefined && request !== catchUp.walking) catchUp.final = undefined;
   armSync(context);
@@ -121,31 +121,31 @@ export function validatePage(headers: readonly BlockHeader[], last: BlockHash): 
 }
 
 /** The header chain by which a peer proves `fromHeight`. */
-function climbOf(
+function headerSyncOf(
   context: Context,
   { fromHeight }: HeadersRequest,
   { certificate, from }: { readonly certificate: Certificate | undefined; readonly from: PeerKey },
-): Climb | undefined {
+): HeaderSync | undefined {
   if (certificate?.ballot.kind !== "commit" || certificate.ballot.height < fromHeight) return undefined;
   return context.isCertificateValid(certificate) ? { certificate, from, chain: [] } : undefined;
 }
 
 /** E11: adopts a chain of headers that starts at a proof. */
-export function adoptClimb(context: Context, climb: Climb): void {
-  context.blocks.catchUp.final = climb;
-  finish(context, climb);
+export function adoptHeaderSync(context: Context, sync: HeaderSync): void {
+  context.blocks.catchUp.final = sync;
+  finish(context, sync);
   seekHeaders(context);
   seekBlocks(context);
 }
 
-const nextOf = ({ certificate, chain }: Climb): BlockHash => chain.at(-1)?.header.parentHash ?? certificate.ballot.blockHash;
+const nextOf = ({ certificate, chain }: HeaderSync): BlockHash => chain.at(-1)?.header.parentHash ?? certificate.ballot.blockHash;
 
-function askPage(context: Context, climb: Climb): void {
+function askPage(context: Context, sync: HeaderSync): void {
   const fromHeight = Height.next(finalHeadOf(context).height);
-  const isFinal = climb.certificate.ballot.kind === "commit";
-  const holders = isFinal ? context.blocks.syncPeers.candidates(climb.certificate.ballot.height, context.nowMs) : [];
-  const candidates = climb.from !== undefined && isBelowCheckpoint(context) ? [climb.from] : holders;
-  sendRequest(context, { request: { type: "headers", fromHeight, last: nextOf(climb) }, candidates, blockHash: undefined });
+  const isFinal = sync.certificate.ballot.kind === "commit";
+  const holders = isFinal ? context.blocks.syncPeers.candidates(sync.certificate.ballot.height, context.nowMs) : [];
+  const candidates = sync.from !== undefined && isBelowCheckpoint(context) ? [sync.from] : holders;
+  sendRequest(context, { request: { type: "headers", fromHeight, last: nextOf(sync) }, candidates, blockHash: undefined });
 }
 
 function askProof(context: Context): void {
@@ -185,16 +185,16 @@ function acceptBelowCheckpoint(
   seekBlocks(context);
 }
 
-const hasMet = ({ chain }: Climb, head: FinalPosition): boolean =>
+const hasMet = ({ chain }: HeaderSync, head: FinalPosition): boolean =>
   (chain.at(-1)?.header.height ?? Number.POSITIVE_INFINITY) <= head.height + 1;
 
-function isNearerSought(context: Context, { chain }: Climb): boolean {
+function isNearerSought(context: Context, { chain }: HeaderSync): boolean {
   const pages = Math.floor(chain.length / PAGE_HEADERS_MAX);
   return pages > 0 && context.blocks.catchUp.proofsAsked < PROOFS_ASKED_AT_ONCE + Math.floor(pages / PAGES_PER_PROOF);
 }
 
 /** The header chain has reached our final head, so all of it is final, unless it contradicts the checkpoint (E25). */
-function finish(context: Context, { certificate, chain, tail, from }: Climb): void {
+function finish(context: Context, { certificate, chain, tail, from }: HeaderSync): void {
   const {
     blocks: { catchUp, checkpoint, syncPeers },
   } = context;
@@ -203,7 +203,7 @@ function finish(context: Context, { certificate, chain, tail, from }: Climb): vo
   const lowest = chain.at(-1);
   if (lowest !== undefined && lowest.header.height > head.height + 1) return;
   const blocks = chain.toReversed();
-  const verdict = checkpoint.judge(upToClosing(blocks).blocks, context.wallMs);
+  const verdict = checkpoint.check(upToClosing(blocks).blocks, context.wallMs);
   if (verdict === "unknown") return;
   catchUp.final = undefined;
   catchUp.proofsAsked = 0;
@@ -221,7 +221,7 @@ function finish(context: Context, { certificate, chain, tail, from }: Climb): vo
 }
 
 /** The header chain has reached a block that consensus holds. */
-function finishCertified(context: Context, { chain }: Climb): void {
+function finishCertified(context: Context, { chain }: HeaderSync): void {
   const {
     blocks: { catchUp, bodies },
   } = context;

@@ -44,11 +44,11 @@ const LOOK_UPS_MAX = 2 * TAIL_TRANSACTIONS_MAX;
 
 /** Handles a bid from a builder, cheap checks first. An honest builder that lags slightly is not blamed. */
 export function acceptBid(context: Context, from: Sender, offered: OfferedBid): void {
-  const { builders, config, place } = context;
-  if (builders === undefined || place.self === undefined || !config.takesBids || from.type === "self") return;
+  const { builders, config, epochContext } = context;
+  if (builders === undefined || epochContext.self === undefined || !config.takesBids || from.type === "self") return;
   const { bid, tailHashes } = offered;
   const { auction } = builders;
-  if (bid.expiryView < context.consensus.view || !isSoonLeader(context, place.self)) return;
+  if (bid.expiryView < context.consensus.view || !isSoonLeader(context, epochContext.self)) return;
   auction.advance(tipOf(context));
   const isParentHeld: IsParentHeld = (of) => isParentHeldOf(context, of);
   if (auction.refusalOf(offered, isParentHeld) !== undefined || !isAffordable(context, bid)) return;
@@ -62,8 +62,8 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
 }
 
 /** Called after a final block was executed. What builders paid for our own blocks sets their credit with us (B9). */
-export function noteBuilt({ builders, place }: Context, { header, built }: Pick<FinalizedBlock, "header" | "built">): void {
-  if (builders === undefined || built === undefined || header.proposer !== place.self) return;
+export function noteBuilt({ builders, epochContext }: Context, { header, built }: Pick<FinalizedBlock, "header" | "built">): void {
+  if (builders === undefined || built === undefined || header.proposer !== epochContext.self) return;
   builders.credit.note({ builder: built.builder, height: header.height, paid: built.value });
 }
 
@@ -158,12 +158,12 @@ export function isBundleWaiting(context: Context): boolean {
   const {
     builders,
     consensus,
-    place,
+    epochContext,
     blocks: { execution },
   } = context;
   if (builders === undefined || builders.auction.count === 0 || !context.config.takesBids) return false;
   const { view } = consensus;
-  if (place.self !== consensus.leaderOf(view)) return false;
+  if (epochContext.self !== consensus.leaderOf(view)) return false;
   const { final } = execution;
   const { blockHash: parentHash, height } = tipOf(context);
   const block = { height: Height.next(height), parentHash, executedHeight: final.height, keyId: keyIdAt(context.sealing, final.height) };
@@ -244,8 +244,8 @@ export function notifyBuildable(
   const { builders } = context;
   if (builders === undefined || !context.isObserver) return;
   const { parentHash, view } = at;
-  if (builders.told?.parentHash === parentHash && builders.told.view === view) return;
-  builders.told = { parentHash, view };
+  if (builders.notified?.parentHash === parentHash && builders.notified.view === view) return;
+  builders.notified = { parentHash, view };
   const opportunity = { height: Height.next(at.parentHeight), parentHash, view, leader: context.consensus.leaderOf(view) };
   context.outbox.effects.push({ type: "buildable", opportunity });
 }

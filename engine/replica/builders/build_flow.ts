@@ -26,7 +26,7 @@ import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
 import { chooseBid } from "./bid_flow.ts";
-import { createPurses, type Purses } from "./promises.ts";
+import { createSolvency, type Solvency } from "./promises.ts";
 
 type BuildEffect = Extract<ConsensusEffect, { type: "build" }>;
 
@@ -62,7 +62,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
-    isTailPaid(tail, () => createPurses(context, { parentHash: effect.parentHash, lane: lane.transactions }));
+    isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built = isEmpty ? undefined : chooseBid(context, { ...effect, ...executed, isPaid });
   const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, effect, lane.transactions));
   const bid = built?.bid;
@@ -114,7 +114,7 @@ function executedPosition(
   const { final } = context.blocks.execution;
   const parent = parentHash === final.blockHash ? context.blocks.finalHeader : context.blocks.bodies.get(parentHash)?.proposal.header;
   if (parent === undefined && (parentHash !== final.blockHash || final.height !== Height.ZERO)) return undefined;
-  if (parent?.end !== undefined && parent.epoch === context.place.domain.epoch) {
+  if (parent?.end !== undefined && parent.epoch === context.epochContext.domain.epoch) {
     // E5: a tail block repeats its parent's values.
     const { executedHeight, executedRoot, keyId } = parent;
     return { executedHeight, executedRoot, keyId, end: endAbove(parent.end, parentHash) };
@@ -172,7 +172,7 @@ function isDescribed(context: Context, sealing: Sealing, entry: ListEntry): bool
 /** Selects transactions that can pay, in pool order. Those that never can are evicted; those that may pay once earlier blocks are
  *  executed stay without taking block space. */
 function selectTransactions(context: Context, effect: BuildEffect, lane: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
-  const purses = createPurses(context, { parentHash: effect.parentHash, lane });
+  const solvency = createSolvency(context, { parentHash: effect.parentHash, lane });
   const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
   const answers = answersFor(context, carried);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
@@ -186,7 +186,7 @@ function selectTransactions(context: Context, effect: BuildEffect, lane: readonl
     if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax) return false;
     if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
-    const verdict = keygen === undefined ? purses.judge(transaction) : validateKeygen(context, transaction, keygen);
+    const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
     if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;
     if (verdict === "later" || verdict === "unclear") return false;
     dropped.push(hash);
@@ -212,13 +212,13 @@ function validateKeygen(context: Context, transaction: ParsedTransaction, messag
 }
 
 /** A builder packs against its own executed state, which may be older than ours, so a small unpaid part is tolerated. */
-function isTailPaid(tail: readonly ParsedTransaction[], createPursesHere: () => Purses): boolean {
+function isTailPaid(tail: readonly ParsedTransaction[], solvencyHere: () => Solvency): boolean {
   if (bytesOf(tail) <= UNPAID_TAIL_BYTES_MAX) return true;
-  const purses = createPursesHere();
+  const solvency = solvencyHere();
   let unpaidBytes = 0;
   for (const transaction of tail) {
     if (transaction.keygen !== undefined) continue;
-    const verdict = purses.judge(transaction);
+    const verdict = solvency.check(transaction);
     if (verdict !== "pays" && verdict !== "unclear") unpaidBytes += transaction.bytes.length;
   }
   return unpaidBytes <= Math.max(UNPAID_TAIL_BYTES_MAX, bytesOf(tail) / UNPAID_TAIL_SHARE);

@@ -15,7 +15,7 @@ export interface Builders {
   readonly domain: SigningDomain;
   readonly verifyEd25519: VerifyEd25519;
   /** The last parent block and view that were announced for building. */
-  told: { readonly parentHash: BlockHash; readonly view: View } | undefined;
+  notified: { readonly parentHash: BlockHash; readonly view: View } | undefined;
 }
 
 export function createBuilders(
@@ -30,5 +30,5 @@ export function createBuilders(
   const base = first === undefined ? head : { height: Height.previous(first.header.height), blockHash: first.header.parentHash };
   const history = createBuilderHistory({ builderOf, base, executed: recentlyExecuted });
   const credit = createBuilderCredit();
-  return { history, credit, auction: createAuction(AUCTION_LIMITS, credit.worthOf), domain, verifyEd25519, told: undefined };
+  return { history, credit, auction: createAuction(AUCTION_LIMITS, credit.worthOf), domain, verifyEd25519, notified: undefined };
 }

@@ -70,17 +70,17 @@ export function leavePools(context: Context, transactions: readonly ParsedTransa
 
 /** Tracks what each sender will have spent before a new block's open transaction runs, in unexecuted blocks and earlier in this one.
  *  Otherwise a sender could transfer away the funds for its later fees. */
-export interface Purses {
+export interface Solvency {
   /** pays: affordable by the executed state, and counted from now on. later: affordable only without the sender's earlier transactions.
    *  unclear: the sender has unknown spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
    *  one unpaid transaction per sender. */
-  judge(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
+  check(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
 }
 
-export function createPurses(
+export function createSolvency(
   context: Context,
   block: { readonly parentHash: BlockHash; readonly lane: readonly ParsedTransaction[] },
-): Purses {
+): Solvency {
   const { application } = context;
   /** By sender, the earlier transactions that have not been added up yet. */
   const ahead = new Map<string, ParsedTransaction[]>();
@@ -121,7 +121,7 @@ export function createPurses(
   }
 
   return {
-    judge(transaction) {
+    check(transaction) {
       const { sender } = transaction;
       const before = spentBy(sender);
       const checked = application.check(transaction, before);

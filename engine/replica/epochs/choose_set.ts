@@ -5,9 +5,9 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import { type AdmissionVote, isBarred, type Member, type MembersParameters } from "../../../types/members/members.ts";
-import { isQuorum, type Validator, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { isQuorum, memberBindingOf, type Validator } from "../../../types/votes/validator_set.ts";
 
-export { validatorIndexOf };
+export { memberBindingOf };
 
 /** E16: the smallest validator set. */
 export const ACTIVE_VALIDATORS_MIN = 4;
@@ -59,20 +59,20 @@ export function chooseValidators(choice: Choice): readonly Validator[] | undefin
   const chosen = chooseByWorth(choice, worth);
   if (chosen !== undefined || choice.observed === undefined) return chosen;
   // E43: new weights apply to every set, and may be what leaves each of them without a quorum.
-  for (const validator of choice.present) worth.set(validatorIndexOf(validator).member, validator.weight);
+  for (const validator of choice.present) worth.set(memberBindingOf(validator).member, validator.weight);
   return chooseByWorth(choice, worth);
 }
 
 function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): readonly Validator[] | undefined {
   const { present } = choice;
-  let seats = present;
+  let chosen = present;
   const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isConvictedOnly !== true || rank === 0));
   function take(...changes: readonly Change[]): boolean {
-    const next = changes.reduce((before, change) => change.apply(before), seats);
+    const next = changes.reduce((before, change) => change.apply(before), chosen);
     const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);
     if (isWeaker || !isFit(next, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
     if (!hasQuorumWithoutSilent(weighed(next, worth), choice)) return false;
-    seats = next;
+    chosen = next;
     for (const change of changes) waiting.delete(change);
     return true;
   }
@@ -84,16 +84,16 @@ function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): r
     if (successor !== undefined)
       [...waiting].some((change) => (change.type === "going" || change.type === "absence") && take(change, successor));
   }
-  const next = weighed(seats, worth);
-  const isSame = seats === present && next.every(({ weight }, place) => weight === present[place]?.weight);
+  const next = weighed(chosen, worth);
+  const isSame = chosen === present && next.every(({ weight }, index) => weight === present[index]?.weight);
   return (isSame && choice.isEndDue !== true) || !hasQuorumWithoutSilent(next, choice) ? undefined : next;
 }
 
 /** E1: removes slashed members without waiting for the minimum epoch length. Undefined if none can be removed now. */
 export function chooseValidatorsEarly(choice: Choice): readonly Validator[] | undefined {
   const convicted = choice.members.filter((member) => member.isSeated && isBarred(member));
-  const seats = convicted.length === 0 ? undefined : chooseValidators(choice);
-  return convicted.some(({ id }) => seats?.every((validator) => validatorIndexOf(validator).member !== id)) ? seats : undefined;
+  const chosen = convicted.length === 0 ? undefined : chooseValidators(choice);
+  return convicted.some(({ id }) => chosen?.every((validator) => memberBindingOf(validator).member !== id)) ? chosen : undefined;
 }
 
 interface Change {
@@ -102,11 +102,11 @@ interface Change {
   readonly rank: number;
   readonly atMs: number;
   readonly member: AccountId;
-  readonly apply: (seats: readonly Validator[]) => readonly Validator[];
+  readonly apply: (chosen: readonly Validator[]) => readonly Validator[];
 }
 
 function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed }: Choice): readonly Change[] {
-  const byMember = new Map(present.map((validator) => [validatorIndexOf(validator).member, validator]));
+  const byMember = new Map(present.map((validator) => [memberBindingOf(validator).member, validator]));
   const quorum = (voices: readonly AdmissionVote[]): number | undefined => {
     const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
     // E14: the time of the admission vote that completed more than two thirds.
@@ -114,21 +114,21 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
   };
   function changeOf(member: Member): Omit<Change, "member"> | undefined {
     const { id, leavingMs, requestedMs, convictedMs, absentMs, weight } = member;
-    const seated = byMember.get(id);
-    const seat = seatFor(member);
+    const active = byMember.get(id);
+    const seat = validatorFor(member);
     const expelledMs = quorum(member.expelling);
     const isGoing = leavingMs > 0 || expelledMs !== undefined || weight === 0;
     const untilMs = absent.get(id) ?? 0;
     const mayCome = !isGoing && !isBarred(member) && untilMs <= nowMs && observed?.ready.has(seat.ed25519PublicKey) !== false;
     const coming = { rank: 2, atMs: isRequeuing === true ? Math.max(requestedMs, untilMs) : requestedMs };
-    if (seated === undefined) {
+    if (active === undefined) {
       const isAdmitted = parameters.bondMin !== undefined || member.isAdmitted || quorum(member.admitting) !== undefined;
-      return mayCome && isAdmitted && absentMs === 0 ? { type: "joining", ...coming, apply: (seats) => [...seats, seat] } : undefined;
+      return mayCome && isAdmitted && absentMs === 0 ? { type: "joining", ...coming, apply: (chosen) => [...chosen, seat] } : undefined;
     }
-    if (mayCome && nameOf(seat) !== nameOf(seated)) {
-      return { type: "rotation", ...coming, apply: (seats) => seats.map((validator) => (validator === seated ? seat : validator)) };
+    if (mayCome && nameOf(seat) !== nameOf(active)) {
+      return { type: "rotation", ...coming, apply: (chosen) => chosen.map((validator) => (validator === active ? seat : validator)) };
     }
-    const apply: Change["apply"] = (seats) => seats.filter((validator) => validator !== seated);
+    const apply: Change["apply"] = (chosen) => chosen.filter((validator) => validator !== active);
     if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, apply };
     if (isGoing) return { type: "going", rank: 1, atMs: leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs), apply };
     return absentMs > 0 ? { type: "absence", rank: 1, atMs: absentMs, apply } : undefined;
@@ -141,23 +141,23 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
 }
 
 /** E14: weights by bond, capped so that nobody has a third. A validator that only waits for a successor has weight 1. */
-function weighed(seats: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
-  const weights = seats.map((validator) => Math.max(1, worth.get(validatorIndexOf(validator).member) ?? 0));
+function weighed(chosen: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
+  const weights = chosen.map((validator) => Math.max(1, worth.get(memberBindingOf(validator).member) ?? 0));
   const totalUnder = (most: number): number => weights.reduce((sum, weight) => sum + Math.min(weight, most), 0);
   let cap = Math.max(...weights);
   while (cap > 1 && 3 * cap >= totalUnder(cap)) cap--;
-  return seats.map((validator, place) => ({
+  return chosen.map((validator, index) => ({
     ...validator,
-    weight: Math.min(weights[place] as number, cap),
-    seat: validatorIndexOf(validator),
+    weight: Math.min(weights[index] as number, cap),
+    seat: memberBindingOf(validator),
   }));
 }
 
 /** Each set can do without the weight that the other one lacks. */
 function isFitByWeight(next: readonly Validator[], present: readonly Validator[]): boolean {
-  const weightOf = (seats: readonly (Validator | undefined)[]): number => seats.reduce((sum, seat) => sum + (seat?.weight ?? 0), 0);
+  const weightOf = (chosen: readonly (Validator | undefined)[]): number => chosen.reduce((sum, seat) => sum + (seat?.weight ?? 0), 0);
   const canSpare = (set: readonly Validator[], other: readonly Validator[]): boolean =>
-    weightOf(newcomersOf(set, other).map((place) => set[place])) <= faultsOf(weightOf(set));
+    weightOf(newcomersOf(set, other).map((index) => set[index])) <= faultsOf(weightOf(set));
   return canSpare(next, present) && canSpare(present, next);
 }
 
@@ -173,10 +173,10 @@ function isFit(next: readonly Validator[], { present, parameters }: Choice): boo
   return keys.size === next.length;
 }
 
-const seatFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 1, seat: { member: id, store } });
+const validatorFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 1, seat: { member: id, store } });
 
 /** Identifies a validator by its keys and store. */
 function nameOf(validator: Validator): string {
   const { blsPublicKey, ed25519PublicKey, sealingPublicKey } = validator;
-  return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${validatorIndexOf(validator).store}`;
+  return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${memberBindingOf(validator).store}`;
 }

@@ -11,25 +11,25 @@ import { type Epoch, ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { createCatchUp } from "../blocks/catch_up_state.ts";
-import { adoptClimb } from "../blocks/header_flow.ts";
+import { adoptHeaderSync } from "../blocks/header_flow.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, moveTo, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
-import { reseatSealing } from "../sealing/sealing.ts";
+import { setSealingEpoch } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
-import { seatingOf } from "./epochs.ts";
+import { membershipOf } from "./epochs.ts";
 
 /** E8: starts the next epoch, and drops what was in flight for the old core. */
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
   const hadStopped = context.consensus.status.hasStoppedSigning;
-  moveTo(context, epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place));
+  moveTo(context, epochs.contextOf(membershipOf(epochs, context.epochContext.domain.chainId), context.epochContext));
   if (hadStopped && !context.consensus.status.hasStoppedSigning) {
     outbox.durable.stop = { type: "resumed" };
     outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
   }
-  const { validators, self } = context.place;
-  if (context.sealing !== undefined) reseatSealing(context.sealing, context.place);
+  const { validators, self } = context.epochContext;
+  if (context.sealing !== undefined) setSealingEpoch(context.sealing, context.epochContext);
   const blockHash = hashHeader(proof.closing);
   blocks.tipView = proof.closing.view;
   blocks.certifiedTip = undefined;
@@ -46,14 +46,14 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
 }
 
 /** Tells the driver to sign for this epoch from now on. */
-export function notifyEpoch({ place: { domain, validators, self }, outbox }: Context): void {
+export function notifyEpoch({ epochContext: { domain, validators, self }, outbox }: Context): void {
   outbox.effects.push({ type: "epochBegan", domain, validators, self });
 }
 
 /** E10: true for a message of another epoch. Our core ignores it, but it shows that its sender is ahead or behind. */
 export function isOfOtherEpoch(context: Context, input: ReplicaInput): boolean {
   const epoch = epochOf(context, input);
-  const own = context.place.domain.epoch;
+  const own = context.epochContext.domain.epoch;
   if (epoch === undefined || epoch === own || !("from" in input) || typeof input.from === "string") return false;
   const { from } = input;
   if (from.type === "self") return true;
@@ -80,11 +80,11 @@ function epochOf({ epochs }: Context, input: ReplicaInput): Epoch | undefined {
 }
 
 export function askForBoundary(context: Context, peer: PeerKey): void {
-  const { epochs, nowMs, config, place } = context;
+  const { epochs, nowMs, config, epochContext } = context;
   // Other peers are asked meanwhile, since the first may not respond.
   if (epochs === undefined || nowMs - (epochs.askedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
   epochs.askedMs.set(peer, nowMs);
-  const request = { type: "boundaries", fromEpoch: place.domain.epoch } as const;
+  const request = { type: "boundaries", fromEpoch: epochContext.domain.epoch } as const;
   sendRequest(context, { request, candidates: [peer], blockHash: undefined });
 }
 
@@ -98,12 +98,12 @@ function notifyBoundary(context: Context, reported: { readonly to: ValidatorInde
 
 /** E6, E11: finalizes what a boundary proof covers, however far behind we are; catch-up fetches the missing blocks. */
 export function acceptBoundary(context: Context, proof: BoundaryProof, peer: PeerKey): void {
-  const { epochs, place, blocks } = context;
+  const { epochs, epochContext, blocks } = context;
   const { closing, certificate, tail } = proof;
-  if (epochs === undefined || closing.epoch !== place.domain.epoch || closing.height <= finalHeadOf(context).height) return;
+  if (epochs === undefined || closing.epoch !== epochContext.domain.epoch || closing.height <= finalHeadOf(context).height) return;
   // We are already fetching headers down from this block or a lower one.
-  const climbedFrom = blocks.catchUp.final?.chain[0]?.header.height;
-  if (climbedFrom !== undefined && climbedFrom <= closing.height) return;
+  const syncedFrom = blocks.catchUp.final?.chain[0]?.header.height;
+  if (syncedFrom !== undefined && syncedFrom <= closing.height) return;
   // E25: a holder of old keys must not keep displacing other peers' chains.
   if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
   if (nextSetOf(proof) === undefined || !context.isCertificateValid(certificate)) return penalizePeer(context, peer, "invalidCertificate");
@@ -116,5 +116,5 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
     chain.push({ blockHash: hash, header });
     hash = header.parentHash;
   }
-  adoptClimb(context, { certificate, chain, tail, from: peer });
+  adoptHeaderSync(context, { certificate, chain, tail, from: peer });
 }

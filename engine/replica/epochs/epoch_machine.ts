@@ -19,7 +19,7 @@ import type { Member, MembersParameters } from "../../../types/members/members.t
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { Custody } from "../../sealing/keygen/interface.ts";
 import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../sealing/keygen/key_holders.ts";
-import { chooseValidators, chooseValidatorsEarly, haveQuorum, newcomersOf, type Readiness, validatorIndexOf } from "./choose_set.ts";
+import { chooseValidators, chooseValidatorsEarly, haveQuorum, memberBindingOf, newcomersOf, type Readiness } from "./choose_set.ts";
 import { isAsConfigured, rules2At } from "./epoch_rules.ts";
 import { type EpochState, epochStateCodec, type SetSelection } from "./epoch_state.ts";
 
@@ -66,21 +66,21 @@ export function createEpochMachine(options: {
 
   function enter(entered: EpochState): void {
     if (entered.set !== state.set) validators = validatorSetContext(entered.set);
-    if (entered.cut?.nextSet !== state.cut?.nextSet) next = entered.cut && validatorSetContext(entered.cut.nextSet);
+    if (entered.selection?.nextSet !== state.selection?.nextSet) next = entered.selection && validatorSetContext(entered.selection.nextSet);
     state = entered;
     digest = undefined;
   }
 
   function isAwaited({ answer }: SignedSeatAnswer): boolean {
-    const isOfSelection = answer.epoch === state.cut?.nextSet.epoch && answer.nextSetHash === next?.hash;
-    return isOfSelection && answer.cutMs === state.cut?.timeMs && awaitedKeysOf(state).includes(answer.key);
+    const isOfSelection = answer.epoch === state.selection?.nextSet.epoch && answer.nextSetHash === next?.hash;
+    return isOfSelection && answer.cutMs === state.selection?.timeMs && awaitedKeysOf(state).includes(answer.key);
   }
 
   function count(answers: readonly SignedSeatAnswer[]): readonly boolean[] {
     return answers.map((answer) => {
-      const { cut } = state;
-      if (cut === undefined || !isAwaited(answer)) return false;
-      enter({ ...state, cut: { ...cut, answered: [...cut.answered, answer.answer.key].sort() } });
+      const { selection } = state;
+      if (selection === undefined || !isAwaited(answer)) return false;
+      enter({ ...state, selection: { ...selection, answered: [...selection.answered, answer.answer.key].sort() } });
       return true;
     });
   }
@@ -94,25 +94,25 @@ export function createEpochMachine(options: {
 
   /** E3: once the readiness proofs are in. */
   function getReady(block: EpochBlock): void {
-    const { cut, set } = state;
+    const { selection, set } = state;
     const { height, timeMs } = block.header;
-    if (cut?.readyHeight !== undefined) return;
-    if (cut === undefined || next === undefined || !isProven(cut, state)) return custody?.abandon();
-    if (custody === undefined) return enter({ ...state, cut: { ...cut, readyHeight: height } });
-    const { validators: seats } = cut.nextSet;
-    const newcomers = newcomersOf(seats, set.validators).map(ValidatorIndex.of);
+    if (selection?.readyHeight !== undefined) return;
+    if (selection === undefined || next === undefined || !isProven(selection, state)) return custody?.abandon();
+    if (custody === undefined) return enter({ ...state, selection: { ...selection, readyHeight: height } });
+    const { validators: chosen } = selection.nextSet;
+    const newcomers = newcomersOf(chosen, set.validators).map(ValidatorIndex.of);
     // A handover that fails forgets both.
     const { nextSharing, laggards } = custody;
-    const outcome = custody.handOver({ next, newcomers, height, timeMs, patienceMs: parameters.answerMs, isFresh: isKeySpent(cut) });
-    if (outcome.type === "settled") enter({ ...state, cut: { ...cut, readyHeight: Height.plus(height, UNOPENED_BLOCKS_MAX) } });
+    const outcome = custody.handOver({ next, newcomers, height, timeMs, patienceMs: parameters.answerMs, isFresh: isKeySpent(selection) });
+    if (outcome.type === "settled") enter({ ...state, selection: { ...selection, readyHeight: Height.plus(height, UNOPENED_BLOCKS_MAX) } });
     if (outcome.type !== "failed") return;
     const { rules2 } = state;
     if (rules2?.keyHolders !== undefined)
       enter({ ...state, rules2: { ...rules2, keyHolders: withSharing(rules2.keyHolders, nextSharing) } });
     const failing = rules2 === undefined ? outcome.absent : [...outcome.absent, ...laggards];
-    const silent = failing.flatMap((index) => seats[index]?.ed25519PublicKey ?? []);
-    if (silent.length > 0) makeVoid(cut, new Set(silent), block);
-    else enter({ ...state, cut: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
+    const silent = failing.flatMap((index) => chosen[index]?.ed25519PublicKey ?? []);
+    if (silent.length > 0) makeVoid(selection, new Set(silent), block);
+    else enter({ ...state, selection: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
   }
 
   /** E44: true if the sealing key must not be reshared to this set. */
@@ -137,40 +137,42 @@ export function createEpochMachine(options: {
 
   /** E2: the deadline for readiness proofs has passed. */
   function giveUp(block: EpochBlock): void {
-    const { cut } = state;
-    if (cut === undefined || cut.readyHeight !== undefined || block.header.timeMs < cut.timeMs + parameters.answerMs) return;
-    if (!isProven(cut, state)) makeVoid(cut, new Set(awaitedKeysOf(state)), block);
+    const { selection } = state;
+    if (selection === undefined || selection.readyHeight !== undefined || block.header.timeMs < selection.timeMs + parameters.answerMs)
+      return;
+    if (!isProven(selection, state)) makeVoid(selection, new Set(awaitedKeysOf(state)), block);
   }
 
   /** E2, E43: the selection has failed for the validators that have these keys. The newcomers among them are passed over. */
-  function makeVoid(cut: SetSelection, silent: ReadonlySet<string>, block: EpochBlock): void {
+  function makeVoid(selection: SetSelection, silent: ReadonlySet<string>, block: EpochBlock): void {
     const { absent, set, rules2 } = state;
     const nowMs = block.header.timeMs;
-    const isUnproven = !isProven(cut, state);
-    const newcomers = newcomerKeysOf(cut, set);
+    const isUnproven = !isProven(selection, state);
+    const newcomers = newcomerKeysOf(selection, set);
     const down = new Set([...silent].filter((key) => !newcomers.includes(key)));
-    const passed = cut.nextSet.validators
+    const passed = selection.nextSet.validators
       .filter(({ ed25519PublicKey }) => silent.has(ed25519PublicKey) && newcomers.includes(ed25519PublicKey))
-      .map((each) => validatorIndexOf(each).member);
+      .map((each) => memberBindingOf(each).member);
     // A newcomer sends no proof while it reaches no quorum (E2), so it is not to blame where the others have left the set without one.
-    const isExcused = rules2 !== undefined && !haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => !down.has(ed25519PublicKey));
+    const isExcused =
+      rules2 !== undefined && !haveQuorum(selection.nextSet.validators, ({ ed25519PublicKey }) => !down.has(ed25519PublicKey));
     const untilMs = TimestampMs.of(isExcused ? nowMs : nowMs + parameters.absentMs);
     const all = [...absent.filter(({ member }) => !passed.includes(member)), ...passed.map((member) => ({ member, untilMs }))];
     const registered = new Set(block.members.map(({ id }) => id));
     const kept = all.filter((entry) => (rules2 === undefined ? entry.untilMs > nowMs : registered.has(entry.member)));
-    enter({ ...state, cut: undefined, absent: kept.sort((left, right) => (left.member < right.member ? -1 : 1)) });
+    enter({ ...state, selection: undefined, absent: kept.sort((left, right) => (left.member < right.member ? -1 : 1)) });
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
-    selectSetIfDue(block, { ready, silent: new Set([...(cut.down ?? []), ...down]) });
-    if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
+    selectSetIfDue(block, { ready, silent: new Set([...(selection.down ?? []), ...down]) });
+    if (state.selection === undefined && isUnproven) enter({ ...state, selection: removalOfConvicted(set, block, parameters) });
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
   function selectSetIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
-    if (state.cut !== undefined || timeMs < state.retryMs) return;
+    if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
-    const seats = choose({
+    const chosen = choose({
       present: set.validators,
       members,
       nowMs: timeMs,
@@ -180,23 +182,23 @@ export function createEpochMachine(options: {
       observed,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
-    if (seats === undefined) return;
-    const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: seats };
+    if (chosen === undefined) return;
+    const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: chosen };
     const down = [...(observed?.silent ?? [])].sort();
-    enter({ ...state, cut: { timeMs, nextSet, answered: [], ...(down.length > 0 && { down }), readyHeight: undefined } });
+    enter({ ...state, selection: { timeMs, nextSet, answered: [], ...(down.length > 0 && { down }), readyHeight: undefined } });
   }
 
   /** E4: the closing block. */
   function close({ height, view, timeMs }: BlockHeader): readonly AccountId[] {
-    const { cut, set } = state;
-    assert(cut?.readyHeight !== undefined, "E4: an epoch closes when the next set is ready");
-    const { nextSet } = cut;
+    const { selection, set } = state;
+    assert(selection?.readyHeight !== undefined, "E4: an epoch closes when the next set is ready");
+    const { nextSet } = selection;
     const newcomers = newcomersOf(nextSet.validators, set.validators).map(ValidatorIndex.of);
-    enter({ ...state, set: nextSet, startHeight: height, startView: view, startMs: timeMs, newcomers, cut: undefined });
+    enter({ ...state, set: nextSet, startHeight: height, startView: view, startMs: timeMs, newcomers, selection: undefined });
     noteDeparted();
     custody?.takeOver(height);
     noteCustody();
-    return nextSet.validators.map((validator) => validatorIndexOf(validator).member);
+    return nextSet.validators.map((validator) => memberBindingOf(validator).member);
   }
 
   return {
@@ -211,7 +213,7 @@ export function createEpochMachine(options: {
       return next;
     },
     nextSetHashAt(executedHeight) {
-      const readyHeight = state.cut?.readyHeight;
+      const readyHeight = state.selection?.readyHeight;
       return readyHeight !== undefined && executedHeight >= readyHeight ? next?.hash : undefined;
     },
     isAwaited,
@@ -250,7 +252,7 @@ function removalOfConvicted(
 ): SetSelection | undefined {
   const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
   const silent = new Set(
-    set.validators.filter((each) => losing.has(validatorIndexOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey),
+    set.validators.filter((each) => losing.has(memberBindingOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey),
   );
   const observed = { ready: new Set<string>(), silent };
   const present = set.validators;
@@ -270,17 +272,17 @@ function removalOfConvicted(
 }
 
 /** E2, E42: whose readiness proof would still count. */
-function awaitedKeysOf({ cut, set, rules2 }: EpochState): readonly string[] {
-  if (cut === undefined || cut.readyHeight !== undefined) return [];
-  const asked = rules2 === undefined ? newcomerKeysOf(cut, set) : keysOf(cut.nextSet);
-  return asked.filter((key) => !cut.answered.includes(key));
+function awaitedKeysOf({ selection, set, rules2 }: EpochState): readonly string[] {
+  if (selection === undefined || selection.readyHeight !== undefined) return [];
+  const asked = rules2 === undefined ? newcomerKeysOf(selection, set) : keysOf(selection.nextSet);
+  return asked.filter((key) => !selection.answered.includes(key));
 }
 
 /** E2, E42: are enough readiness proofs in? */
-function isProven(cut: SetSelection, state: EpochState): boolean {
-  const hasProven = (key: string): boolean => cut.answered.includes(key);
-  if (!newcomerKeysOf(cut, state.set).every(hasProven)) return false;
-  return state.rules2 === undefined || haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => hasProven(ed25519PublicKey));
+function isProven(selection: SetSelection, state: EpochState): boolean {
+  const hasProven = (key: string): boolean => selection.answered.includes(key);
+  if (!newcomerKeysOf(selection, state.set).every(hasProven)) return false;
+  return state.rules2 === undefined || haveQuorum(selection.nextSet.validators, ({ ed25519PublicKey }) => hasProven(ed25519PublicKey));
 }
 
 const keysOf = ({ validators }: ValidatorSet): readonly string[] => validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
@@ -297,7 +299,7 @@ function firstStateOf({ genesis, timeMs, custody }: Parameters<typeof createEpoc
     startView: 0,
     startMs: timeMs,
     newcomers: [],
-    cut: undefined,
+    selection: undefined,
     absent: [],
     retryMs: TimestampMs.of(0),
     custody: custody?.encoded ?? new Uint8Array(0),

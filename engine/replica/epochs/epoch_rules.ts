@@ -17,7 +17,7 @@ type Configured = Pick<MembersParameters, "epochRules2FromHeight">;
 /** What the switch reads of the state of the epoch machine. */
 interface BeforeSwitch {
   readonly set: { readonly epoch: Epoch };
-  readonly cut: object | undefined;
+  readonly selection: object | undefined;
   readonly absent: readonly object[];
   readonly retryMs: number;
 }
@@ -29,9 +29,9 @@ export function rules2At(
 ): EpochRules2 | undefined {
   const { epochRules2FromHeight: fromHeight } = given.parameters;
   if (fromHeight === undefined || height < fromHeight) return undefined;
-  const { set, cut, absent, retryMs } = given.state;
+  const { set, selection, absent, retryMs } = given.state;
   // Every selection under epoch rules 1 leaves one of these traces.
-  const hasSelected = set.epoch !== given.firstEpoch || cut !== undefined || absent.length > 0 || retryMs > 0;
+  const hasSelected = set.epoch !== given.firstEpoch || selection !== undefined || absent.length > 0 || retryMs > 0;
   return { fromHeight: Height.of(fromHeight), keyHolders: given.isSealing && hasSelected ? undefined : NO_KEY_HOLDERS };
 }
 

@@ -23,7 +23,7 @@ const stateType = ssz.container(
     retryMs: ssz.uint64,
     custody: ssz.byteList(CUSTODY_BYTES_MAX),
     newcomers: ssz.numbers(ssz.uint16, VALIDATORS_MAX),
-    cuts: ssz.list(
+    selections: ssz.list(
       ssz.container(
         {
           timeMs: ssz.uint64,
@@ -41,7 +41,7 @@ const stateType = ssz.container(
   "EpochState",
 );
 
-type SelectionSsz = ReturnType<typeof stateType.defaultValue>["cuts"][number];
+type SelectionSsz = ReturnType<typeof stateType.defaultValue>["selections"][number];
 
 const selectionToSsz = ({ timeMs, nextSet, answered, readyHeight }: SetSelection): SelectionSsz => ({
   timeMs,
@@ -66,18 +66,18 @@ const firstCodec: Codec<EpochState> = defineCodec({
   version: 1,
   type: stateType,
   bytesMax: CUSTODY_BYTES_MAX + 2 * validatorSetCodec.bytesMax + 64 * 1024,
-  toSsz: ({ set, cut, absent, newcomers, ...state }: EpochState) => ({
+  toSsz: ({ set, selection, absent, newcomers, ...state }: EpochState) => ({
     ...state,
     set: validatorSetCodec.encode(set),
     newcomers: [...newcomers],
-    cuts: cut === undefined ? [] : [selectionToSsz(cut)],
+    selections: selection === undefined ? [] : [selectionToSsz(selection)],
     absent: absent.map(({ member, untilMs }) => ({ member: hashToBytes(member), untilMs })),
   }),
   fromSsz: (value) => {
     const set = validatorSetCodec.decode(value.set);
-    const [first] = value.cuts;
-    const cut = first === undefined ? undefined : selectionFromSsz(first);
-    if (!set.ok || (first !== undefined && cut === undefined)) return undefined;
+    const [first] = value.selections;
+    const selection = first === undefined ? undefined : selectionFromSsz(first);
+    if (!set.ok || (first !== undefined && selection === undefined)) return undefined;
     return {
       set: set.value,
       startHeight: Height.of(value.startHeight),
@@ -86,7 +86,7 @@ const firstCodec: Codec<EpochState> = defineCodec({
       retryMs: TimestampMs.of(value.retryMs),
       custody: value.custody,
       newcomers: value.newcomers.map(ValidatorIndex.of),
-      cut,
+      selection,
       absent: value.absent.map(({ member, untilMs }) => ({ member: hashFromBytes<AccountId>(member), untilMs: TimestampMs.of(untilMs) })),
     };
   },
@@ -122,7 +122,12 @@ const secondCodec: Codec<EpochState> = defineCodec({
       holders: holders.map(({ id, isExposed }) => ({ id: fromHex(id), isExposed: Number(isExposed) })),
       sharingSizeMin,
     }));
-    return { first: firstCodec.encode(first), fromHeight: rules2.fromHeight, keyHolders, down: (first.cut?.down ?? []).map(hashToBytes) };
+    return {
+      first: firstCodec.encode(first),
+      fromHeight: rules2.fromHeight,
+      keyHolders,
+      down: (first.selection?.down ?? []).map(hashToBytes),
+    };
   },
   fromSsz({ first, fromHeight, keyHolders: [known], down }) {
     const decoded = firstCodec.decode(first);
@@ -131,10 +136,11 @@ const secondCodec: Codec<EpochState> = defineCodec({
       holders: known.holders.map(({ id, isExposed }) => ({ id: toHex(id), isExposed: isExposed === 1 })),
       sharingSizeMin: known.sharingSizeMin,
     };
-    const { cut } = decoded.value;
-    if (cut === undefined && down.length > 0) return undefined;
-    const selected = cut === undefined || down.length === 0 ? cut : { ...cut, down: down.map((key) => hashFromBytes<string>(key)) };
-    return { ...decoded.value, cut: selected, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
+    const { selection } = decoded.value;
+    if (selection === undefined && down.length > 0) return undefined;
+    const selected =
+      selection === undefined || down.length === 0 ? selection : { ...selection, down: down.map((key) => hashFromBytes<string>(key)) };
+    return { ...decoded.value, selection: selected, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
   },
 });
 
@@ -166,7 +172,7 @@ export interface EpochState {
   readonly startMs: TimestampMs;
   /** Indices in `set` of the validators that the previous set did not have. */
   readonly newcomers: readonly ValidatorIndex[];
-  readonly cut: SetSelection | undefined;
+  readonly selection: SetSelection | undefined;
   /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
   readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
   /** E19: after a failed handover, no set is selected before this time. */

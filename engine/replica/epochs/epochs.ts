@@ -14,7 +14,7 @@ import type { PeerKey } from "../../../types/sender.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 import type { EpochContext, EpochMembership } from "../epoch_context.ts";
-import { validatorIndexOf } from "./choose_set.ts";
+import { memberBindingOf } from "./choose_set.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
 
 export interface LinkNumbers {
@@ -45,7 +45,7 @@ export interface EpochOptions {
 
 export interface Epochs extends EpochOptions {
   /** Creates an epoch's context; the current one was made with it. */
-  readonly placeOf: (seating: EpochMembership, before: EpochContext) => EpochContext;
+  readonly contextOf: (membership: EpochMembership, before: EpochContext) => EpochContext;
   readonly reports: Reports;
   /** Readiness proofs and reports that wait to be ordered. */
   readonly answers: Map<TransactionHash, ParsedTransaction>;
@@ -60,10 +60,10 @@ export interface Epochs extends EpochOptions {
 
 const PEERS_MAX = 256;
 
-export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], reports: Reports): Epochs {
+export function createEpochs(options: EpochOptions, contextOf: Epochs["contextOf"], reports: Reports): Epochs {
   return {
     ...options,
-    placeOf,
+    contextOf,
     reports,
     answers: new Map(),
     linked: new Set(),
@@ -75,13 +75,13 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], 
 
 /** E24: true if this validator has both our keys and allows our store to sign for it. */
 export function isOwnValidator(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
-  const { store } = validatorIndexOf(validator);
+  const { store } = memberBindingOf(validator);
   const hasKeys = validator.ed25519PublicKey === own?.ed25519PublicKey && bytesEqual(validator.blsPublicKey, own.blsPublicKey);
   return hasKeys && (store === ANY_STORE || store === own.store);
 }
 
 /** E9: our membership in the machine's current epoch. */
-export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): EpochMembership {
+export function membershipOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): EpochMembership {
   const { validators, state } = machine;
   const self = validators.set.validators.findIndex((validator) => isOwnValidator(own, validator));
   const { startHeight: height, startView, newcomers } = state;
@@ -97,7 +97,7 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
 /** E24: true if this epoch names our store and the previous one did not. Earlier signatures by our key then do not matter in it. */
 export function isNewlyNamed({ self, validators, start }: EpochMembership): boolean {
   if (self === undefined || start?.newcomers.includes(self) !== true) return false;
-  return validatorIndexOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
+  return memberBindingOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
 }
 
 export type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;

@@ -6,18 +6,18 @@ import type { Sender } from "../../../types/sender.ts";
 import type { Context } from "../context.ts";
 import type { ReplicaEffect, ReplicaInput } from "../interface.ts";
 
-function indexOfLink({ epochs, place }: Context, link: ValidatorIndex): ValidatorIndex | undefined {
+function indexOfLink({ epochs, epochContext }: Context, link: ValidatorIndex): ValidatorIndex | undefined {
   const key = epochs?.links.keyOf(link);
-  const validatorIndex = place.validators.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  const validatorIndex = epochContext.validators.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
   return validatorIndex < 0 ? undefined : (validatorIndex as ValidatorIndex);
 }
 
-function linkOfIndex({ epochs, place }: Context, validatorIndex: ValidatorIndex): ValidatorIndex | undefined {
-  const key = place.validators.set.validators[validatorIndex]?.ed25519PublicKey;
+function linkOfIndex({ epochs, epochContext }: Context, validatorIndex: ValidatorIndex): ValidatorIndex | undefined {
+  const key = epochContext.validators.set.validators[validatorIndex]?.ed25519PublicKey;
   return key === undefined ? undefined : epochs?.links.numberOf(key);
 }
 
-function seated(context: Context, sender: Sender): Sender {
+function senderOfLink(context: Context, sender: Sender): Sender {
   if (sender.type !== "validator") return sender;
   const validator = indexOfLink(context, sender.validator);
   return validator === undefined ? { type: "relay", peer: sender.peer } : { ...sender, validator };
@@ -30,10 +30,10 @@ export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInp
     return by === undefined ? undefined : { ...input, by };
   }
   if (input.type === "transactions" && input.source.type === "peer") {
-    return { ...input, source: { type: "peer", sender: seated(context, input.source.sender) } };
+    return { ...input, source: { type: "peer", sender: senderOfLink(context, input.source.sender) } };
   }
   if (input.type === "response") return input;
-  return "from" in input ? ({ ...input, from: seated(context, input.from) } as ReplicaInput) : input;
+  return "from" in input ? ({ ...input, from: senderOfLink(context, input.from) } as ReplicaInput) : input;
 }
 
 /** Undefined if that validator has no link. */

@@ -71,7 +71,7 @@ export function advanceReadinessProofs(context: Context): void {
   const { machine, own, answers } = epochs;
   for (const [hash, { seatAnswer }] of answers) if (seatAnswer !== undefined && !machine.isAwaited(seatAnswer)) answers.delete(hash);
   advanceReports(context, { isInStep: !isOutOfStep(context) });
-  const cutMs = machine.state.cut?.timeMs;
+  const cutMs = machine.state.selection?.timeMs;
   if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
   const { set, hash: nextSetHash } = machine.next;
   if (!set.validators.some((validator) => isOwnValidator(own, validator))) return;
@@ -103,7 +103,7 @@ function withoutUnlinkedNewcomers({ validators }: ValidatorSet, { machine, own, 
 }
 
 /** Is this node a validator now, and one of the next set with the same keys and store? */
-function staysIn({ place: { self, validators } }: Context, next: ValidatorSet): boolean {
+function staysIn({ epochContext: { self, validators } }: Context, next: ValidatorSet): boolean {
   const present = self === undefined ? undefined : validators.set.validators[self];
   return present !== undefined && newcomersOf([present], next.validators).length === 0;
 }

@@ -48,14 +48,14 @@ export function storedAccusations(
 }
 
 /** R12: consensus has found it, in the present epoch. */
-export function noteEvidence({ epochs, place }: Context, evidence: Evidence): void {
-  const accusation: Accusation = { type: "accusation", evidence, set: place.validators.set };
+export function noteEvidence({ epochs, epochContext }: Context, evidence: Evidence): void {
+  const accusation: Accusation = { type: "accusation", evidence, set: epochContext.validators.set };
   epochs?.reports.found.set(accusedBy(accusation), accusation);
 }
 
 /** Undefined: it is kept until it is ordered. */
 export function admitReport(context: Context, transaction: ParsedTransaction, report: Report): Refusal | undefined {
-  const { epochs, application, place } = context;
+  const { epochs, application, epochContext } = context;
   if (epochs?.answers.has(transaction.hash) === true) return undefined;
   if (epochs === undefined || isHeld(context, report)) return NOT_TAKEN;
   const checked = application.check(transaction);
@@ -63,13 +63,13 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
   const { key, content } = report;
   if (content.type === "accusation") {
     const { reports } = epochs;
-    const isValidator = [...place.validators.set.validators, ...content.set.validators].some(
+    const isValidator = [...epochContext.validators.set.validators, ...content.set.validators].some(
       (validatorIndex) => validatorIndex.ed25519PublicKey === key,
     );
-    if (!isValidator || reports.liars.get(key) === place.domain.epoch) return NOT_TAKEN;
+    if (!isValidator || reports.liars.get(key) === epochContext.domain.epoch) return NOT_TAKEN;
     const validators = validatorSetContext(content.set);
     if (validateEvidence(content.evidence, { ...reports, validators, domain: domainOf(application.chainId, validators) }) === undefined) {
-      reports.liars.set(key, place.domain.epoch);
+      reports.liars.set(key, epochContext.domain.epoch);
       return NOT_TAKEN;
     }
   }

@@ -113,12 +113,12 @@ export function createSealing(
   },
 ): Sealing {
   const { suite, keygen, sign, config, domain, verifyEd25519 } = options;
-  const seated = activePartOf(options, options);
+  const active = activePartOf(options, options);
   return {
     ...{ suite, keygen, sign, config, verifyEd25519 },
-    ...seated,
+    ...active,
     pool: createSealedPool({ limits: config.pool, chainId: domain.chainId, suite: suite.suite }),
-    lanes: createLanes({ ...options, threshold: laneThresholdOf(seated) }),
+    lanes: createLanes({ ...options, threshold: laneThresholdOf(active) }),
     pooledKeyId: keygen.live?.key.keyId,
     listSequence: 0,
     triedAt: 0,
@@ -133,17 +133,17 @@ export function createSealing(
 }
 
 /** E17: the next epoch begins. What waits in the pool stays, and so does the memory of lanes; nothing is left to open (E3). */
-export function reseatSealing(sealing: Sealing, seats: Seats): void {
-  Object.assign(sealing, activePartOf(sealing, seats));
+export function setSealingEpoch(sealing: Sealing, epoch: SealingEpoch): void {
+  Object.assign(sealing, activePartOf(sealing, epoch));
   sealing.lanes.setThreshold(laneThresholdOf(sealing));
 }
 
-type Seats = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
+type SealingEpoch = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
 
 /** E12: the state that is keyed by validator index or view. */
 function activePartOf(
   { suite, config, verifyEd25519 }: Pick<Sealing, "suite" | "config" | "verifyEd25519">,
-  { domain, validators, self }: Seats,
+  { domain, validators, self }: SealingEpoch,
 ) {
   const { validators: members, epoch } = validators.set;
   const validatorCount = members.length;

@@ -70,7 +70,7 @@ export function createLoading(
   if (plan.epochs !== undefined) missing.delete(snapshot.keygenName);
   let sought: readonly string[] | undefined;
   let isHeadersAsked = false;
-  const isClimbed = (): boolean => lowest === targetHeight;
+  const hasAllHeaders = (): boolean => lowest === targetHeight;
 
   const isFree = (name: string): boolean => missing.has(name) && !asked.has(name) && !uncertain.has(name);
 
@@ -107,9 +107,9 @@ export function createLoading(
       if (height <= snapshot.height && height >= firstHeight) descending.push(entry);
       lowest = height;
       next = parentHash;
-      if (isClimbed()) break;
+      if (hasAllHeaders()) break;
     }
-    if (!isClimbed()) return [];
+    if (!hasAllHeaders()) return [];
     for (const entry of descending.toReversed()) blocks.set(entry.blockHash, entry);
     for (const name of blocks.keys()) for (const set of [missing, uncertain]) set.add(name);
     unsought = [...unsought, ...blocks.keys()];
@@ -164,7 +164,7 @@ export function createLoading(
         asked.add(name);
         return { type: "keygen", name };
       }
-      if (!isClimbed() && !isHeadersAsked) {
+      if (!hasAllHeaders() && !isHeadersAsked) {
         isHeadersAsked = true;
         return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
       }
@@ -189,7 +189,7 @@ export function createLoading(
       return known.highest.hash === last || lowest <= lastHeight + 1;
     },
     get history() {
-      return isClimbed() && missing.size === 0 ? historyOf({ snapshot, certificate }, [...blocks.values()], ends) : undefined;
+      return hasAllHeaders() && missing.size === 0 ? historyOf({ snapshot, certificate }, [...blocks.values()], ends) : undefined;
     },
     get counts() {
       const blockCount = snapshot.height - firstHeight + 1;

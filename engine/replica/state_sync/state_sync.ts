@@ -43,9 +43,9 @@ export const UNKEPT_BYTES_MAX = 32 * 1024 * 1024;
 /** A peer that had nothing is asked again after this delay. */
 const PAUSE_MS = 1_000;
 /** After this many fruitless requests in a row, the snapshot or its peers are considered gone. */
-const VAIN_MAX = 24;
+const FRUITLESS_MAX = 24;
 /** A peer whose snapshot could not be loaded is not asked for another for this long. */
-const VAIN_OFFER_MS = 10_000;
+const FAILED_OFFER_PAUSE_MS = 10_000;
 
 /** The snapshot that is being loaded. */
 interface Chosen {
@@ -54,7 +54,7 @@ interface Chosen {
   readonly loading: Loading;
   /** The epoch of its certificate was known to be over when it was chosen. */
   readonly isOfEndedEpoch: boolean;
-  vain: number;
+  fruitless: number;
   isHandedOver: boolean;
 }
 
@@ -201,15 +201,15 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     }
     obstacle = undefined;
     const loading = createLoading(offer, { known, ends: succession.ends });
-    chosen = { offer, by: source, loading, isOfEndedEpoch, vain: 0, isHandedOver: false };
+    chosen = { offer, by: source, loading, isOfEndedEpoch, fruitless: 0, isHandedOver: false };
   }
 
   function fail({ chosen: its, request, source }: Asked): void {
     if (request.type === "blocks") source.blocksFromMs = nowMs + PAUSE_MS;
     else pause(source);
     its?.loading.putBack(request);
-    if (its === undefined || its !== chosen || ++its.vain < VAIN_MAX) return;
-    its.by.offersFromMs = nowMs + VAIN_OFFER_MS;
+    if (its === undefined || its !== chosen || ++its.fruitless < FRUITLESS_MAX) return;
+    its.by.offersFromMs = nowMs + FAILED_OFFER_PAUSE_MS;
     // Switch to another snapshot. Parts already loaded stay on disk, so only the rest is requested.
     chosen = undefined;
   }
@@ -227,7 +227,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
       asked.source.isLacking = true;
       return fail(asked);
     }
-    its.vain = 0;
+    its.fruitless = 0;
     if (accepted.length > 0) keep(accepted);
   }
 

@@ -248,7 +248,7 @@ function takenKeyOf({ live }: Keygen, { terms, closingHeight }: NonNullable<Cust
 
 function firstGeneration(options: CustodyOptions): Keygen {
   const { own, validators } = options;
-  const self = own && { ...own, index: ownPlace(options, validators), holder: undefined };
+  const self = own && { ...own, index: ownIndexIn(options, validators), holder: undefined };
   return options.createKeygen({ ...options, threshold: thresholdOf(validators), resharing: undefined, self });
 }
 
@@ -257,25 +257,25 @@ function laterGeneration(options: CustodyOptions, terms: HandoverTerms, secretSh
   const { own, domain } = options;
   const { epoch, setHash, height, validators, newcomers, resharing } = terms;
   const session = toHex<ValidatorSetHash>(sha256(asciiBytes(`sls/handover/1 ${setHash} ${height}`)));
-  const place = resharing?.holders.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey) ?? -1;
-  const holder = place < 0 || secretShare === undefined ? undefined : { index: ValidatorIndex.of(place), secretShare };
+  const index = resharing?.holders.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey) ?? -1;
+  const holder = index < 0 || secretShare === undefined ? undefined : { index: ValidatorIndex.of(index), secretShare };
   return options.createKeygen({
     ...{ ...options, validators, resharing },
     domain: { chainId: domain.chainId, epoch, validatorSetHash: session },
     threshold: thresholdOf(validators),
     handover: { newcomers },
-    self: own && { ...own, index: ownPlace(options, validators), holder },
+    self: own && { ...own, index: ownIndexIn(options, validators), holder },
   });
 }
 
 /** A member's owner may have registered a sealing key that is not ours. Then we cannot decrypt any deal, and do not answer. */
-function ownPlace({ own, suite }: CustodyOptions, validators: readonly KeygenValidator[]): ValidatorIndex | undefined {
+function ownIndexIn({ own, suite }: CustodyOptions, validators: readonly KeygenValidator[]): ValidatorIndex | undefined {
   if (own === undefined) return undefined;
   const sealingKey = suite.publicKeyOf(own.sealingSecretKey);
-  const place = validators.findIndex(
+  const index = validators.findIndex(
     (each) => each.ed25519PublicKey === own.ed25519PublicKey && bytesEqual(each.sealingPublicKey, sealingKey),
   );
-  return place < 0 ? undefined : ValidatorIndex.of(place);
+  return index < 0 ? undefined : ValidatorIndex.of(index);
 }
 
 /** n − f. */

@@ -205,7 +205,7 @@ class ChainKeygen implements Keygen {
     const state = this.#state;
     const { silent } = state;
     const revealed = shares.map(({ share }) => share);
-    const areForSilent = shares.every(({ recipient }, place) => recipient === silent[place]);
+    const areForSilent = shares.every(({ recipient }, index) => recipient === silent[index]);
     const deals = state.deals.map((entry) => (entry.dealer === dealer ? { ...entry, revealed } : entry));
     const isGood = deals.some((entry) => entry.dealer === dealer && this.#session.isRevealGood(entry.deal, silent, revealed));
     if (areForSilent && isGood) {

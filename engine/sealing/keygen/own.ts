@@ -119,10 +119,10 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
     secretShareOf({ dealtRound, deals, silent }) {
       const { index } = self;
       if (index === undefined) return undefined;
-      const place = silent.indexOf(index);
+      const position = silent.indexOf(index);
       const shares: Uint8Array[] = [];
       for (const entry of deals) {
-        const share = place < 0 ? receive(dealtRound, entry, index) : entry.revealed[place];
+        const share = position < 0 ? receive(dealtRound, entry, index) : entry.revealed[position];
         if (share === undefined) return undefined;
         shares.push(share);
       }

@@ -77,7 +77,7 @@ export function createKeygenSession(options: KeygenOptions): KeygenSession {
     },
     isRevealGood: (deal, silent, shares) =>
       shares.length === silent.length &&
-      silent.every((recipient, place) => suite.isDealtShare({ deal, recipient, share: shares[place] as Uint8Array })),
+      silent.every((recipient, index) => suite.isDealtShare({ deal, recipient, share: shares[index] as Uint8Array })),
   };
 }
 

@@ -3,7 +3,7 @@
 import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
 import { openingBytesOf, type PositionedOpening, SEEDS_BYTES_MAX, type SeedsMessage } from "../../../types/sealing/opening_message.ts";
 import type { OpeningStatus } from "./interface.ts";
-import { type Allowance, type BlockState, isComplete, isGathering, missingOf, type Shop } from "./state.ts";
+import { type Allowance, type BlockState, isComplete, isGathering, missingOf, type Shared } from "./state.ts";
 
 /** How often a peer may request each position within openMs. A shorter lane counts as ALLOWANCE_MIN positions. */
 const ALLOWANCE_ROUNDS = 4;
@@ -48,7 +48,7 @@ export function seedsMessages(blockHash: BlockHash, openings: readonly Positione
   return messages;
 }
 
-export function statusOf(shop: Shop, state: BlockState): OpeningStatus {
+export function statusOf(shared: Shared, state: BlockState): OpeningStatus {
   const { block, isReleased, isFinal, positions, openedCount } = state;
   return {
     blockHash: block.blockHash,
@@ -57,19 +57,19 @@ export function statusOf(shop: Shop, state: BlockState): OpeningStatus {
     isFinal,
     positionCount: positions.length,
     openedCount,
-    waitingFor: isComplete(state) ? [] : waitingFor(shop, state),
+    waitingFor: isComplete(state) ? [] : waitingFor(shared, state),
   };
 }
 
 /** The validators we wait for: those whose share is missing where we combine, and the opener elsewhere. */
-function waitingFor(shop: Shop, state: BlockState): readonly ValidatorIndex[] {
+function waitingFor(shared: Shared, state: BlockState): readonly ValidatorIndex[] {
   const awaited = new Set<ValidatorIndex>();
   for (const position of missingOf(state)) {
-    if (!isGathering(shop, state, position)) {
+    if (!isGathering(shared, state, position)) {
       awaited.add(position.opener);
       continue;
     }
-    for (let index = 0; index < shop.validatorCount; index++) {
+    for (let index = 0; index < shared.validatorCount; index++) {
       const validator = ValidatorIndex.of(index);
       if (!position.shares.has(validator)) awaited.add(validator);
     }

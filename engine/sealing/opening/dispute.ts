@@ -5,24 +5,28 @@
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedShare, ProofBatch, ProofRequest, ProofsMessage } from "../../../types/sealing/opening_message.ts";
-import { type BlockState, keyOfPositions, type PositionState, type Shop } from "./state.ts";
+import { type BlockState, keyOfPositions, type PositionState, type Shared } from "./state.ts";
 import { catchSender, deduce, queueCombination, settleFailure } from "./work.ts";
 
 /** Proof requests of one peer that may wait in the job queue. */
 const WAITING_PROOFS_MAX = 8;
 
 /** Requests proofs for the combinations that failed during this step. Called at its end. */
-export function flushDisputes(shop: Shop, state: BlockState): void {
+export function flushDisputes(shared: Shared, state: BlockState): void {
   const wrong = state.wrong;
   const unsealable = state.unsealable;
   state.wrong = [];
   state.unsealable = [];
-  if (wrong.length > 0) askProofs(shop, state, { positions: wrong, isSeparate: false });
+  if (wrong.length > 0) askProofs(shared, state, { positions: wrong, isSeparate: false });
   const unproven = unsealable.filter((index) => state.positions[index]?.opening === undefined);
-  if (unproven.length > 0) askProofs(shop, state, { positions: unproven, isSeparate: true });
+  if (unproven.length > 0) askProofs(shared, state, { positions: unproven, isSeparate: true });
 }
 
-function askProofs(shop: Shop, state: BlockState, given: { readonly positions: readonly number[]; readonly isSeparate: boolean }): void {
+function askProofs(
+  shared: Shared,
+  state: BlockState,
+  given: { readonly positions: readonly number[]; readonly isSeparate: boolean },
+): void {
   const positions = [...given.positions].sort((left, right) => left - right);
   const { isSeparate } = given;
   const request: ProofRequest = { type: "proofRequest", blockHash: state.block.blockHash, positions, isSeparate };
@@ -31,10 +35,10 @@ function askProofs(shop: Shop, state: BlockState, given: { readonly positions: r
     const key = keyOfPositions(batch);
     if (!state.asked.has(key)) state.asked.set(key, { positions: batch, answered: new Set() });
   }
-  shop.effects.push({ type: "broadcast", message: request });
-  const { self } = shop;
+  shared.effects.push({ type: "broadcast", message: request });
+  const { self } = shared;
   if (self === undefined) return;
-  for (const batch of prove(shop, state, request)) runVerify(shop, state, self, batch);
+  for (const batch of prove(shared, state, request)) runVerify(shared, state, self, batch);
 }
 
 /** The proof requests whose positions are still unresolved, for resending. */
@@ -43,26 +47,26 @@ export function openRequests(state: BlockState): readonly ProofRequest[] {
 }
 
 /** Unrequested and duplicate proofs are ignored. */
-export function takeProofs(shop: Shop, state: BlockState, from: ValidatorIndex, { batches }: ProofsMessage): void {
+export function takeProofs(shared: Shared, state: BlockState, from: ValidatorIndex, { batches }: ProofsMessage): void {
   for (const batch of batches) {
     const asked = state.asked.get(keyOfPositions(batch.shares.map(({ position }) => position)));
     if (asked === undefined || asked.answered.has(from)) continue;
     asked.answered.add(from);
-    shop.jobs.push({ type: "verify", state, from, batch });
+    shared.jobs.push({ type: "verify", state, from, batch });
   }
 }
 
-export function runVerify(shop: Shop, state: BlockState, from: ValidatorIndex, { shares, proof }: ProofBatch): void {
+export function runVerify(shared: Shared, state: BlockState, from: ValidatorIndex, { shares, proof }: ProofBatch): void {
   const concerned = shares.map(({ position }) => state.positions[position] as PositionState);
   if (!concerned.some((position) => isProofOfUse(position, from))) return;
-  const isRight = shop.suite.verifyShares({
+  const isRight = shared.suite.verifyShares({
     shareKey: state.block.key.shareKeys[from] as Uint8Array,
     sealed: concerned.map(({ item }) => item.sealed),
     shares: shares.map(({ share }) => share),
     proof,
   });
   if (!isRight) {
-    catchSender(shop, state, from);
+    catchSender(shared, state, from);
     return;
   }
   const isChanged = shares.some(({ share }, index) => {
@@ -70,11 +74,11 @@ export function runVerify(shop: Shop, state: BlockState, from: ValidatorIndex, {
     return held !== undefined && !bytesEqual(held.share, share);
   });
   // This comes first, since it also discards the sender's unproven shares at other positions.
-  if (isChanged) catchSender(shop, state, from);
-  else shop.distrusted.delete(from);
+  if (isChanged) catchSender(shared, state, from);
+  else shared.distrusted.delete(from);
   const single = shares.length === 1 ? proof : undefined;
   shares.forEach(({ share }, index) => {
-    takeProven(shop, state, { position: concerned[index] as PositionState, from, share, proof: single });
+    takeProven(shared, state, { position: concerned[index] as PositionState, from, share, proof: single });
   });
 }
 
@@ -82,7 +86,7 @@ const isProofOfUse = (position: PositionState, from: ValidatorIndex): boolean =>
   position.suspects.has(from) || (position.opening === undefined && position.shares.get(from)?.proof === undefined);
 
 function takeProven(
-  shop: Shop,
+  shared: Shared,
   state: BlockState,
   given: { readonly position: PositionState; readonly from: ValidatorIndex } & Pick<PositionedShare, "share"> & {
       readonly proof: Uint8Array | undefined;
@@ -92,23 +96,23 @@ function takeProven(
   const proof = given.proof ?? position.shares.get(from)?.proof;
   position.suspects.delete(from);
   if (position.opening !== undefined) {
-    deduce(shop, state, position);
+    deduce(shared, state, position);
     return;
   }
   position.shares.set(from, { share, isProven: true, proof });
-  settleFailure(shop, state, position);
-  queueCombination(shop, state, position);
+  settleFailure(shared, state, position);
+  queueCombination(shared, state, position);
 }
 
 /** Queues a peer's proof request unless the peer has used up its work allowance. The response is sent when the job runs. */
-export function takeProofRequest(shop: Shop, state: BlockState, from: ValidatorIndex, request: ProofRequest): void {
+export function takeProofRequest(shared: Shared, state: BlockState, from: ValidatorIndex, request: ProofRequest): void {
   const waiting = state.answering.get(from) ?? 0;
   if (state.ownShares === undefined || state.secretShare === undefined || waiting >= WAITING_PROOFS_MAX) return;
   state.answering.set(from, waiting + 1);
-  shop.jobs.push({ type: "prove", state, from, request });
+  shared.jobs.push({ type: "prove", state, from, request });
 }
 
-export function runProve(shop: Shop, state: BlockState, from: ValidatorIndex, request: ProofRequest): void {
+export function runProve(shared: Shared, state: BlockState, from: ValidatorIndex, request: ProofRequest): void {
   state.answering.set(from, (state.answering.get(from) ?? 1) - 1);
   const { positions, isSeparate } = request;
   const isNew = !isSeparate && !state.proofs.has(keyOfPositions(positions));
@@ -118,13 +122,13 @@ export function runProve(shop: Shop, state: BlockState, from: ValidatorIndex, re
     if (provenCount > state.positions.length) return;
     state.provenFor.set(from, provenCount);
   }
-  const batches = prove(shop, state, request);
+  const batches = prove(shared, state, request);
   if (batches.length > 0)
-    shop.effects.push({ type: "send", to: from, message: { type: "proofs", blockHash: state.block.blockHash, batches } });
+    shared.effects.push({ type: "send", to: from, message: { type: "proofs", blockHash: state.block.blockHash, batches } });
 }
 
 /** Our own proofs; each is computed once. Empty when we have no share to prove. */
-function prove(shop: Shop, state: BlockState, { positions, isSeparate }: ProofRequest): readonly ProofBatch[] {
+function prove(shared: Shared, state: BlockState, { positions, isSeparate }: ProofRequest): readonly ProofBatch[] {
   const { ownShares, secretShare } = state;
   if (ownShares === undefined || secretShare === undefined) return [];
   const lists = isSeparate ? positions.map((position) => [position]) : [positions];
@@ -134,7 +138,7 @@ function prove(shop: Shop, state: BlockState, { positions, isSeparate }: ProofRe
     if (known !== undefined) return known;
     const sealed = list.map((position) => (state.positions[position] as PositionState).item.sealed);
     const shares = list.map((position) => ({ position, share: ownShares[position] as Uint8Array }));
-    const batch = { shares, proof: shop.suite.proveShares({ secretShare, sealed }) };
+    const batch = { shares, proof: shared.suite.proveShares({ secretShare, sealed }) };
     state.proofs.set(key, batch);
     return batch;
   });

@@ -34,7 +34,7 @@ import {
   missingOf,
   ownSharesOf,
   type PositionState,
-  type Shop,
+  type Shared,
 } from "./state.ts";
 import { isOpeningRight, resultOf } from "./validate.ts";
 import { penalize, queueCombination, runCheck, runCombine, settle, takeClaims, takeShares } from "./work.ts";
@@ -68,24 +68,24 @@ function costOf(job: Job): number {
 }
 
 class BoundedOpenings implements Openings {
-  readonly #shop: Shop;
+  readonly #shared: Shared;
   readonly #held = new Map<BlockHash, BlockState>();
   readonly #recent = createBoundedMap<BlockHash, RecentBlock>(RECENT_BLOCKS_MAX);
   readonly #early: ReturnType<typeof createEarlyMessages>;
 
   constructor({ suite, self, validatorCount, config }: OpeningsOptions) {
-    this.#shop = { suite, self, validatorCount, config, distrusted: new Set(), jobs: [], effects: [] };
+    this.#shared = { suite, self, validatorCount, config, distrusted: new Set(), jobs: [], effects: [] };
     this.#early = createEarlyMessages(validatorCount);
   }
 
   hold(block: HeldBlock): { readonly isHeld: boolean; readonly effects: readonly OpeningEffect[] } {
     const { blockHash } = block;
     if (this.#held.has(blockHash)) return { isHeld: true, effects: [] };
-    assert(block.key.shareKeys.length === this.#shop.validatorCount, "the key has a share for each validator");
+    assert(block.key.shareKeys.length === this.#shared.validatorCount, "the key has a share for each validator");
     if (!this.#makeRoom()) return { isHeld: false, effects: [] };
-    const state = createBlockState(this.#shop, block);
+    const state = createBlockState(this.#shared, block);
     this.#held.set(blockHash, state);
-    if (isComplete(state)) this.#shop.effects.push({ type: "opened", blockHash });
+    if (isComplete(state)) this.#shared.effects.push({ type: "opened", blockHash });
     for (const { from, message } of this.#early.take(blockHash)) this.#take(state, { from, message, nowMs: 0 });
     return { isHeld: true, effects: this.#run() };
   }
@@ -101,8 +101,8 @@ class BoundedOpenings implements Openings {
     state.secretShare = secretShare;
     // A block that is already open needs no shares from us.
     if (secretShare === undefined || isComplete(state)) return [];
-    const ownShares = state.positions.map(({ item }) => item.share ?? this.#shop.suite.shareOf(secretShare, item.sealed));
-    this.#shop.effects.push({ type: "storeShares", blockHash, bytes: storedSharesCodec.encode(ownShares) });
+    const ownShares = state.positions.map(({ item }) => item.share ?? this.#shared.suite.shareOf(secretShare, item.sealed));
+    this.#shared.effects.push({ type: "storeShares", blockHash, bytes: storedSharesCodec.encode(ownShares) });
     return this.#handOut(state, ownShares);
   }
 
@@ -117,7 +117,7 @@ class BoundedOpenings implements Openings {
 
   /** O1: called with shares that are stored, or whose storing is an earlier effect of this step. */
   #handOut(state: BlockState, ownShares: readonly Uint8Array[]): readonly OpeningEffect[] {
-    const { self } = this.#shop;
+    const { self } = this.#shared;
     assert(self !== undefined, "only a validator has shares");
     state.ownShares = ownShares;
     const { blockHash } = state.block;
@@ -134,9 +134,9 @@ class BoundedOpenings implements Openings {
       }
       byOpener.delete(self);
       for (const [to, each] of byOpener)
-        this.#shop.effects.push({ type: "send", to, message: { type: "shares", blockHash, shares: each } });
+        this.#shared.effects.push({ type: "send", to, message: { type: "shares", blockHash, shares: each } });
     }
-    takeShares(this.#shop, state, self, shares);
+    takeShares(this.#shared, state, self, shares);
     return this.#run();
   }
 
@@ -144,14 +144,14 @@ class BoundedOpenings implements Openings {
     const state = this.#held.get(blockHash);
     if (state === undefined || state.isFinal) return [];
     state.isFinal = true;
-    if (!isComplete(state)) state.dueMs = nowMs + this.#shop.config.openMs;
+    if (!isComplete(state)) state.dueMs = nowMs + this.#shared.config.openMs;
     return [];
   }
 
   receive(given: Parameters<Openings["receive"]>[0]): readonly OpeningEffect[] {
     const { from, message } = given;
-    assert(from < this.#shop.validatorCount, "the link names a validator");
-    assert(from !== this.#shop.self, "nobody has a link to itself");
+    assert(from < this.#shared.validatorCount, "the link names a validator");
+    assert(from !== this.#shared.self, "nobody has a link to itself");
     const state = this.#held.get(message.blockHash);
     if (state !== undefined) this.#take(state, given);
     else if (this.#recent.has(message.blockHash)) this.#answerRecent(given);
@@ -163,20 +163,20 @@ class BoundedOpenings implements Openings {
     // Positions are ascending, so checking the last one covers all. Proofs are matched against our requests instead.
     const last = lastPositionOf(message);
     if (last !== undefined && last >= state.positions.length) {
-      penalize(this.#shop, from, "wrongPosition");
+      penalize(this.#shared, from, "wrongPosition");
       return;
     }
-    const shop = this.#shop;
+    const shared = this.#shared;
     switch (message.type) {
       case "shares":
-        return takeShares(shop, state, from, message.shares);
+        return takeShares(shared, state, from, message.shares);
       case "seeds":
-        return takeClaims(shop, state, from, message.openings);
+        return takeClaims(shared, state, from, message.openings);
       case "proofs":
-        return takeProofs(shop, state, from, message);
+        return takeProofs(shared, state, from, message);
       case "proofRequest":
         if (this.#isAllowed(state.allowances, { from, message, nowMs, positionCount: state.positions.length })) {
-          takeProofRequest(shop, state, from, message);
+          takeProofRequest(shared, state, from, message);
         }
         return;
       case "openingRequest":
@@ -194,16 +194,16 @@ class BoundedOpenings implements Openings {
     const { from, message, nowMs, positionCount } = given;
     if (message.type !== "openingRequest" && message.type !== "proofRequest") return false;
     const asked = message.positions.length;
-    return isAllowed(allowances, { from, asked, nowMs, positionCount, windowMs: this.#shop.config.openMs });
+    return isAllowed(allowances, { from, asked, nowMs, positionCount, windowMs: this.#shared.config.openMs });
   }
 
   #answer(state: BlockState, { from, positions }: { readonly from: ValidatorIndex; readonly positions: readonly number[] }): void {
     const { blockHash } = state.block;
     const asked = positions.map((position) => state.positions[position] as PositionState);
     const known = asked.flatMap(({ position, opening }) => (opening === undefined ? [] : [{ position, opening }]));
-    for (const message of seedsMessages(blockHash, known)) this.#shop.effects.push({ type: "send", to: from, message });
+    for (const message of seedsMessages(blockHash, known)) this.#shared.effects.push({ type: "send", to: from, message });
     const shares = ownSharesOf(state, asked);
-    if (shares.length > 0) this.#shop.effects.push({ type: "send", to: from, message: { type: "shares", blockHash, shares } });
+    if (shares.length > 0) this.#shared.effects.push({ type: "send", to: from, message: { type: "shares", blockHash, shares } });
   }
 
   /** A peer that asks about a block we have already opened gets its openings, even if it asked for proofs. */
@@ -214,12 +214,12 @@ class BoundedOpenings implements Openings {
     const positionCount = recent.openings.length;
     const last = lastPositionOf(message);
     if (last !== undefined && last >= positionCount) {
-      penalize(this.#shop, from, "wrongPosition");
+      penalize(this.#shared, from, "wrongPosition");
       return;
     }
     if (!this.#isAllowed(recent.allowances, { ...given, positionCount })) return;
     const known = message.positions.map((position) => ({ position, opening: recent.openings[position] as Opening }));
-    for (const answer of seedsMessages(message.blockHash, known)) this.#shop.effects.push({ type: "send", to: from, message: answer });
+    for (const answer of seedsMessages(message.blockHash, known)) this.#shared.effects.push({ type: "send", to: from, message: answer });
   }
 
   timer(nowMs: number): readonly OpeningEffect[] {
@@ -236,7 +236,7 @@ class BoundedOpenings implements Openings {
   /** Seeds did not come in time: everybody sends shares to everybody, asks for openings, and combines. */
   #fallBack(state: BlockState, nowMs: number): void {
     state.isFallBack = true;
-    state.dueMs = nowMs + this.#shop.config.openMs * state.backOff;
+    state.dueMs = nowMs + this.#shared.config.openMs * state.backOff;
     state.backOff = Math.min(state.backOff * 2, BACK_OFF_MAX);
     const { blockHash } = state.block;
     const missing = missingOf(state);
@@ -244,11 +244,11 @@ class BoundedOpenings implements Openings {
     if (shares.length > 0) this.#broadcast({ type: "shares", blockHash, shares });
     this.#broadcast({ type: "openingRequest", blockHash, positions: missing.map(({ position }) => position) });
     for (const request of openRequests(state)) this.#broadcast(request);
-    for (const position of missing) queueCombination(this.#shop, state, position);
+    for (const position of missing) queueCombination(this.#shared, state, position);
   }
 
   #broadcast(message: OpeningMessage): void {
-    this.#shop.effects.push({ type: "broadcast", message });
+    this.#shared.effects.push({ type: "broadcast", message });
   }
 
   proceed(): readonly OpeningEffect[] {
@@ -257,7 +257,7 @@ class BoundedOpenings implements Openings {
 
   /** Runs jobs until none is left or the step's work limit is reached, then sends the results. */
   #run(): readonly OpeningEffect[] {
-    const { jobs } = this.#shop;
+    const { jobs } = this.#shared;
     let work = 0;
     let next = 0;
     do {
@@ -270,27 +270,27 @@ class BoundedOpenings implements Openings {
       for (const state of this.#held.values()) this.#flush(state);
     } while (next < jobs.length && work < STEP_WORK_MAX);
     jobs.splice(0, next);
-    if (jobs.length > 0) this.#shop.effects.push({ type: "proceed" });
-    const { effects } = this.#shop;
-    this.#shop.effects = [];
+    if (jobs.length > 0) this.#shared.effects.push({ type: "proceed" });
+    const { effects } = this.#shared;
+    this.#shared.effects = [];
     return effects;
   }
 
   #do(job: Job): void {
     switch (job.type) {
       case "combine":
-        return runCombine(this.#shop, job.state, job.position);
+        return runCombine(this.#shared, job.state, job.position);
       case "check":
-        return runCheck(this.#shop, job.state, job.from, job.claim);
+        return runCheck(this.#shared, job.state, job.from, job.claim);
       case "verify":
-        return runVerify(this.#shop, job.state, job.from, job.batch);
+        return runVerify(this.#shared, job.state, job.from, job.batch);
       case "prove":
-        return runProve(this.#shop, job.state, job.from, job.request);
+        return runProve(this.#shared, job.state, job.from, job.request);
     }
   }
 
   #flush(state: BlockState): void {
-    flushDisputes(this.#shop, state);
+    flushDisputes(this.#shared, state);
     const { found } = state;
     state.found = [];
     found.sort((left, right) => left.position - right.position);
@@ -303,9 +303,9 @@ class BoundedOpenings implements Openings {
     const { key } = state.block;
     const missing = missingOf(state);
     const openingAt = (position: PositionState): Opening => openings[position.position] as Opening;
-    const isRight = missing.every((each) => isOpeningRight({ suite: this.#shop.suite, key, item: each.item, opening: openingAt(each) }));
+    const isRight = missing.every((each) => isOpeningRight({ suite: this.#shared.suite, key, item: each.item, opening: openingAt(each) }));
     if (!isRight) return { ok: false, effects: [] };
-    for (const position of missing) settle(this.#shop, state, position, openingAt(position));
+    for (const position of missing) settle(this.#shared, state, position, openingAt(position));
     return { ok: true, effects: this.#run() };
   }
 
@@ -326,7 +326,7 @@ class BoundedOpenings implements Openings {
   resultsOf(blockHash: BlockHash): readonly OpenResult[] | undefined {
     const state = this.#held.get(blockHash);
     if (state === undefined || !isComplete(state)) return undefined;
-    const { suite } = this.#shop;
+    const { suite } = this.#shared;
     return state.positions.map((position) => {
       const { item, opening } = position;
       position.result ??= resultOf({ suite, key: state.block.key, item, opening: opening as Opening });
@@ -346,7 +346,7 @@ class BoundedOpenings implements Openings {
     state.isDropped = true;
     this.#held.delete(state.block.blockHash);
     // Suspects that never proved their shares are not penalized, but their shares are used last.
-    for (const { suspects } of state.positions) for (const validator of suspects) this.#shop.distrusted.add(validator);
+    for (const { suspects } of state.positions) for (const validator of suspects) this.#shared.distrusted.add(validator);
   }
 
   /** Makes space for a new block by evicting the non-final block with the lowest view. */
@@ -365,7 +365,7 @@ class BoundedOpenings implements Openings {
     const states = [...this.#held.values()].sort(
       ({ block: left }, { block: right }) => left.height - right.height || (left.blockHash < right.blockHash ? -1 : 1),
     );
-    return states.map((state) => statusOf(this.#shop, state));
+    return states.map((state) => statusOf(this.#shared, state));
   }
 }
 

@@ -90,7 +90,7 @@ export type Job =
   | { readonly type: "prove"; readonly state: BlockState; readonly from: ValidatorIndex; readonly request: ProofRequest };
 
 /** State shared by all parts of the opening machine. */
-export interface Shop {
+export interface Shared {
   readonly suite: SealingSuite;
   readonly self: ValidatorIndex | undefined;
   readonly validatorCount: number;
@@ -102,16 +102,16 @@ export interface Shop {
   effects: OpeningEffect[];
 }
 
-export function createBlockState(shop: Shop, block: HeldBlock): BlockState {
+export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
   const positions = block.items.map((item, position): PositionState => {
-    const opener = ((block.view + position) % shop.validatorCount) as ValidatorIndex;
+    const opener = ((block.view + position) % shared.validatorCount) as ValidatorIndex;
     const flags = { isQueued: false, isDisputed: false, isUnsealable: false, isExplained: false };
     return { position, item, opener, opening: undefined, result: undefined, shares: new Map(), suspects: new Set(), ...flags };
   });
   return {
     block,
     positions,
-    isFew: positions.length < shop.config.fewSealed,
+    isFew: positions.length < shared.config.fewSealed,
     openedCount: 0,
     isReleased: false,
     secretShare: undefined,
@@ -143,8 +143,8 @@ export const claimKeyOf = (from: ValidatorIndex, position: number): number => po
 export const missingOf = (state: BlockState): readonly PositionState[] => state.positions.filter(({ opening }) => opening === undefined);
 
 /** Do we combine this position's shares ourselves? */
-export const isGathering = (shop: Shop, state: BlockState, position: PositionState): boolean =>
-  position.opener === shop.self || state.isFew || state.isFallBack;
+export const isGathering = (shared: Shared, state: BlockState, position: PositionState): boolean =>
+  position.opener === shared.self || state.isFew || state.isFallBack;
 
 /** Our own shares of these positions that are still of use. */
 export function ownSharesOf(state: BlockState, positions: readonly PositionState[]): readonly PositionedShare[] {
@@ -157,12 +157,12 @@ export function ownSharesOf(state: BlockState, positions: readonly PositionState
 
 /** Picks a threshold of shares to combine: proven ones first, then those of trusted validators, then (in the fallback) those of
  *  distrusted ones; ties by validator index. Undefined while there are too few. */
-export function chooseShares(shop: Shop, state: BlockState, position: PositionState): readonly Share[] | undefined {
+export function chooseShares(shared: Shared, state: BlockState, position: PositionState): readonly Share[] | undefined {
   const { threshold } = state.block.key;
   if (position.shares.size < threshold) return undefined;
   const usable: { readonly validator: ValidatorIndex; readonly share: Uint8Array; readonly rank: number }[] = [];
   for (const [validator, { share, isProven }] of position.shares) {
-    const rank = isProven ? 0 : shop.distrusted.has(validator) ? 2 : 1;
+    const rank = isProven ? 0 : shared.distrusted.has(validator) ? 2 : 1;
     const isAllowed = isProven || (!position.isDisputed && !state.caught.has(validator) && (rank === 1 || state.isFallBack));
     if (isAllowed) usable.push({ validator, share, rank });
   }

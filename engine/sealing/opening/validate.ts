@@ -4,7 +4,7 @@
 import type { Opening, OpenResult, ProvenShare, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
 import type { SealedItem } from "./interface.ts";
 
-interface Judged {
+interface Subject {
   readonly suite: SealingSuite;
   readonly key: SealingKey;
   readonly item: SealedItem;
@@ -16,11 +16,11 @@ export type FailureVerdict =
   | { readonly type: "unproven" }
   | { readonly type: "seed"; readonly seed: Uint8Array };
 
-export function isSeedRight({ suite, key, item, seed }: Judged & { readonly seed: Uint8Array }): boolean {
+export function isSeedRight({ suite, key, item, seed }: Subject & { readonly seed: Uint8Array }): boolean {
   return suite.isSeedOf({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed });
 }
 
-export function validateFailure({ suite, key, item, shares }: Judged & { readonly shares: readonly ProvenShare[] }): FailureVerdict {
+export function validateFailure({ suite, key, item, shares }: Subject & { readonly shares: readonly ProvenShare[] }): FailureVerdict {
   if (shares.length !== key.threshold) return { type: "unproven" };
   // Validators must be ascending, so that none counts twice.
   let previous = -1;
@@ -36,7 +36,7 @@ export function validateFailure({ suite, key, item, shares }: Judged & { readonl
   return seed !== undefined && isSeedRight({ suite, key, item, seed }) ? { type: "seed", seed } : { type: "failed" };
 }
 
-export function isOpeningRight({ suite, key, item, opening }: Judged & { readonly opening: Opening }): boolean {
+export function isOpeningRight({ suite, key, item, opening }: Subject & { readonly opening: Opening }): boolean {
   if (opening.type === "seed") return isSeedRight({ suite, key, item, seed: opening.seed });
   return validateFailure({ suite, key, item, shares: opening.shares }).type === "failed";
 }
@@ -54,7 +54,7 @@ export function validateOpenings(given: {
 }
 
 /** Decrypts a sealed transaction with an opening that was already validated. */
-export function resultOf({ suite, key, item, opening }: Judged & { readonly opening: Opening }): OpenResult {
+export function resultOf({ suite, key, item, opening }: Subject & { readonly opening: Opening }): OpenResult {
   if (opening.type === "failed") return { ok: false, reason: opening.shares.length === 0 ? "returned" : "badSeed" };
   return suite.open({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed: opening.seed });
 }

@@ -8,51 +8,51 @@ import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedOpening, PositionedShare } from "../../../types/sealing/opening_message.ts";
 import type { Opening, ProvenShare, Share } from "../../../types/sealing/sealing.ts";
 import type { OpeningOffence } from "./interface.ts";
-import { type BlockState, chooseShares, claimKeyOf, isComplete, isGathering, type PositionState, type Shop } from "./state.ts";
+import { type BlockState, chooseShares, claimKeyOf, isComplete, isGathering, type PositionState, type Shared } from "./state.ts";
 import { isSeedRight, validateFailure } from "./validate.ts";
 
-export function penalize(shop: Shop, validator: ValidatorIndex, offence: OpeningOffence): void {
-  shop.effects.push({ type: "penalize", validator, offence });
+export function penalize(shared: Shared, validator: ValidatorIndex, offence: OpeningOffence): void {
+  shared.effects.push({ type: "penalize", validator, offence });
 }
 
 /** Queues a combination if there are enough shares and we combine this position. */
-export function queueCombination(shop: Shop, state: BlockState, position: PositionState): void {
+export function queueCombination(shared: Shared, state: BlockState, position: PositionState): void {
   if (position.opening !== undefined || position.isQueued || position.isUnsealable) return;
-  if (!isGathering(shop, state, position) || chooseShares(shop, state, position) === undefined) return;
+  if (!isGathering(shared, state, position) || chooseShares(shared, state, position) === undefined) return;
   position.isQueued = true;
-  shop.jobs.push({ type: "combine", state, position });
+  shared.jobs.push({ type: "combine", state, position });
 }
 
-export function takeShares(shop: Shop, state: BlockState, from: ValidatorIndex, shares: readonly PositionedShare[]): void {
+export function takeShares(shared: Shared, state: BlockState, from: ValidatorIndex, shares: readonly PositionedShare[]): void {
   for (const { position: index, share } of shares) {
     const position = state.positions[index] as PositionState;
     const held = position.shares.get(from);
     if (held !== undefined && !bytesEqual(held.share, share)) {
-      penalize(shop, from, "conflictingShare");
+      penalize(shared, from, "conflictingShare");
       return;
     }
     if (held !== undefined || position.opening !== undefined || state.caught.has(from)) continue;
     position.shares.set(from, { share, isProven: false, proof: undefined });
-    queueCombination(shop, state, position);
+    queueCombination(shared, state, position);
   }
 }
 
-export function runCombine(shop: Shop, state: BlockState, position: PositionState): void {
+export function runCombine(shared: Shared, state: BlockState, position: PositionState): void {
   position.isQueued = false;
   if (position.opening !== undefined || position.isUnsealable) return;
-  const shares = chooseShares(shop, state, position);
+  const shares = chooseShares(shared, state, position);
   if (shares === undefined) return;
   const { item } = position;
   const { key } = state.block;
-  const seed = shop.suite.combine({ shares, label: item.label, sealed: item.sealed });
-  if (seed !== undefined && isSeedRight({ suite: shop.suite, key, item, seed })) {
-    for (const { validator } of shares) shop.distrusted.delete(validator);
-    announce(shop, state, position, { type: "seed", seed });
+  const seed = shared.suite.combine({ shares, label: item.label, sealed: item.sealed });
+  if (seed !== undefined && isSeedRight({ suite: shared.suite, key, item, seed })) {
+    for (const { validator } of shares) shared.distrusted.delete(validator);
+    announce(shared, state, position, { type: "seed", seed });
   } else if (position.isDisputed) {
     // All of them are proven: `chooseShares` takes no others in a dispute.
     position.isUnsealable = true;
     state.unsealable.push(position.position);
-    settleFailure(shop, state, position);
+    settleFailure(shared, state, position);
   } else {
     suspect(state, position, shares);
   }
@@ -65,48 +65,48 @@ function suspect(state: BlockState, position: PositionState, shares: readonly Sh
 }
 
 /** The opener broadcasts the opening. If all validators received the shares, that is needed only after a dispute. */
-function announce(shop: Shop, state: BlockState, position: PositionState, opening: Opening): void {
-  if (position.opener === shop.self && (!state.isFew || position.isDisputed)) state.found.push({ position: position.position, opening });
-  settle(shop, state, position, opening);
+function announce(shared: Shared, state: BlockState, position: PositionState, opening: Opening): void {
+  if (position.opener === shared.self && (!state.isFew || position.isDisputed)) state.found.push({ position: position.position, opening });
+  settle(shared, state, position, opening);
 }
 
-export function settle(shop: Shop, state: BlockState, position: PositionState, opening: Opening): void {
+export function settle(shared: Shared, state: BlockState, position: PositionState, opening: Opening): void {
   position.opening = opening;
   state.openedCount++;
   if (isComplete(state)) {
     state.dueMs = undefined;
-    shop.effects.push({ type: "opened", blockHash: state.block.blockHash });
+    shared.effects.push({ type: "opened", blockHash: state.block.blockHash });
   }
   if (opening.type === "failed") position.suspects.clear();
-  deduce(shop, state, position);
+  deduce(shared, state, position);
 }
 
 /** With threshold proofs of this position alone, its failure can be shown to anybody. */
-export function settleFailure(shop: Shop, state: BlockState, position: PositionState): void {
+export function settleFailure(shared: Shared, state: BlockState, position: PositionState): void {
   if (!position.isUnsealable || position.opening !== undefined) return;
   const proven: ProvenShare[] = [];
   for (const [validator, { share, proof }] of position.shares) if (proof !== undefined) proven.push({ validator, share, proof });
   const { threshold } = state.block.key;
   if (proven.length < threshold) return;
   proven.sort((left, right) => left.validator - right.validator);
-  announce(shop, state, position, { type: "failed", shares: proven.slice(0, threshold) });
+  announce(shared, state, position, { type: "failed", shares: proven.slice(0, threshold) });
 }
 
 /** Blames the last remaining suspect of a combination that should have given the seed. */
-export function deduce(shop: Shop, state: BlockState, position: PositionState): void {
+export function deduce(shared: Shared, state: BlockState, position: PositionState): void {
   if (position.opening === undefined) return;
   const [last] = position.suspects;
-  if (last !== undefined && position.suspects.size === 1 && !position.isExplained) catchSender(shop, state, last);
+  if (last !== undefined && position.suspects.size === 1 && !position.isExplained) catchSender(shared, state, last);
   if (position.suspects.size === 0) position.shares.clear();
 }
 
 /** `validator` sent a wrong share: none of its unproven ones is used any more in this block. */
-export function catchSender(shop: Shop, state: BlockState, validator: ValidatorIndex): void {
+export function catchSender(shared: Shared, state: BlockState, validator: ValidatorIndex): void {
   if (state.caught.has(validator)) return;
   state.caught.add(validator);
-  if (validator !== shop.self) {
-    shop.distrusted.add(validator);
-    penalize(shop, validator, "invalidShare");
+  if (validator !== shared.self) {
+    shared.distrusted.add(validator);
+    penalize(shared, validator, "invalidShare");
   }
   for (const position of state.positions) {
     if (position.shares.get(validator)?.isProven === false) position.shares.delete(validator);
@@ -117,16 +117,16 @@ export function catchSender(shop: Shop, state: BlockState, validator: ValidatorI
 }
 
 /** Handles openings that a peer claims. Known ones are compared at once; the rest are queued for verification. */
-export function takeClaims(shop: Shop, state: BlockState, from: ValidatorIndex, claims: readonly PositionedOpening[]): void {
+export function takeClaims(shared: Shared, state: BlockState, from: ValidatorIndex, claims: readonly PositionedOpening[]): void {
   for (const claim of claims) {
     if (state.liars.has(from)) return;
     const { opening } = state.positions[claim.position] as PositionState;
     const key = claimKeyOf(from, claim.position);
     if (opening !== undefined) {
-      if (!isAlike(opening, claim.opening)) catchLiar(shop, state, from, claim.opening);
+      if (!isAlike(opening, claim.opening)) catchLiar(shared, state, from, claim.opening);
     } else if (!state.claims.has(key)) {
       state.claims.add(key);
-      shop.jobs.push({ type: "check", state, from, claim });
+      shared.jobs.push({ type: "check", state, from, claim });
     }
   }
 }
@@ -137,27 +137,27 @@ function isAlike(known: Opening, claimed: Opening): boolean {
   return bytesEqual(known.seed, claimed.seed);
 }
 
-export function runCheck(shop: Shop, state: BlockState, from: ValidatorIndex, { position: index, opening }: PositionedOpening): void {
+export function runCheck(shared: Shared, state: BlockState, from: ValidatorIndex, { position: index, opening }: PositionedOpening): void {
   state.claims.delete(claimKeyOf(from, index));
   const position = state.positions[index] as PositionState;
   if (state.liars.has(from)) return;
   if (position.opening !== undefined) {
-    if (!isAlike(position.opening, opening)) catchLiar(shop, state, from, opening);
+    if (!isAlike(position.opening, opening)) catchLiar(shared, state, from, opening);
     return;
   }
-  const judged = { suite: shop.suite, key: state.block.key, item: position.item };
+  const subject = { suite: shared.suite, key: state.block.key, item: position.item };
   if (opening.type === "seed") {
-    if (isSeedRight({ ...judged, seed: opening.seed })) settle(shop, state, position, opening);
-    else catchLiar(shop, state, from, opening);
+    if (isSeedRight({ ...subject, seed: opening.seed })) settle(shared, state, position, opening);
+    else catchLiar(shared, state, from, opening);
     return;
   }
-  const judgement = validateFailure({ ...judged, shares: opening.shares });
-  if (judgement.type === "failed") settle(shop, state, position, opening);
-  else catchLiar(shop, state, from, opening);
-  if (judgement.type === "seed") announce(shop, state, position, judgement);
+  const verdict = validateFailure({ ...subject, shares: opening.shares });
+  if (verdict.type === "failed") settle(shared, state, position, opening);
+  else catchLiar(shared, state, from, opening);
+  if (verdict.type === "seed") announce(shared, state, position, verdict);
 }
 
-function catchLiar(shop: Shop, state: BlockState, validator: ValidatorIndex, claim: Opening): void {
+function catchLiar(shared: Shared, state: BlockState, validator: ValidatorIndex, claim: Opening): void {
   state.liars.add(validator);
-  penalize(shop, validator, claim.type === "seed" ? "invalidSeed" : "falseFailure");
+  penalize(shared, validator, claim.type === "seed" ? "invalidSeed" : "falseFailure");
 }

@@ -44,7 +44,7 @@ t.test("R15: newRulesFromHeight raises rules 1 to rules 2 at its height", async 
 });
 
 t.test("E41: members.epochRules2FromHeight starts epoch rules 2 at its height, and never without the key", async (t) => {
-  const state = { set: { epoch: Epoch.ZERO }, cut: undefined, absent: [], retryMs: 0 };
+  const state = { set: { epoch: Epoch.ZERO }, selection: undefined, absent: [], retryMs: 0 };
   const startAt = (height: number, epochRules2FromHeight?: number) =>
     rules2At(Height.of(height), { parameters: { epochRules2FromHeight }, state, firstEpoch: Epoch.ZERO, isSealing: false })?.fromHeight;
   t.same([startAt(4, 5), startAt(5, 5), startAt(1_000)], [undefined, 5, undefined]);

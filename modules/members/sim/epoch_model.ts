@@ -9,7 +9,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../../types/members/member_request.ts";
 import type { AdmissionVote, Member, MembersParameters } from "../../../types/members/members.ts";
-import { type Validator, type ValidatorSet, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { memberBindingOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import { KeyModel } from "./key_model.ts";
 
 type Validators = readonly Validator[];
@@ -78,7 +78,13 @@ export class EpochModel {
     const absent = [...this.#passedOver].map(([member, untilMs]) => ({ member, untilMs }));
     return {
       ...{ ...this.#start, set: this.present.set, retryMs: this.#retryMs },
-      cut: cut && { timeMs: cut.timeMs, nextSet: cut.next.set, answered: [...cut.answered].sort(), down, readyHeight: cut.readyHeight },
+      selection: cut && {
+        timeMs: cut.timeMs,
+        nextSet: cut.next.set,
+        answered: [...cut.answered].sort(),
+        down,
+        readyHeight: cut.readyHeight,
+      },
       absent: absent.sort((left, right) => (left.member < right.member ? -1 : 1)),
       ...(this.#key && { rules2: { fromHeight: Height.of(this.#parameters.epochRules2FromHeight ?? 0), keyHolders: this.#key.state } }),
     };
@@ -176,7 +182,7 @@ export class EpochModel {
       this.#retryMs = untilMs;
       return;
     }
-    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(validatorIndexOf(seat).member, untilMs);
+    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(memberBindingOf(seat).member, untilMs);
     for (const [member, ms] of this.#passedOver) {
       if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
     }
@@ -210,7 +216,7 @@ export class EpochModel {
     if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
     const next = validatorSetContext({
       epoch: Epoch.next(epoch),
-      validators: seats.map((each) => ({ ...each, seat: validatorIndexOf(each) })),
+      validators: seats.map((each) => ({ ...each, seat: memberBindingOf(each) })),
     });
     const newcomers = missingFrom(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
     this.#hasSelected = true;
@@ -271,17 +277,17 @@ function grant(
 }
 
 function withWish(seats: Validators, { member, seat }: ChangeRequest): Validators {
-  const place = seats.findIndex((each) => validatorIndexOf(each).member === member);
+  const place = seats.findIndex((each) => memberBindingOf(each).member === member);
   return seats.toSpliced(place < 0 ? seats.length : place, 1, ...(seat === undefined ? [] : [seat]));
 }
 
 const faults = (seats: Validators): number => Math.floor((seats.length - 1) / 3);
 const hasKey = (seats: Validators, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
 const canDoWithout = (seats: Validators, down: Validators): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
-const isActiveValidator = (seats: Validators, member: AccountId): boolean => seats.some((seat) => validatorIndexOf(seat).member === member);
+const isActiveValidator = (seats: Validators, member: AccountId): boolean => seats.some((seat) => memberBindingOf(seat).member === member);
 const isJailed = ({ convictedMs, requestedMs }: Member): boolean => convictedMs >= requestedMs;
 const nameOf = (seat: Validator): string =>
-  [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), validatorIndexOf(seat).store].join();
+  [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), memberBindingOf(seat).store].join();
 
 /** The validators whose keys or store are not in the other set. */
 function missingFrom(seats: Validators, others: Validators): Validators {

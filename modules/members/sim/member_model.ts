@@ -19,7 +19,7 @@ import {
   sharesKey,
 } from "../../../types/members/members.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
-import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { memberBindingOf, type Validator, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import { MEMBER_CODES } from "../codes.ts";
 
 type Row = { -readonly [Field in keyof Member]: Member[Field] };
@@ -65,14 +65,14 @@ export class MemberModel {
     [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
     const { validators } = before.set;
     if (this.#sets.length === 0) {
-      this.#rows = validators.map((seat) => ({ ...this.#newRow(validatorIndexOf(seat).member, seat), isSeated: true, isAdmitted: true }));
+      this.#rows = validators.map((seat) => ({ ...this.#newRow(memberBindingOf(seat).member, seat), isSeated: true, isAdmitted: true }));
       this.#sets = [{ hash: before.hash, firstView: parentView + 1, endMs: 0 }];
     }
     if (after !== before) {
       const ended = this.#sets.map((set) => ({ ...set, endMs: set.endMs || timeMs }));
       this.#sets = [...ended.filter((set) => this.#isLiable(set)), { hash: after.hash, firstView: 0, endMs: 0 }];
     }
-    const rows = validators.map((seat) => this.#row(validatorIndexOf(seat).member) as Row);
+    const rows = validators.map((seat) => this.#row(memberBindingOf(seat).member) as Row);
     for (let lost = parentView + 1; lost < view; lost++) {
       const row = rows[lost % rows.length] as Row;
       if (row.lostTurns === 0) row.lostHeight = height;
@@ -118,7 +118,7 @@ export class MemberModel {
   }
 
   end({ before, after }: ModelValidators): void {
-    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => validatorIndexOf(seat).member === id);
+    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => memberBindingOf(seat).member === id);
     const moved = this.#rows.filter((row) => row.isSeated !== (seatOfRow(row) !== undefined));
     const expelled = moved.filter((row) => row.isSeated && this.#areQuorum(row.expelling));
     for (const row of moved)
@@ -127,11 +127,11 @@ export class MemberModel {
       const seat = seatOfRow(row);
       if (seat === undefined) continue;
       if (row.requestedMs > row.convictedMs && !this.#isConvicted(seat)) row.convictedMs = 0;
-      if (!before.set.validators.some((old) => sharesKey(old, seat) && validatorIndexOf(old).store === validatorIndexOf(seat).store))
+      if (!before.set.validators.some((old) => sharesKey(old, seat) && memberBindingOf(old).store === memberBindingOf(seat).store))
         Object.assign(row, PRESENT);
     }
     this.#rows = this.#rows.filter(
-      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => validatorIndexOf(seat).member === id),
+      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => memberBindingOf(seat).member === id),
     );
   }
 
@@ -164,11 +164,11 @@ export class MemberModel {
     const signerOf = (keys: SlashRecord | Validator): string =>
       evidence.type === "doubleVote" ? toHex(keys.blsPublicKey) : keys.ed25519PublicKey;
     if (this.#convictions.map(signerOf).includes(signerOf(accused))) return false;
-    const { member } = validatorIndexOf(accused);
+    const { member } = memberBindingOf(accused);
     this.#convictions.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
     for (const row of this.#rows) {
       const wasThere = row.id === member && (liable.endMs === 0 || row.sinceMs <= liable.endMs);
-      const held = [row.keys, ...this.#seats.filter((seat) => validatorIndexOf(seat).member === row.id)];
+      const held = [row.keys, ...this.#seats.filter((seat) => memberBindingOf(seat).member === row.id)];
       if (wasThere || held.some((keys) => sharesKey(keys, accused))) row.convictedMs = this.#nowMs;
     }
     return true;

@@ -6,7 +6,7 @@ import type { ExecutableBlock, ValidatorSetUpdate } from "../../../types/applica
 import type { Genesis } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { isBarred, type Member, sharesKey } from "../../../types/members/members.ts";
-import { validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { memberBindingOf } from "../../../types/votes/validator_set.ts";
 import { MemberBonds } from "./member_bonds.ts";
 import { MemberExecutor } from "./member_executor.ts";
 import { activeValidatorsIn, type MemberRules, MemberSlashing, PRESENT } from "./member_slashing.ts";
@@ -46,7 +46,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
   function releaseBonds(seats: ValidatorSetUpdate, timeMs: number): void {
     const weights = new Map<AccountId, number>();
     for (const seat of activeValidatorsIn(seats))
-      weights.set(validatorIndexOf(seat).member, Math.max(seat.weight, weights.get(validatorIndexOf(seat).member) ?? 0));
+      weights.set(memberBindingOf(seat).member, Math.max(seat.weight, weights.get(memberBindingOf(seat).member) ?? 0));
     for (const member of store.all) {
       const activeWeight = weights.get(member.id) ?? 0;
       const hasLeft = member.leavingMs > 0 && activeWeight === 0;
@@ -78,12 +78,12 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
  *  the old one. */
 function clearMarks(store: MemberStore, { before, after }: ValidatorSetUpdate): void {
   for (const seat of after.set.validators) {
-    const member = store.get(validatorIndexOf(seat).member);
+    const member = store.get(memberBindingOf(seat).member);
     if (member === undefined) continue;
     const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isConvicted(seat);
     const isNew =
       after.hash !== before.hash &&
-      !before.set.validators.some((old) => sharesKey(old, seat) && validatorIndexOf(old).store === validatorIndexOf(seat).store);
+      !before.set.validators.some((old) => sharesKey(old, seat) && memberBindingOf(old).store === memberBindingOf(seat).store);
     if (isCleared || isNew) store.put({ ...member, ...(isCleared ? { convictedMs: 0 } : {}), ...(isNew ? PRESENT : {}) });
   }
 }

@@ -13,7 +13,7 @@ import type { LiableSet } from "../../../types/members/member_table.ts";
 import { type Member, type MembersParameters, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
-import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { memberBindingOf, type Validator, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { MemberBonds } from "./member_bonds.ts";
 import type { MemberStore } from "./member_store.ts";
 
@@ -61,7 +61,7 @@ export class MemberSlashing {
 
   /** Whether the member is in the validator set of this block or in the next set. */
   isInSet(id: AccountId): boolean {
-    return this.#block !== undefined && activeValidatorsIn(this.#block.seats).some((seat) => validatorIndexOf(seat).member === id);
+    return this.#block !== undefined && activeValidatorsIn(this.#block.seats).some((seat) => memberBindingOf(seat).member === id);
   }
 
   /** Whether the report would count at this time if its signatures are valid. It is cheap and changes nothing. */
@@ -106,7 +106,7 @@ export class MemberSlashing {
     const context = { ...this.#rules, validators, domain: domainOf(this.#rules.chainId, validators) };
     if (validateEvidence(accusation.evidence, context) === undefined) return false;
     const store = this.#store;
-    const { member } = validatorIndexOf(accused);
+    const { member } = memberBindingOf(accused);
     const named = store.get(member);
     // A member that registered after that epoch only shares the id of one that has left.
     const offender = named !== undefined && (liable.endMs === 0 || named.sinceMs <= liable.endMs) ? named : undefined;
@@ -114,7 +114,7 @@ export class MemberSlashing {
     const { epoch, view } = offenceOf(accusation.evidence);
     store.convict({ member, blsPublicKey: accused.blsPublicKey, ed25519PublicKey: accused.ed25519PublicKey, epoch, view, height, fine });
     // The keys may have moved to another member since.
-    const holders = activeValidatorsIn(seats).flatMap((seat) => (sharesKey(seat, accused) ? [validatorIndexOf(seat).member] : []));
+    const holders = activeValidatorsIn(seats).flatMap((seat) => (sharesKey(seat, accused) ? [memberBindingOf(seat).member] : []));
     for (const each of store.all) {
       if (each.id === offender?.id || holders.includes(each.id) || sharesKey(each.keys, accused))
         store.put({ ...each, convictedMs: timeMs });
@@ -139,7 +139,7 @@ export class MemberSlashing {
   #noteTurns({ height, timeMs, seats: { before, view, parentView, proposer } }: CheckedBlock): void {
     const { validators } = before.set;
     for (const [index, validator] of validators.entries()) {
-      const member = this.#store.get(validatorIndexOf(validator).member);
+      const member = this.#store.get(memberBindingOf(validator).member);
       if (member === undefined) continue;
       if (index === proposer) {
         if (member.lostTurns > 0) this.#store.put({ ...member, ...PRESENT });

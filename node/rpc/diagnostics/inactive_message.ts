@@ -1,6 +1,6 @@
 /** Explains why a node with a validator's keys does not sign on a chain with members, and how to recover (E22 to E24). */
 
-import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
+import { memberBindingOf } from "../../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
@@ -34,7 +34,7 @@ export function inactiveMessage(
       member !== undefined && bytesEqual(member.keys.blsPublicKey, own.blsPublicKey) ? "Its owner has named this one" : `Run ${ROTATE}`;
     return `Validator v${index} may not sign with this key file: the validator set lists another BLS key. ${way}. It signs from the next epoch.`;
   }
-  const { store } = validatorIndexOf(validator);
+  const { store } = memberBindingOf(validator);
   if (isOwnValidator(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
   const refusal = `Validator v${index} may not sign with this store (${short(own.store)})`;
   if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;

@@ -122,7 +122,7 @@ t.test("M1, M2, M3 of the pool beneath: bounds, duplicates, nonces and expiry", 
   t.equal(pool.bytes, 4 * envelopeBytesOf(0));
   t.equal(codeOf(pool, { who: "dave", sizeClass: 1 }), "poolFull");
   t.same(
-    pool.rivals([transaction({ variant: 5 })]).map(({ hash }) => hash),
+    pool.conflicts([transaction({ variant: 5 })]).map(({ hash }) => hash),
     [transaction({ expiryHeight: Height.of(20) }).hash],
   );
   t.same(pool.expire(Height.of(20)), []);

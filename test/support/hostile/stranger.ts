@@ -68,7 +68,7 @@ export async function connectStranger(chain: Chain, to: { readonly port: number;
     encrypted: (connection as unknown as { readonly muxer: { readonly maConn: MessageStream } }).muxer.maConn,
     async shakeHands() {
       const signal = AbortSignal.timeout(DEADLINE_MS);
-      const context = { ...options, ...keys, session: randomBytes(SESSION_BYTES), judge: () => undefined };
+      const context = { ...options, ...keys, session: randomBytes(SESSION_BYTES), check: () => undefined };
       return (await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL, { signal }), context, signal)).ok;
     },
   };

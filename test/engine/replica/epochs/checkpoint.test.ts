@@ -122,7 +122,7 @@ t.test("E25: createCheckpointWalk: the long way down is gone once, whether pages
     const walk = createCheckpointWalk({ height: Height.of(top), hash: hashOf(top) });
     let served = 0;
     function verdictOf(block: HashedHeader): string {
-      for (let verdict = walk.judge([block], header.timeMs); ; verdict = walk.judge([block], header.timeMs)) {
+      for (let verdict = walk.check([block], header.timeMs); ; verdict = walk.check([block], header.timeMs)) {
         if (walk.wanted === undefined) return verdict;
         const last = Number.parseInt(walk.wanted.last, 16);
         const length = Math.min(pageLength, last - walk.wanted.fromHeight + 1);

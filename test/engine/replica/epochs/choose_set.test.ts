@@ -1,7 +1,7 @@
 /** E15, E16: who has a seat next, from hand-made tables of members. */
 
 import t from "tap";
-import { type Choice, chooseValidators, chooseValidatorsEarly, validatorIndexOf } from "../../../../engine/replica/epochs/choose_set.ts";
+import { type Choice, chooseValidators, chooseValidatorsEarly, memberBindingOf } from "../../../../engine/replica/epochs/choose_set.ts";
 import { type AccountId, type StoreId, TimestampMs } from "../../../../types/ids.ts";
 import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../../types/members/members.ts";
 import type { Validator } from "../../../../types/votes/validator_set.ts";
@@ -46,7 +46,7 @@ function choose(present: number, changed: readonly Member[], more: Partial<Choic
     parameters: PARAMETERS,
     ...more,
   });
-  return chosen?.map((validator) => Number.parseInt(validatorIndexOf(validator).member.slice(0, 2), 16));
+  return chosen?.map((validator) => Number.parseInt(memberBindingOf(validator).member.slice(0, 2), 16));
 }
 
 const all = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);

@@ -68,7 +68,7 @@ function apply(
 
 function answerTo(machine: EpochMachine): SignedSeatAnswer {
   if (machine.next === undefined) throw new Error("a set waits");
-  const cutMs = machine.state.cut?.timeMs ?? 0;
+  const cutMs = machine.state.selection?.timeMs ?? 0;
   const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, cutMs, key: idOf(9) };
   return { answer, signature: new Uint8Array(64) };
 }
@@ -98,7 +98,7 @@ t.test("E2, E3, E4: headers name the next set from the height on at which all ne
   );
   const { seated } = apply(machine, 3, 1_200, { isClosing: true });
   t.same(seated, [1, 2, 3, 4, 9].map(idOf));
-  t.match(machine.state, { startHeight: 3, newcomers: [4], cut: undefined });
+  t.match(machine.state, { startHeight: 3, newcomers: [4], selection: undefined });
   t.equal(machine.validators.set.epoch, 1);
 });
 

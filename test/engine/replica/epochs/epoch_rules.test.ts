@@ -42,17 +42,19 @@ function createChain(members: readonly Member[], more: Partial<MembersParameters
 
   /** The second at which a next set is ready, and its members; undefined: none within an hour. */
   function awaitReady(up: readonly number[]): readonly [number, readonly number[]] | undefined {
-    for (const end = second + 3_600; second < end && machine.state.cut?.readyHeight === undefined; ) step(up);
-    const { cut } = machine.state;
-    return cut?.readyHeight === undefined ? undefined : [second, cut.nextSet.validators.map(({ blsPublicKey }) => blsPublicKey[0] ?? 0)];
+    for (const end = second + 3_600; second < end && machine.state.selection?.readyHeight === undefined; ) step(up);
+    const { selection } = machine.state;
+    return selection?.readyHeight === undefined
+      ? undefined
+      : [second, selection.nextSet.validators.map(({ blsPublicKey }) => blsPublicKey[0] ?? 0)];
   }
 
   return { machine, step, awaitReady };
 }
 
-function proofOf({ next, state: { cut } }: EpochMachine, number: number): SignedSeatAnswer | undefined {
-  if (next === undefined || cut === undefined) return undefined;
-  const answer = { chainId: idOf(0) as string as ChainId, epoch: next.set.epoch, nextSetHash: next.hash, cutMs: cut.timeMs };
+function proofOf({ next, state: { selection } }: EpochMachine, number: number): SignedSeatAnswer | undefined {
+  if (next === undefined || selection === undefined) return undefined;
+  const answer = { chainId: idOf(0) as string as ChainId, epoch: next.set.epoch, nextSetHash: next.hash, cutMs: selection.timeMs };
   return { answer: { ...answer, key: idOf(number) }, signature: new Uint8Array(64) };
 }
 
@@ -146,7 +148,7 @@ t.test("E41: a selection that is under way at the switch needs a quorum from the
   const { machine, step, awaitReady } = createChain(plain([1, 2, 3, 4, 100]), { epochRules2FromHeight: 2 });
   step([]);
   step([100]);
-  t.equal(machine.state.cut?.readyHeight, undefined);
+  t.equal(machine.state.selection?.readyHeight, undefined);
   t.same(awaitReady([1, 2, 3]), [3, [1, 2, 3, 4, 100]]);
 });
 
@@ -177,7 +179,7 @@ t.test("E43: validators that were silent in one void selection count as down in 
   const twin = createChain(members).machine;
   t.ok(twin.restore(machine.encode()));
   t.strictSame(twin.state, machine.state, "a snapshot knows them too");
-  t.ok(machine.state.cut?.down?.length > 0);
+  t.ok(machine.state.selection?.down?.length > 0);
   t.ok(awaitReady(range(1, 9))?.[0] <= 125, "each void selection finds another one");
 });
 
@@ -186,7 +188,7 @@ t.test("E43: new weights that would leave the set without a quorum wait, and hol
   const changed = members.with(0, { ...members[0], keys: memberOf(50).keys }).with(4, { ...members[4], weight: 0 });
   const { machine, step } = createChain(members);
   for (let second = 0; second < 35; second++) step([2, 3, 4, 5, 50], changed);
-  const { readyHeight, nextSet } = machine.state.cut;
+  const { readyHeight, nextSet } = machine.state.selection;
   t.equal(readyHeight, 32);
   t.same(
     nextSet.validators.map(({ blsPublicKey, weight }) => `${blsPublicKey[0]}:${weight}`),
