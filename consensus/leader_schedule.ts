@@ -1,8 +1,8 @@
-/** Who leads a view, given the block that its proposal extends. Rotation over the set, skipping validators that are serving a
- *  pause for missed views. Pauses are computed from one chain of blocks only, so all who have the same parent agree (R2).
+/** The leader of a view, given the block that its proposal extends. Leaders rotate over the set, skipping validators that are paused for
+ *  missed views. Pauses are computed from one chain of blocks, so all validators with the same parent agree (R2).
  *
- *  The k-th view in a row that a leader lost pauses it for min(2^k, 64)·n views; a block of its own clears it. Never so many
- *  pauses that the rest is less than a quorum. Only SCHEDULE_FOLD_BLOCKS blocks are looked at, so a restart can do the same. */
+ *  A leader's k-th lost view in a row pauses it for min(2^k, 64)·n views; a block of its own clears the count. Pauses never leave less
+ *  than a quorum. Only the last SCHEDULE_FOLD_BLOCKS blocks count, so a restarted node computes the same schedule. */
 
 import { assert } from "../types/assert.ts";
 import { Height, ValidatorIndex, View } from "../types/ids.ts";

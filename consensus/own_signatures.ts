@@ -1,8 +1,8 @@
-/** What others show of our own signatures, held against our records.
+/** Compares our own signatures, as others show them to us, with our records.
  *
- *  R17 A signature of ours that the records lack (failure 10): another process uses our key, or the store is an old copy. Signing on could
- *  contradict it, so we stop, durably; following goes on. We sign again only when an operator asks for it, a quorum of the others has
- *  told where they stand, and the chain is final beyond every view that our key can have signed in. */
+ *  R17 A signature of ours that the records lack (failure 10) means that another process uses our key, or that the store is an old copy.
+ *  Further signing could contradict it, so we stop signing, durably, but keep following the chain. We resume only when an operator asks
+ *  for it, a quorum of the others has reported its position, and the chain is final beyond every view that our key can have signed in. */
 
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";

@@ -1,12 +1,11 @@
-/** When things are due. R5: a proposal is due when there is work or the heartbeat comes; the view is given up 2Δ after that
- *  without a proposal, 3Δ after that with one. Δ is measured, backs off with lost views and is fixed for a view on entry.
+/** Deadlines of a view (R5). A proposal is due when there is work or at the heartbeat. The view times out 2Δ after that without a
+ *  proposal, or 3Δ after that with one. Δ is measured, backs off with lost views, and is fixed for a view on entry.
  *
- *  Deadlines are data; timers only wake us up. A timer is armed when none is armed that fires early enough, and one that fires
- *  too early is armed again, so a stale timer does nothing and a busy chain hardly ever touches one (failure 8).
- *  All times are of the monotonic clock.
+ *  Deadlines are data, and timers only wake the machine. A timer is armed only if none fires early enough, and one that fires too early
+ *  is armed again. So a stale timer does nothing, and a busy chain hardly touches its timers (failure 8). All times are monotonic.
  *
- *  Blocks above the execution lag are empty, and more of them bring finality no nearer than the commit votes that are missing. So the longer
- *  the unfinished chain, the longer the heartbeat: otherwise one who withholds commit votes while another is away would grow it without end. */
+ *  Blocks above the execution lag are empty, and more of them cannot make up for missing commit votes. So the heartbeat slows down as the
+ *  unfinalized chain grows. Otherwise a validator that withholds commit votes while another is down could grow that chain without bound. */
 
 import { EXECUTION_LAG_MAX } from "../types/limits.ts";
 import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";

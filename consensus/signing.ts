@@ -88,7 +88,7 @@ function parentOf(machine: Machine, block: TreeBlock): ParentFacts {
   return parent;
 }
 
-/** The first proposal of the current view that stands under a known parent. */
+/** The current view's first proposal that has a known parent. */
 export function candidateOf(machine: Machine): TreeBlock | undefined {
   return machine.tree.ofView(machine.view).find(({ isConnected }) => isConnected);
 }

@@ -1,7 +1,7 @@
-/** Transactions that are signed for a group run in that group alone: each signature is over what all members say, in their order. Whoever gets hold of
- *  one of them has bytes that no signature fits, outside of the group and in any other.
+/** Transactions that are signed for a group run only in that group: each signature covers the payloads of all members, in order. A leaked
+ *  member has no valid signature on its own or in any other group.
  *
- *  A transaction has no field for it. The same bytes are tried as signed for the group in which they stand, and as signed for themselves. */
+ *  A transaction has no field that marks this. Its signature is checked both for the group that it is in and for the transaction alone. */
 
 import type { SignatureCheck } from "../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../types/bytes.ts";

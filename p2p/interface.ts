@@ -107,11 +107,11 @@ export interface Network {
   send(validator: ValidatorIndex, message: Message): void;
   /** Spreads transactions to all, on direct links or by gossip; in batches under load, at once when idle. */
   publishTransactions(transactions: readonly Uint8Array[]): void;
-  /** Asks `peer`; rejects with a NetworkError whose `code` says why (deadline, gone, refused, invalid, busy).
+  /** Sends a request to `peer`. Rejects with a NetworkError whose `code` says why (deadline, gone, refused, invalid, busy).
    *
-   *  `deadlineMs` is for an answer that does not come. One that has begun may take longer, as long as it makes progress at
-   *  `responseBytesPerSecondMin` (`limits.ts`): a caller must not set a shorter deadline of its own around this one, nor ask the same of
-   *  somebody else meanwhile. Where the error has `receivedBytes`, the line was too slow or broke on the way: ask for less next time. */
+   *  `deadlineMs` applies until the response begins. After that it may take longer, as long as it progresses at
+   *  `responseBytesPerSecondMin` (`limits.ts`). So a caller must not add a shorter deadline of its own, or send the same request to
+   *  another peer meanwhile. If the error has `receivedBytes`, the connection was too slow or broke: request less next time. */
   request(
     peer: PeerKey,
     request: SyncRequest,

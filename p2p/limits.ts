@@ -229,12 +229,12 @@ export const NETWORK_LIMITS: NetworkLimits = {
 export function assertLimits(limits: NetworkLimits): void {
   assert(limits.queueBytesMax > FRAME_BYTES_MAX, "a queue holds at least one frame of every size");
   assert(limits.streamBufferBytesMax > limits.writeBytesMax + FRAME_BYTES_MAX, "one write fits the stream's buffer");
-  assert(limits.streamWindowBytesMax <= limits.streamBufferBytesMax, "a paused stream has room for what is under way");
+  assert(limits.streamWindowBytesMax <= limits.streamBufferBytesMax, "a paused stream can buffer a full window");
   assert(limits.transactionFlushMsMin <= limits.transactionFlushMsMax, "the flush interval has a range");
   assert(limits.transactionBatchBytes <= BATCH_BODY_BYTES_MAX, "what leaves together fits a batch");
   assert(limits.batchQueueBytesMax > batchCodec.bytesMax, "a queue holds at least one batch of every size");
-  assert(limits.statusRepeatMs * 2 < limits.linkSilenceMs, "a live peer is heard more often than silence is judged");
-  assert(limits.takeoverMs < limits.linkSilenceMs, "a process that died without a word does not hold its place for long");
+  assert(limits.statusRepeatMs * 2 < limits.linkSilenceMs, "a live peer sends at least two statuses per silence timeout");
+  assert(limits.takeoverMs < limits.linkSilenceMs, "a takeover is faster than the silence timeout");
   assert(limits.responseBytesMax <= RESPONSE_BYTES_MAX, "responses stay within the protocol's bound");
   assert(limits.scoreMin < 0, "a neutral peer is above the bound");
   assert(limits.builderBytesPerSecond > FRAME_BYTES_MAX, "a builder may send a frame of every size");

@@ -1,9 +1,12 @@
-/** Genesis: everything that all validators of a chain start from. Its hash is the chain id, so a chain keeps the format that it was made
- *  with: 3 where it begins with the first rules of the protocol (R15), 4 where it begins with later ones. Where the validator set can change it is 5: one of
- *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. With the state of another chain it is 7.
- *  With an upgrade plan for height 0 it is 8: one of the others, and that plan.
+/** Genesis: everything that all validators of a chain start from. Its hash is the chain id, so a chain keeps the format that it was
+ *  created with:
+ *  3: the chain starts under protocol rules 1 (R15). 4: it starts under later rules.
+ *  5: one of these, plus the parameters of a changing validator set.
+ *  6: one of the others, plus markets.
+ *  7: the chain starts with the state of another chain.
+ *  8: one of the others, plus an upgrade plan for height 0.
  *
- *  No format holds `members.epochRules2FromHeight` (E41): a running chain sets it and keeps its id. */
+ *  No format holds `members.epochRules2FromHeight` (E41), so a running chain can set it and keep its id. */
 
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";

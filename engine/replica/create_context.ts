@@ -39,7 +39,7 @@ export interface ReplicaOptions {
   readonly self: ValidatorIndex | undefined;
   readonly bls: BlsSuite;
   readonly verifyEd25519: VerifyEd25519;
-  /** Stands at the final head, as `recoverReplica` leaves it. */
+  /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly application: Application;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: SealingOptions | undefined;

@@ -130,7 +130,7 @@ export interface OperationEntry {
 
 /** The application's state at one height, with what the replica itself derives from the chain. */
 export interface ReplicaSnapshot extends StateSnapshot {
-  /** Where key generation stands after `height`, or the change of epochs with the members: opaque, canonical, at most KEYGEN_STATE_BYTES_MAX. */
+  /** The DKG state after `height` or, on a chain with members, the epoch state. Opaque, canonical, and at most KEYGEN_STATE_BYTES_MAX. */
   readonly keygen: Uint8Array;
 }
 

@@ -1,4 +1,4 @@
-/** What the machine tells of itself: status for people, and answers to peers from what it holds in memory. Changes nothing. */
+/** Read-only views of the replica: its status for operators, and responses to peers from memory. */
 
 import type { ConsensusStatus } from "../../consensus/interface.ts";
 import { unreachable } from "../../types/assert.ts";

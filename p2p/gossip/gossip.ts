@@ -1,8 +1,8 @@
-/** The two gossip topics: what is published, what is accepted, what is passed on.
+/** The two gossip topics: what is published, accepted and forwarded.
  *
- *  gossipsub runs without a mesh: a publisher sends to every subscriber it is connected with, which in a cluster is everybody.
- *  Messages are handed over inside the topic validator, whose answer then only decides on forwarding: `Accept` forwards to
- *  gossipsub's direct peers, `Ignore` does not forward, `Reject` is for bytes that no honest node sends. */
+ *  gossipsub runs without a mesh: a publisher sends to every connected subscriber, which in a cluster is everybody. Messages are
+ *  delivered to the node inside the topic validator, whose result only decides on forwarding: `Accept` forwards to gossipsub's direct
+ *  peers, `Ignore` does not forward, and `Reject` is for bytes that no honest node sends. */
 
 import { type Message as GossipMessage, TopicValidatorResult } from "@chainsafe/libp2p-gossipsub";
 import type { PeerId } from "@libp2p/interface";

@@ -1,9 +1,9 @@
-/** Gathers transactions into gossip messages: a message costs about a millisecond of CPU at both ends whatever its size, so the
- *  fewer the better. The first transaction after a pause leaves at the end of the turn; then one message per interval, the
- *  interval growing from its minimum to its maximum while there is work; a full batch leaves without waiting.
+/** Batches transactions into gossip messages, since a message costs about a millisecond of CPU at both ends whatever its size. The first
+ *  transaction after a pause is sent at the end of the turn. After that one message is sent per interval, which grows from its minimum to
+ *  its maximum under load. A full batch is sent at once.
  *
- *  Bounds: bytes and count. Drop rule: new transactions are dropped while the queue is full (it only fills while most peers take
- *  nothing); they stay in the pool of this node, and whoever needs them for a block asks by hash. */
+ *  The queue is bounded in bytes and count, and fills only while most peers accept nothing. New transactions are then dropped. They stay
+ *  in this node's pool, and a peer that needs them for a block requests them by hash. */
 
 import { assert } from "../../types/assert.ts";
 import { BATCH_TRANSACTIONS_MAX } from "../../types/transactions/batch.ts";

@@ -1,8 +1,8 @@
-/** Which way transactions leave. While every peer that listens has a direct link and no link is missing between live ones,
- *  they go over the direct links, in the turn's one write, at a fraction of what a gossip message costs
- *  both ends (docs/decisions/0013), and between validators have a stream of their own (D7). As soon as a full node listens, or a message must go around a gap, they go by gossip to all.
+/** Chooses how transactions are sent. While every subscribed peer has a direct link and no link is missing between live validators, they
+ *  use the direct links, in the turn's single write, at a fraction of the cost of gossip (docs/decisions/0013). Between validators they
+ *  have their own stream (D7). Once a full node subscribes, or a missing link must be bypassed, they are gossiped to all.
  *
- *  A full node sends no more a second than validators take from one: its clients must not be able to make it look like a flood. */
+ *  A full node sends no faster than validators accept from one, so that its clients cannot make it look like a flooder. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";

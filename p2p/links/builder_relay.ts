@@ -1,8 +1,9 @@
-/** What a validator passes on to its builders, which have no links with each other: proposals and certificates of validators that a builder lacks a link
- *  with, and transactions that another builder brought, by gossip too where full nodes listen. Transactions are passed on only once the node has judged them, each once within
- *  `passedForMs`, at a bounded rate for each builder that brings them, and never to a validator by link: so nothing goes in circles.
+/** What a validator relays to its builders, which have no links with each other: proposals and certificates of validators that a builder
+ *  has no link with, and transactions from other builders (also by gossip, if full nodes are subscribed).
  *
- *  Every validator does so, since one that keeps them back must not be enough to hide them from a builder. The builder takes the first copy of a frame. */
+ *  Transactions are relayed only after the node has validated them, at most once within `passedForMs`, at a bounded rate per originating
+ *  builder, and never over a link to a validator, so nothing loops. Every validator relays, so that a single one cannot hide transactions
+ *  from a builder. The builder uses the first copy of a frame. */
 
 import { createHash } from "node:crypto";
 import { createRecentSet } from "../../types/collections/recent_set.ts";

@@ -1,9 +1,9 @@
-/** Frames that wait for one peer's direct stream. Bounded in bytes and in frames.
+/** The outbound frame queue of one peer's direct stream, bounded in bytes and in frames.
  *
- *  Drop rule: when a bound is exceeded, the oldest frame of the kind that takes most of the exceeded resource goes, as often
- *  as needed; the frame just queued never does. A newer frame of a kind supersedes an older one: votes of past views, certificates
- *  and proposals below the tip reach the peer by re-sending or sync, lost shares and seeds by the fall-back of the opening. Of control
- *  frames, signatures told, inclusion lists and bids only the latest of each type waits: a newer list or bid stands for its sender's older ones. */
+ *  While a limit is exceeded, the oldest frame of the kind that uses most of that resource is dropped, but never the frame just queued.
+ *  Newer frames supersede older ones of their kind: the peer recovers past votes, certificates and proposals by resending or sync, and
+ *  lost shares and seeds through the opening's fallback. Of control frames, held signatures, inclusion lists and bids only the latest of
+ *  each type is queued, since it replaces its sender's earlier ones. */
 
 import { concatBytes } from "../../types/bytes.ts";
 import type { Message } from "../../types/message.ts";

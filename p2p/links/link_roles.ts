@@ -1,8 +1,8 @@
-/** Who stands at the two ends of a direct link, and what may go over it in which direction. Pure.
+/** The roles at the two ends of a direct link, and which messages may travel in which direction. Pure.
  *
- *  Two validators tell each other everything but bids. A builder gets what it needs to stand where they stand: proposals, certificates, transactions, and the
- *  shares and seeds that open a block whose order is settled, since without them it would execute half a second late and bid for blocks that are
- *  gone. It gives bids and transactions. No votes, lists or disputes. What else comes over a link is malformed. */
+ *  Two validators exchange everything but bids. A builder receives what it needs to keep up: proposals, certificates, transactions, and
+ *  the shares and seeds that open an ordered block. Without those it would execute half a second late and bid for past blocks. It sends
+ *  bids and transactions, and its link carries no votes, lists or disputes. Any other message on a link is malformed. */
 
 import { unreachable } from "../../types/assert.ts";
 import type { AccountId, ValidatorIndex } from "../../types/ids.ts";

@@ -1,11 +1,10 @@
-/** Direct links of all peers: makes them, opens and accepts their streams, and ends those of builders.
+/** Manages the direct links of all peers: creates them, opens and accepts their streams, and ends those of builders.
  *
- *  Two validators: the link lives as long as the connection; when it breaks, the connection goes and the dial loop makes a new one.
- *
- *  A builder and a validator: the builder opens its direction first and again every `builderRetryMs` until the validator answers with
- *  its own, which it does while `isBuilder` says so, there is room, and no other peer has a link under the same account. So of two
- *  processes with one account the older link stays, and the second process takes over when it ends. A refused attempt costs nothing
- *  within the stated rate, which also bounds how often an account's links begin. A link ends without its connection when the account is no builder any more. */
+ *  Between two validators a link lives as long as the connection. If it breaks, the connection is closed and the dial loop reconnects.
+ *  A builder opens its direction first, and retries every `builderRetryMs` until the validator opens the other. The validator does so if
+ *  `isBuilder` is true, a slot is free, and no other peer has a link under the same account. So of two processes with one account the
+ *  older link stays, and the second process takes over when it ends. Refused attempts are not penalized within the rate limit, which also
+ *  bounds how often an account's links begin. If the account stops being a builder, the link ends and the connection stays. */
 
 import type { Connection, Stream } from "@libp2p/interface";
 import { assert, unreachable } from "../../types/assert.ts";

@@ -1,7 +1,7 @@
-/** Keeps links to all configured validators: dials whoever is missing, at once at first, then with back-off and jitter, for ever.
- *  Of two validators the lower index dials; the higher one waits a little each time, so that they do not meet half-way.
+/** Keeps links to all configured validators. It dials a missing one at once, then retries for ever with back-off and jitter.
  *
- *  An attempt tries the addresses of a peer one after the other, each with a deadline of its own, the one that worked last first. */
+ *  Of two validators the lower index dials, and the higher one waits a little each time, to avoid simultaneous dials. An attempt tries a
+ *  peer's addresses in turn, each with its own deadline, starting with the one that worked last. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { describeError } from "../errors.ts";

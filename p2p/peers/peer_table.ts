@@ -1,15 +1,15 @@
-/** Peers whose handshake holds, and the rule that decides between two connections of one peer or one validator key.
+/** The table of peers that passed the handshake, and the rule that decides between two connections of one peer or validator key.
  *
- *  One validator, two connections:
- *  - of one process: the connection that the lower validator index dialed stays, as long as it lives: the process may have lost it without our hearing
- *    of that, and is asked by a ping as below. Of two dialed by one side, the newer stays.
- *  - of two processes: who is linked stays, as long as it lives. It is sent a ping, and the newcomer comes again: when the ping was answered,
- *    two processes run with one key (`twoNodesOneKey`); when it was not within `takeoverMs`, the first died without a word, and the newcomer takes
- *    its place. A process that ends in any usual way closes its connection, and is replaced at once.
- *    So of two processes with one key at most one has links with a quorum, and none signs before it was heard by one (R16).
+ *  Two connections of one validator:
+ *  - From one process: the connection that the lower validator index dialed stays while it is alive. The process may have lost it without
+ *  our noticing, so it is pinged as below. Of two connections dialed by the same side, the newer stays.
+ *  - From two processes: the linked one stays while it is alive. It is pinged, and the new one retries. If the ping is answered, two
+ *  processes run with one key (`twoNodesOneKey`). If it is not answered within `takeoverMs`, the first died silently and the new one
+ *  replaces it. A process that exits normally closes its connection and is replaced at once.
+ *  So at most one of two processes with the same key has links with a quorum, and neither signs before a quorum has answered it (R16).
  *
- *  One peer id that proves no validator, two connections: of one process the newer; of two processes the one that is connected stays,
- *  and the other is refused as `twoNodesOneKey`, since two that displaced each other would do so without end. */
+ *  Two connections of one peer id that proves no validator: from one process, the newer stays. From two processes, the connected one
+ *  stays and the other is refused as `twoNodesOneKey`, or they would displace each other for ever. */
 
 import type { Connection } from "@libp2p/interface";
 import type { AccountId, ValidatorIndex } from "../../types/ids.ts";

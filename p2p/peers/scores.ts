@@ -1,10 +1,9 @@
-/** Scores of peers. 0 is neutral; a penalty subtracts its weight; half of what is lost heals in each half-life.
+/** Peer scores. 0 is neutral, a penalty subtracts its weight, and a score decays by half in each half-life.
  *
- *  Below `scoreMin` a full node is disconnected and banned for `banMs`. A validator is never banned, because a quorum may need its
- *  votes: it is throttled instead (see `PROTOCOLS.md`) until its score has healed. What a validator merely passed on counts a tenth:
- *  relaying proves nothing about the author, and a hostile author must not turn honest relays against each other.
- *
- *  No score falls below twice `scoreMin`: whoever behaves again is trusted after one half-life, however long it did not. */
+ *  Below `scoreMin` a full node is disconnected and banned for `banMs`. A validator is never banned, because a quorum may need its votes.
+ *  It is throttled instead (see `PROTOCOLS.md`) until its score has recovered. Content that a validator only relayed counts a tenth:
+ *  relaying proves nothing about the author, and a hostile author must not turn honest relays against each other. No score falls below
+ *  twice `scoreMin`, so a peer that behaves again is trusted after one half-life, however long it misbehaved. */
 
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";

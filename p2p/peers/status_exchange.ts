@@ -1,10 +1,10 @@
-/** Who stands where, who is linked with whom, and what follows from it for gossip.
+/** Tracks each peer's chain status and links, and derives from them when gossip is needed.
  *
- *  Linked peers tell each other their status and their links: at once when a link is up, then when something changed
- *  (looked at once per interval), then anyway after a longer one. A full node asks the validators that it has no link with, and first contacts. So does a validator
- *  where the set can change: after a long absence it and its peers may disagree on who is one, and then no link comes up (E11).
- *  From the links follows when messages must also go by gossip (`relay.ts`). What a builder says of itself helps to serve it and goes
- *  no further: nobody catches up from builders. */
+ *  Linked peers send each other their status and links when the link comes up, when something changed (checked once per interval), and
+ *  after a longer interval in any case. A full node polls the validators that it has no link with, and its bootstrap contacts. So does a
+ *  validator if the set can change: after a long absence it may disagree with its peers on who is a validator, and then no link comes up
+ *  (E11). The links determine when messages must also be gossiped (`relay.ts`). A builder's status is used only to serve it: nobody syncs
+ *  from builders. */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";

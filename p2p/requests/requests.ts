@@ -1,9 +1,10 @@
-/** Request and response on `/sealstone/sync/1` and `/sealstone/chain/1`: one request per stream, one answer, both length-prefixed, in `it-pipe` pipelines.
+/** Request and response on `/sealstone/sync/1` and `/sealstone/chain/1`: one length-prefixed request and response per stream, in
+ *  `it-pipe` pipelines.
  *
- *  Bounds: requests under way in all and per peer, in both directions (excess is refused at once: `busy`); a deadline on everything,
- *  which moves on while an answer makes progress, at `responseBytesPerSecondMin` at least; the size of an answer; for full nodes also requests and bytes per
- *  second. A full node keeps to that rate by itself. Who exceeds it is refused and may come again: only a flood of refused requests costs score. An answer
- *  of another type, with more than was asked for, too large or malformed costs its sender score. */
+ *  Limits: requests in flight, in total and per peer, in both directions (excess is refused at once as `busy`); a deadline on everything,
+ *  which is extended while a response progresses at `responseBytesPerSecondMin` or faster; the size of a response; and for full nodes,
+ *  requests and bytes per second. A full node paces itself to that rate. A peer that exceeds it is refused and may retry; only a flood of
+ *  refused requests is penalized. So is a response that has the wrong type, has more than was requested, is too large, or is malformed. */
 
 import type { Connection, Stream } from "@libp2p/interface";
 import { decode } from "it-length-prefixed";

@@ -183,7 +183,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     also: [
       {
         file: "engine/replica/sealing/lanes.ts",
-        find: '      assert(parentHash === base || nodes.has(parentHash), "a lane is told of a block whose ancestors are known");\n',
+        find: '      assert(parentHash === base || nodes.has(parentHash), "a block is added to the lanes only after its ancestors");\n',
         replace: "",
       },
     ],

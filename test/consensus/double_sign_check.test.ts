@@ -119,7 +119,7 @@ t.test("R16: whatever kind of signature an old store has forgotten, a peer that 
   }
 });
 
-t.test("R16: who tells a forged signature of ours is blamed, has told nothing, and stops nobody", async (t) => {
+t.test("R16: a peer that reports a forged signature of ours is blamed, does not count as having responded, and stops nobody", async (t) => {
   const driver = createDriver({ mustHear: true });
   const forged = { ...driver.fixture.vote(0, timeoutOf(1)), signature: driver.fixture.vote(1, timeoutOf(1)).signature };
   const certificate = { ...driver.fixture.certificate(timeoutOf(1), [0, 2, 3]), signature: forged.signature };
@@ -156,7 +156,7 @@ t.test("R16: we sign only when we are final as far as the others have proved", a
   t.same(signed([...fetched, ...driver.step({ type: "work", isAvailable: false })]), ["vote 2"]);
 });
 
-t.test("R16: a proposal that catch-up brought with a spoilt signature is not told to its proposer, who would blame us", async (t) => {
+t.test("R16: a proposal that catch-up brought with a spoilt signature is not reported to its proposer, who would blame us", async (t) => {
   const { fixture } = createDriver();
   const proposal = { ...fixture.propose(first), signature: new Uint8Array(64) };
   const teller = createDriver({ fixture, self: 3, recovered: { proposals: [proposal] } });

@@ -119,7 +119,7 @@ t.test("R2: a proposal that only carries its parent's QC brings us to its view",
   t.equal(of(effects, "forwardCertificate").length, 1, "R3: first sight inside a proposal counts");
 });
 
-t.test("R2: a proposal over an unknown parent waits for the parent, then is judged", async (t) => {
+t.test("R2: a proposal over an unknown parent waits for the parent, then is validated", async (t) => {
   const driver = createDriver();
   const parked = driver.propose(second, { justification: { parentCertificate: quorumOf(driver.fixture, first) } });
   t.match(of(parked, "fetchBlock"), [{ blockHash: hashHeader(first), view: 1 }]);

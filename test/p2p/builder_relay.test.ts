@@ -42,7 +42,7 @@ function fixture(change: { readonly isListening?: boolean } = {}) {
 
 const transaction = (mark: number, length = 10): Uint8Array => new Uint8Array(length).fill(mark);
 
-t.test("takeTransactions: judged good, to the other builder only; before the verdict and judged otherwise, to nobody", async (t) => {
+t.test("takeTransactions: if valid, to the other builder only; before the verdict and if invalid, to nobody", async (t) => {
   const { state, source, relay, bring, queued, gossiped } = fixture();
   relay.takeTransactions(source, [transaction(1)]);
   t.same(queued, [], "not before the verdict");

@@ -70,7 +70,7 @@ t.test("createNetwork: accounts without registration, and second processes of on
   await until("the link of the registered one", () => late.links.get(0) === true);
 });
 
-t.test("transactions: what a builder's client submits reaches the other builder and a full node, once judged", async (t) => {
+t.test("transactions: what a builder's client submits reaches the other builder and a full node, once validated", async (t) => {
   const nodes = await startCluster(2);
   const [first, second] = nodes as [TestNode, TestNode];
   for (const node of nodes) for (const index of [0, 1]) node.builders.add(builderAccount(index));

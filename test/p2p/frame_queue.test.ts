@@ -209,7 +209,7 @@ t.test("createDirectLink: the stream drains, what waited leaves in order and the
   t.equal(link.queue.count, 0);
 });
 
-t.test("createDirectLink: a stream is closed, the reason is told where there is one", async (t) => {
+t.test("createDirectLink: a stream is closed, the reason is reported where there is one", async (t) => {
   const broken: string[] = [];
   for (const error of [undefined, new Error("reset")]) {
     const stream = new RecordingStream();

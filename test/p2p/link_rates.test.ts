@@ -80,7 +80,7 @@ t.test("penalize: of a throttled validator large frames count by their bytes", a
   );
 });
 
-t.test("links: a validator that has lost its seat may try for a link now and then; more often is a flood", async (t) => {
+t.test("links: a validator that has left the set may try for a link now and then; more often is a flood", async (t) => {
   const numbers = { numberOf: () => undefined, end: 2 };
   const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), numbers, nowMs: () => 0 });
   t.teardown(() => stopAll([node]));

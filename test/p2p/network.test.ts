@@ -144,7 +144,7 @@ t.test("createNetwork: a full node, no consensus stream, but gossip, requests an
   t.ok(observer.messages.every(({ from }) => from.type === "relay"));
 });
 
-t.test("gossip: a full node's transactions, passed on only once they were judged and found right", async (t) => {
+t.test("gossip: a full node's transactions, passed on only once they were found valid", async (t) => {
   const nodes = await startCluster(2);
   const [first, second] = nodes as [TestNode, TestNode];
   first.judge = async ([bytes]) => {

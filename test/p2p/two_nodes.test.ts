@@ -69,7 +69,7 @@ t.test("two processes with one key: one that does not live any more, though its 
   t.same(restarted.rivals, [], "and nobody told it that it is a second one");
 });
 
-t.test("R16: signatures are told to validators that know the message, and of the others the node hears", async (t) => {
+t.test("R16: signatures are sent to validators that know the message, and the node is notified of the others", async (t) => {
   const nodes = await startCluster(2);
   const [first, second] = nodes as [TestNode, TestNode];
   t.teardown(() => stopAll(nodes));

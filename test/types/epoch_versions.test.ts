@@ -20,7 +20,7 @@ import {
 } from "../conformance/epoch_samples.ts";
 import { block, genesis, header, proposal, validatorSet } from "../conformance/samples.ts";
 
-t.test("E37: only what names a next set, a seat or members has the later version", async (t) => {
+t.test("E37: only what names a next set, a member binding or members has the later version", async (t) => {
   const versionsOf = <T>(codec: { encode(value: T): Uint8Array }, ...values: readonly T[]) => values.map((value) => codec.encode(value)[0]);
   t.same(versionsOf(blockHeaderCodec, header, closingHeader, tailHeader), [3, 4, 4]);
   t.same(versionsOf(proposalCodec, proposal, endingProposal), [3, 4]);

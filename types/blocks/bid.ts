@@ -1,8 +1,8 @@
-/** Bids: what a builder offers a proposer for one block, and the bundle that stands on top of it, sealed until its place is final.
+/** Bids: what a builder offers a proposer for one block, with a bundle that stays encrypted until the block is final.
  *
- *  A bid names everything of the block but the sealed lane: the bundle, which nobody can read, and the tail, which is open. The signature covers all of
- *  it, bundle included; the bundle's label binds it to this very bid, so that no proposer can carry it over into another. Types and encodings only; the
- *  rules B1 to B10 stand in `engine/builder/SPEC.md`. Nothing here hashes, seals or verifies. */
+ *  A bid commits to the whole block except the sealed lane: the encrypted bundle and the open tail. The signature covers all of it, and
+ *  the bundle's label binds the bundle to this bid, so no proposer can move it into another. Types and encodings only: nothing here
+ *  hashes, seals or verifies. The rules B1 to B10 are in `engine/builder/SPEC.md`. */
 
 import { assert } from "../assert.ts";
 import { concatBytes } from "../bytes.ts";

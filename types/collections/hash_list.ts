@@ -1,7 +1,7 @@
-/** Y5: hashes of transactions that are remembered by the ten thousand, in the order of their arrival. They lie in typed arrays, where the garbage
- *  collector has nothing to follow and a question about an unknown hash touches little memory. Exact: whole hashes are compared.
+/** Remembers tens of thousands of transaction hashes in order of arrival (Y5). They are stored in typed arrays, which the garbage
+ *  collector need not trace and in which a failed lookup touches little memory. Lookups are exact: whole hashes are compared.
  *
- *  Senders choose their hashes, so a node keeps it secret which of them share a bucket. No answer depends on that. */
+ *  Senders can choose their hashes, so a node keeps its bucket function secret. No result depends on that secret. */
 
 import { assert } from "../assert.ts";
 import { hexWordAt } from "../bytes.ts";

@@ -1,5 +1,5 @@
-/** Operations on markets, in the 64 bytes of every operation (types/transactions/transaction.ts). A codec only: what each one does and when it is refused
- *  stands in the ledger's rules. Bytes that a kind does not use are zero. */
+/** Operations on markets, in the 64 bytes of every operation (types/transactions/transaction.ts). This is only the codec: the ledger's
+ *  rules say what each operation does and when it is refused. Unused bytes are zero. */
 
 import { bytesEqual, fromHex, toHex } from "../bytes.ts";
 import { type AccountId, ZERO_HASH } from "../ids.ts";

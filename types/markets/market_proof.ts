@@ -1,8 +1,9 @@
-/** What shows something of the markets to whoever has a certified state root: what happened at any height (X59), and what a subaccount holds and has open. Codecs only;
- *  nodes make proofs, and the client verifies them.
+/** Merkle proofs about markets against a certified state root: of events at any height (X59), and of a subaccount's holdings and open
+ *  orders. Codecs only; nodes make the proofs, and the client verifies them.
  *
- *  The state is a container of eight fields, the markets the seventh and the list of heights the eighth. The markets are a container of eight more: subaccounts
- *  the third, holdings the fourth and orders the fifth. Siblings go from a leaf up to the root, without the length of a list, which is mixed in after the list's depth. */
+ *  The state is a container of eight fields, of which the markets are the seventh and the list of heights the eighth. The markets are a
+ *  container of eight more: subaccounts are the third, holdings the fourth and orders the fifth. Siblings run from the leaf up to the
+ *  root and exclude a list's length, which is mixed in after the list's depth. */
 
 import { type Codec, defineCodec, ssz } from "../codec.ts";
 import { Height } from "../ids.ts";

@@ -1,9 +1,9 @@
-/** Sealed envelopes: what everybody may read of a sealed transaction, signed by who pays for it, and the sealed part.
+/** Sealed envelopes: the public fields of an encrypted transaction, signed by its payer, and the ciphertext (the sealed part).
  *
  *  The encoding is `version 2 ‖ clear fields ‖ hash of the sealed part ‖ signature ‖ sealed part`, at the fixed offsets of ENVELOPE_AT.
- *  The label (L of the sealing suite) is the clear fields alone: hash and signature come after sealing, and the sealed part is bound
- *  to everything else. The sealed part is as long as its size class says, so its length tells nothing about the content beyond that.
- *  Nothing here hashes, seals or verifies: whoever takes an envelope compares `sealedHash` with the SHA-256 of `sealed`. */
+ *  The label (L of the sealing suite) is only the clear fields, since hash and signature are computed after sealing. The sealed part is
+ *  padded to its size class, so its length reveals nothing more about the content. Nothing here hashes, seals or verifies: the receiver
+ *  of an envelope must compare `sealedHash` with the SHA-256 of `sealed`. */
 
 import { assert } from "../assert.ts";
 import { concatBytes, toHex } from "../bytes.ts";

@@ -1,8 +1,8 @@
-/** Key generation messages: how validators make a sealing key together, through blocks. A message travels as a transaction of kind 3
- *  (the codec's version byte). Dealt shares are sealed to their recipients; only a reveal shows some in the clear, on purpose.
+/** Messages of the distributed key generation (DKG), by which validators generate a sealing key on chain.
  *
- *  A message names its session (chain, epoch, previous key) and round, and its Ed25519 signature binds the validator set as well (R13),
- *  so that no message counts in another session or round. */
+ *  A message is a transaction of kind 3 (the codec's version byte). Dealt shares are encrypted to their recipients; only a reveal
+ *  publishes some, on purpose. A message names its session (chain, epoch, previous key) and round, and its Ed25519 signature also binds
+ *  the validator set (R13), so it cannot be replayed in another session or round. */
 
 import { bytesEqual, concatBytes } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";

@@ -1,7 +1,8 @@
-/** Messages that open the sealed lane of a block: shares, seeds, disputes; and the form in which the openings of a whole block are
- *  stored and served. A position is the index of a sealed transaction in its block's sealed lane.
+/** Messages that open the sealed lane of a block (shares, seeds, disputes), and the form in which a block's openings are stored and
+ *  served.
  *
- *  Position lists are strictly ascending and never empty. No message carries its sender: the link or the envelope around it tells. */
+ *  A position is the index of a transaction in its block's sealed lane. Position lists are strictly ascending and never empty. No message
+ *  names its sender, which is known from the link or the enclosing envelope. */
 
 import { assert } from "../assert.ts";
 import { concatBytes } from "../bytes.ts";
@@ -293,7 +294,7 @@ assert(proofsMessageCodec.bytesMax <= MESSAGE_BYTES_MAX, "proofs of a whole lane
 assert(sharesMessageCodec.bytesMax <= MESSAGE_BYTES_MAX, "shares of a whole lane fit a frame");
 assert(VALIDATORS_MAX <= 256, "a validator is one byte in a proven share");
 
-/** By kind byte, which stands before the encoding. */
+/** Message kinds by the byte that precedes the encoding. */
 const KINDS = { shares: 1, seeds: 2, openingRequest: 3, proofRequest: 4, proofs: 5, list: 6 } as const;
 
 /** Is it the kind byte of an `OpeningMessage`? */

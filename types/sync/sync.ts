@@ -1,9 +1,9 @@
-/** Messages of the request/response protocols: status, pages of headers, blocks, certificates, transactions.
- *  A request names what it wants; the response is checked against it (failure 7).
+/** Messages of the request/response protocols: status, pages of headers, blocks, certificates, transactions. Each response is checked
+ *  against its request (failure 7).
  *
- *  Catching up asks for headers first: from a certified block down to what the asker has, page by page, each checked by hash on arrival.
- *  Then for the blocks that they name, from any number of peers, whose openings may come in parts. `CHAIN_REQUESTS` travel by a protocol of
- *  their own, which nodes of release 35ac78c do not know; those are asked by `finalBlocks` and `block`. */
+ *  Block sync first requests headers, from a certified block down to the requester's head, page by page, each checked by hash on arrival.
+ *  It then requests the blocks from any number of peers; their openings may come in parts. `CHAIN_REQUESTS` use a protocol of their own,
+ *  which nodes of release 35ac78c lack. Those nodes are asked with `finalBlocks` and `block`. */
 
 import { assert, unreachable } from "../assert.ts";
 import {

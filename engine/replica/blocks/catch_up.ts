@@ -1,11 +1,12 @@
-/** Catching up, the one way there is: headers first, then the blocks that they name.
+/** Block sync: headers first, then the blocks that they name.
  *
- *  A certificate that is verified names a block; from it headers go down by hash, page by page, until they meet what we have (`header_flow.ts`).
- *  Below a CC they are final: consensus hears so at once, and the blocks wait in the final queue. Below a QC that nobody has a CC for they are
- *  ancestors that consensus lacks to vote. Either way blocks come by hash, from several peers at a time (`block_flow.ts`). Nothing that arrived is
- *  asked for again, whoever sent it; after a restart the executed head is where it goes on.
+ *  A verified certificate names a block. Headers are fetched from there downwards by hash, page by page, until they meet our chain
+ *  (`header_flow.ts`). Below a CC they are final: consensus is notified at once, and the blocks wait in the final queue. Below a QC
+ *  without a CC they are ancestors that consensus needs in order to vote. Either way blocks are fetched by hash, from several peers at a
+ *  time (`block_flow.ts`). Nothing received is requested again, and after a restart sync continues from the executed head.
  *
- *  Here is when to look: at once when we are far behind or a CC says so; else after a while, since near leads are mostly news in flight. */
+ *  This file decides when to sync: at once if we are far behind or a CC proves a gap, and otherwise after a delay, since a small lead
+ *  usually means that messages are still in flight. */
 
 import { Height } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";

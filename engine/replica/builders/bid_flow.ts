@@ -67,7 +67,7 @@ export function noteBuilt({ builders, epochContext }: Context, { header, built }
   builders.credit.note({ builder: built.builder, height: header.height, paid: built.value });
 }
 
-/** The highest certified block that we hold, or the final one: what we propose next stands above it. */
+/** The highest certified block that we hold, or else the final one. Our next proposal extends it. */
 function tipOf({
   blocks: {
     certifiedTip,

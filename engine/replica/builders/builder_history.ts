@@ -1,8 +1,8 @@
-/** What voters must know of builders to judge a bid by the state that its header names (B2): records of builders as they were after recent heights,
- *  and what recent blocks promise, by branch. It holds no bids and judges nothing.
+/** The history that voters need to validate a bid against the state that its header names (B2): builders' records at recent heights, and
+ *  what recent blocks promise, by branch. It holds no bids and validates nothing.
  *
- *  The application answers for its last height only; each executed block says whose records it changed and what they were before, so the answers for the
- *  heights before come from walking back. Both memories reach further back than any header that may be built may name (B5). */
+ *  The application answers only for its last height. Each executed block reports the previous value of every record that it changed, so
+ *  earlier heights are answered by walking back. Both histories reach further back than the header of a built block may refer (B5). */
 
 import type { BuilderChange } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -29,7 +29,7 @@ export interface ExecutedHistoryBlock extends HistoryBlock {
 export interface BuilderHistory {
   /** Takes a proposed block; a known one is left as it is. */
   note(block: HistoryBlock): void;
-  /** The next height was executed; the application stands after it. */
+  /** Records the next executed height. The application's state is the one after it. */
   execute(block: ExecutedHistoryBlock): void;
   /** Drops a block that can never become final. */
   forget(blockHash: BlockHash): void;

@@ -1,7 +1,7 @@
-/** From an opened bundle to what the application executes: decodes it, parses its transactions and checks their signatures, which nobody could
- *  before it was open. A function of the block and of what its openings gave: every node finds the same.
+/** Turns a decrypted bundle into what the application executes: decodes it, parses its transactions and verifies their signatures, which
+ *  was impossible before decryption. The result depends only on the block and its openings, so every node gets the same.
  *
- *  B10 from rules 2 on a transaction may be signed for the group in which it stands. Signed for another one it fits nowhere. */
+ *  B10 From rules 2 on a transaction may be signed for the group that it is in. It is then invalid anywhere else. */
 
 import { groupChecksOf } from "../../../crypto/group.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";

@@ -1,7 +1,8 @@
-/** E15, E16: which members have seats in the next epoch. Pure, and a function of what is final alone, so all validators choose the same.
+/** Selects the next epoch's validators (E15, E16). Pure, and a function of final state alone, so all validators select the same set.
  *
- *  Who wants to go or has to, goes; then other keys and new members come, each by the time of its request, over and over until none fits. A set fits if so few
- *  are new that it works without all of them, if so few have gone that the old one did, and if it does not shrink below four. */
+ *  Members that want or have to leave are removed first. Then key rotations and new members are applied in order of request, repeatedly,
+ *  until no change fits. A set fits if it works without all its new validators, the old set works without all that left, and it does not
+ *  shrink below four. */
 
 import type { AccountId } from "../../../types/ids.ts";
 import { type AdmissionVote, isBarred, type Member, type MembersParameters } from "../../../types/members/members.ts";

@@ -1,7 +1,5 @@
-/** From one epoch to the next inside the machine.
- *
- *  E8 the core is replaced. E10 whoever gets the proof spreads it once; whoever speaks of an ended epoch is told how it ended, and who
- *  speaks of a later one is asked. */
+/** The replica's transition from one epoch to the next. The consensus core is replaced (E8). A node that receives the boundary proof
+ *  broadcasts it once, sends it to a peer that is still in an ended epoch, and requests it from a peer in a later epoch (E10). */
 
 import { nextSetOf, provenHeaderOf } from "../../../crypto/boundary.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";

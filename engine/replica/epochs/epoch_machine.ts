@@ -1,13 +1,13 @@
-/** Which epoch it is, who has a seat, and whether the next one is under way (E1 to E4). Takes each final block just before the application does, and knows
- *  nothing else, so all who have executed a height agree. Its digest is part of the state.
+/** Tracks the epoch, its validators, and progress towards the next epoch (E1 to E4). It takes each final block just before the
+ *  application does and has no other input, so all nodes that executed a height agree. Its digest is part of the state.
  *
- *    present set … cut: N is fixed … all newcomers have answered: R … closing block: N is the present set
+ *  current set → selection fixes the next set N → all newcomers proved readiness: height R → closing block: N is the current set
  *
- *  Who does not answer in time is passed over for a while, and the cut is void. With sealing, N gets its shares of the key after the answers (E17, E18), and R comes
- *  when all that the present shares have to open is executed (E3).
+ *  A newcomer that does not prove readiness in time is skipped for a while, and the selection is void. With sealing, N gets its key
+ *  shares after the proofs (E17, E18), and R is reached when everything that the current shares must open is executed (E3).
  *
- *  Under epoch rules 2 (E41) a quorum of N has to prove readiness too (E42), a void selection is followed at once by one without those who made it void
- *  (E43), and N makes a fresh sealing key when too many former holders know the present one (E44). */
+ *  Under epoch rules 2 (E41) a quorum of N has to prove readiness too (E42), a void selection is followed at once by one without those
+ *  who made it void (E43), and N makes a fresh sealing key when too many former holders know the current one (E44). */
 
 import { sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";

@@ -34,7 +34,7 @@ export interface OwnKeys {
 }
 
 export interface EpochOptions {
-  /** Stands at the final head, as `recoverReplica` leaves it. */
+  /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly machine: EpochMachine;
   readonly links: LinkNumbers;
   /** Undefined: the node has no validator's keys. */

@@ -23,7 +23,7 @@ const LAG_MAX = 8;
 const NOT_AWAITED: Refusal = {
   code: "answerNotAwaited",
   canRetry: false,
-  advice: "Validators answer by themselves when they are about to get a seat; nothing is to be sent again.",
+  advice: "Validators send their readiness proofs automatically; there is no need to send one again.",
 };
 
 export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseResult {

@@ -1,9 +1,9 @@
-/** What recent blocks ordered and listed, by branch: the memory that the order of sealed lanes needs. It knows headers, lists and ids; it holds no bodies and
- *  judges nothing.
+/** What recent blocks ordered and listed, by branch, as needed to compute sealed lanes. It tracks headers, lists and ids; it holds no
+ *  bodies and validates nothing.
  *
- *  A block's lane is a function of its inclusion lists and of the blocks below it: what the last SEALED_EXPIRY_HEIGHTS_MAX ordered, since what is older
- *  has expired, and the ages that the last LISTED_BLOCKS_MAX gave, each of which asks what was ordered below it. So the last LANE_MEMORY_BLOCKS give this
- *  memory again, exactly, and nothing is ordered twice on a branch. */
+ *  A block's lane depends on its inclusion lists and on its ancestors: on what the last SEALED_EXPIRY_HEIGHTS_MAX blocks ordered
+ *  (anything older has expired), and on the ages from the last LISTED_BLOCKS_MAX blocks, each of which depends on what was ordered below
+ *  it. So the last LANE_MEMORY_BLOCKS blocks reproduce this state exactly, and nothing is ordered twice on a branch. */
 
 import { listsRootOf } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -74,7 +74,7 @@ export function createLanes(options: {
 
   function isOrdered(parentHash: BlockHash, id: TransactionHash): boolean {
     const last = executedHashes.at(-1);
-    // The window counts from the parent, wherever finality stands: all validators must see the same.
+    // The window counts from the parent, not from the final head, so that all validators see the same one.
     const floor = (nodes.get(parentHash)?.height ?? 0) - SEALED_EXPIRY_HEIGHTS_MAX;
     for (let hash = parentHash; hash !== last; ) {
       const node = nodes.get(hash);
@@ -137,7 +137,7 @@ export function createLanes(options: {
     note,
     isOrdered,
     laneOver(parentHash, { height, rules, lists }) {
-      assert(parentHash === base || nodes.has(parentHash), "a lane is told of a block whose ancestors are known");
+      assert(parentHash === base || nodes.has(parentHash), "a block is added to the lanes only after its ancestors");
       return orderSealedLane({
         lists,
         height,

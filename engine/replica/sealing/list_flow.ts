@@ -13,7 +13,7 @@ import { findListed } from "../blocks/held.ts";
 import { armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
 
-/** Our vote or timeout of `view` leaves in this step: tell the next leader what we hold. */
+/** Sends our inclusion list to the next leader, in the step that sends our vote or timeout of `view`. */
 export function sendListAfter(context: Context, view: View): void {
   sendList(context, View.next(view));
 }

@@ -1,9 +1,10 @@
-/** What a chain with sealed transactions adds to the machine: the pool of those that wait, inclusion lists, lanes, openings and the key
- *  generation, and the rules that tie them to headers. A chain without has no `Sealing`, and its blocks no sealed lane.
+/** The replica's state for the encrypted mempool: the sealed pool, inclusion lists, lanes, openings and the DKG, and the rules that tie
+ *  them to headers. A chain without sealing has no `Sealing`, and its blocks have no sealed lane.
  *
- *  SL1 a header names the key that was live at its executed height; from rules 2 on, only one that is whole (KG7). SL2 a block carries n − f inclusion lists for its view exactly when it names
- *  a key and is at most UNOPENED_BLOCKS_MAX above its executed height; its sealed lane follows from them (`engine/sealing/lane.ts`). Otherwise it has neither.
- *  SL3 shares leave when a CC is held; SL4 they are stored first; SL5 a block is executed when it is opened. */
+ *  SL1 A header names the key that was live at its executed height; from rules 2 on, only a key that is whole (KG7).
+ *  SL2 A block carries n − f inclusion lists for its view exactly when it names a key and is at most UNOPENED_BLOCKS_MAX above its
+ *  executed height. Its sealed lane follows from them (`engine/sealing/lane.ts`). Otherwise it has neither.
+ *  SL3 Shares are sent once a CC is held. SL4 They are stored first. SL5 A block is executed once it is opened. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
@@ -39,7 +40,7 @@ export interface SealingConfig {
 
 export interface SealingOptions {
   readonly suite: SealingSuite;
-  /** Stands at the final head, as `recoverReplica` leaves it. */
+  /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly keygen: Keygen;
   /** Ed25519 by our validator key, 64 bytes, for inclusion lists; undefined for an observer. */
   readonly sign: ((message: Uint8Array) => Uint8Array) | undefined;

@@ -16,7 +16,7 @@ export interface ReachedSet {
   readonly boundariesHash: BoundariesHash;
 }
 
-/** Where our own chain stands, with the set that certifies its next block. */
+/** The head of our own chain, with the set that certifies its next block. */
 export interface OwnChain extends ReachedSet {
   /** The last executed block. */
   readonly finalHeight: Height;

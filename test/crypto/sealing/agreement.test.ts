@@ -69,7 +69,7 @@ t.test("SealingSuite: any inputs, libsodium and noble make the same bytes and ac
   holds(t, inputs, 3);
 });
 
-t.test("SealingSuite: what one implementation made, the other checks, opens and judges", async (t) => {
+t.test("SealingSuite: what one implementation made, the other checks, opens and validates", async (t) => {
   for (const [maker, reader] of [
     [sodium, noble],
     [noble, sodium],

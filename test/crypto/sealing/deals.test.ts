@@ -205,7 +205,7 @@ t.test("fresh key: any size, any qualified dealers in any order, all get the sam
   holds(t, inputs, 80);
 });
 
-t.test("bytes from outside: any deal and disclosure, judged without a throw", async (t) => {
+t.test("bytes from outside: any deal and disclosure, validated without a throw", async (t) => {
   const { suite } = fast;
   const bytes = fc.oneof(
     bytesOf(32),

@@ -209,7 +209,7 @@ t.test("consider: plain bids again with a tenth more, aggressive with every tran
   }
 });
 
-t.test("onFinal: our bundle ran: its group's place is told, rivals for its nonces are over, and the payment is counted", async (t) => {
+t.test("onFinal: our bundle ran: its group index is reported, conflicting bundles for its nonces are over, and the payment is counted", async (t) => {
   const world = createWorld();
   const [a, b] = [world.tx({ sender: "a" }, { pays: 90n }), world.tx({ sender: "b" }, { pays: 30n })];
   const ids = [world.submit([a]), world.submit([b])];
@@ -233,7 +233,7 @@ t.test("onFinal: our bundle ran: its group's place is told, rivals for its nonce
   t.same(reasonOf(world.builder, conflicting), { type: "conflict", with: { type: "bundle", id: ids[1] } });
 });
 
-t.test("onFinal: somebody else built: bundles wait on, or end with the lost auction; losses are told to the strategy", async (t) => {
+t.test("onFinal: somebody else built: bundles wait on, or end with the lost auction; losses are reported to the strategy", async (t) => {
   const reported: number[] = [];
   const world = createWorld({
     strategy: {

@@ -186,7 +186,7 @@ t.test("K5: groups best paid first, but a sender's nonces ascend; circles are br
   t.same(groupNames(world.pack([], ring)), ["r1+s0", "s1+u0"], "the third would have to stand before the first and after the second");
 });
 
-t.test("K6: a group that fails or pays too little is out with the reason, and its rival gets its place", async (t) => {
+t.test("K6: a group that fails or pays too little is out with the reason, and a conflicting one replaces it", async (t) => {
   const world = createWorld();
   const failing = world.bundle([world.tx({ sender: "a", nonce: 0 }), world.tx({ sender: "a", nonce: 1 }, { fails: true })], 100);
   const stingy = world.bundle([world.tx({ sender: "b" }, { pays: 30n })], 40);

@@ -52,7 +52,7 @@ t.test("M1: add: transactions without a sender share no sender bound and no nonc
   t.equal(codeOf(pool, { sender: "", variant: 4 }), "poolFull");
 });
 
-t.test("M2: rivals: what waits with the sender and nonce of what was ordered, and only that", async (t) => {
+t.test("M2: conflicts: what waits with the sender and nonce of what was ordered, and only that", async (t) => {
   const pool = createOpenPool(LIMITS);
   for (const shape of [{ nonce: 1 }, { nonce: 2 }, { sender: "bob", nonce: 1 }, { sender: "", variant: 1 }]) codeOf(pool, shape);
   const rivalsOf = (shape: Shape) => names(pool.conflicts([transaction(shape)]));

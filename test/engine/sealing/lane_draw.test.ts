@@ -64,7 +64,7 @@ t.test("LN8: one seed that a sender does not know, and its own choice of id does
   t.ok(first < 160, `first in ${first} of 1000 lanes of ten`);
 });
 
-t.test("LN8: what f + 1 lists describe truly runs first, then dearer ones; nothing runs twice or not at all", async (t) => {
+t.test("LN8: what f + 1 lists describe truly runs first, then higher fees; nothing runs twice or not at all", async (t) => {
   const [few, lied, cheap, highFee] = [entry(1, { feeClass: 9 }), entry(2, { feeClass: 9 }), entry(3, { feeClass: 1 }), entry(4)];
   const lane = [few, lied, cheap, highFee];
   const lists = [{ entries: lane }, { entries: [cheap, highFee, { ...lied, sizeClass: 3 }] }, { entries: [] }];

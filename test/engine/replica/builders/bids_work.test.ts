@@ -149,7 +149,7 @@ t.test("driving on: a lost view with nothing in it, and a bid that brings nothin
   t.ok(proposals - before <= 1);
 });
 
-t.test("notifyBuildable: a lost view is told with its successor's leader, on the same parent", async (t) => {
+t.test("notifyBuildable: a lost view is reported with its successor's leader, on the same parent", async (t) => {
   const cluster = idleCluster(112, 1);
   const observer = nodeAt(cluster, 4);
   const { opportunity } = cluster.opportunityAt(observer);

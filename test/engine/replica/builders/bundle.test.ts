@@ -115,7 +115,7 @@ function createRecorder(): { readonly application: Application; readonly ran: Pa
   return { application: { execute, query: createQuery(() => ({})) } as unknown as Application, ran };
 }
 
-t.test("applyBlock: only fit groups run, and each is told its own result, unfit ones among them", async (t) => {
+t.test("applyBlock: only fit groups run, and each gets its own result, unfit ones among them", async (t) => {
   const { application, ran } = createRecorder();
   const [first, second] = [[signed({ nonce: 5 })], [signed({ user: 2, nonce: 5 }), signed({ user: 3, nonce: 5 })]];
   const unfit = [signed({ signer: 2 })];

@@ -97,7 +97,7 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E15: newcomers are counted by weight", choose(7, [memberOf(8, { weight: 3 }), memberOf(9, { weight: 3 })], byBonds), all(8)],
 ];
 
-t.test("E15, E16: chooseValidators: who has a seat next", async (t) => {
+t.test("E15, E16: chooseValidators: who is active next", async (t) => {
   for (const [title, chosen, expected] of CASES) t.same(chosen, expected, title);
 });
 
@@ -123,7 +123,7 @@ t.test("E14: chooseValidators: weights follow the bonds, and nobody gets a third
   t.same(weightsOf([5, 5, 5]), undefined);
 });
 
-t.test("E1, E22: chooseValidatorsEarly: only for a seat of a convicted member that can go", async (t) => {
+t.test("E1, E22: chooseValidatorsEarly: only for a slashed member that can go", async (t) => {
   const early = (count: number, members: readonly Member[]) =>
     chooseValidatorsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
   const convict = memberOf(2, { ...convicted, isSeated: true });

@@ -117,7 +117,7 @@ t.test("E2: who does not answer in time is passed over, and the set comes to not
   t.same([late, answerTo(machine)].map(machine.isAwaited), [false, true], "with an answer to this cut");
 });
 
-t.test("L19, applyBlock: a built block pays the owner of the proposer's seat in the epoch of the block", async (t) => {
+t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of the block", async (t) => {
   const machine = createMachine();
   const going: Member = {
     ...ADMITTED,

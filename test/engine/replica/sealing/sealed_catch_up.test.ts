@@ -9,7 +9,7 @@ const OPENING = new Set(["shares", "seeds", "openingRequest", "proofRequest", "p
 const PROPOSED = new Set(["proposal", "response"]);
 
 for (const seed of [1, 2, 3]) {
-  t.test(`SL2: final blocks are still on their way, lanes above them are judged once they have come (seed ${seed})`, async (t) => {
+  t.test(`SL2: final blocks are still on their way, lanes above them are validated once they have come (seed ${seed})`, async (t) => {
     const cluster = createSealedCluster({ count: 4, observers: 1, seed, config: { syncDelayMs: 20, requestDeadlineMs: 2_000 } });
     const [server, , , , behind] = cluster.nodes;
     cluster.generateKey();

@@ -145,7 +145,7 @@ t.test("KG4: complaints that prove nothing, groundless, nobody is barred, the co
   }
 });
 
-t.test("KG4: an honest disclosure of another deal of the same dealer, judged by the deal that counts", async (t) => {
+t.test("KG4: an honest disclosure of another deal of the same dealer, validated by the deal that counts", async (t) => {
   const { network } = answeringNetwork([]);
   const other = network.cheatingDeal(0, [3]);
   t.same(network.block([network.messageOf(3, { kind: "complaint", complaints: [network.complaintAbout(3, 0, other)] })]), ["groundless"]);
@@ -186,7 +186,7 @@ t.test("KG1: a deal of a lost round, signed again for the new one, badDeal: its 
   t.same(network.block([network.messageOf(0, deal)]), ["badDeal"]);
 });
 
-t.test("KG4: complaints of two about the same dealer, both count, the second is not judged again", async (t) => {
+t.test("KG4: complaints of two about the same dealer, both count, the second is not validated again", async (t) => {
   const { network } = answeringNetwork([2, 3]);
   t.same(network.block(dueOf(network.keygens.slice(2))), ["counted", "counted"]);
   t.same(network.observer.status.barred, [0]);

@@ -68,7 +68,7 @@ t.test("restart: stored shares go out again and are not computed again; restored
   t.same(brief(of.receive(2, { type: "openingRequest", blockHash: blockHashOf(8), positions: [1] })), ["2<seeds 1"]);
 });
 
-t.test("adopt, validateOpenings: openings from sync are judged whole; what is open already is not checked again", async (t) => {
+t.test("adopt, validateOpenings: openings from sync are validated whole; what is open already is not checked again", async (t) => {
   const of = heldOfFour(lane(3));
   const { blockHash, items, key } = of.block;
   const right: Opening[] = [0, 1, 2].map((position) => ({ type: "seed", seed: of.seedOf(position) }));
