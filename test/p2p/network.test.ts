@@ -218,7 +218,7 @@ async function shakeHands(host: Host, connection: Connection, overrides: Partial
     session: new Uint8Array(16).fill(1),
     ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
     remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-    judge: () => undefined,
+    check: () => undefined,
     ...overrides,
   };
   return await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000));
