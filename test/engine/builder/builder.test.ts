@@ -209,29 +209,32 @@ t.test("consider: plain bids again with a tenth more, aggressive with every tran
   }
 });
 
-t.test("onFinal: our bundle ran: its group index is reported, conflicting bundles for its nonces are over, and the payment is counted", async (t) => {
-  const world = createWorld();
-  const [a, b] = [world.tx({ sender: "a" }, { pays: 90n }), world.tx({ sender: "b" }, { pays: 30n })];
-  const ids = [world.submit([a]), world.submit([b])];
-  const conflicting = world.submit([world.tx({ sender: "b", variant: 1 }), world.tx({ sender: "c" })], { tip: 1 });
-  const { bid } = must(world.consider());
-  const failed: BundleGroup = { hashes: [b.hash], result: { isIncluded: false, failed: receipt(b, TOY_CODES.failed), position: 0 } };
-  world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid), bundle: [ran([a]), failed] }));
-  t.same(world.builder.statusOf(ids[0] as BundleId), { type: "included", height: 1, blockHash: named("block 1"), group: 0 });
-  t.same(world.builder.statusOf(ids[1] as BundleId), {
-    type: "pending",
-    last: { type: "executionFailed", height: 1, position: 0, code: TOY_CODES.failed, operations: [{ index: 0, code: TOY_CODES.failed }] },
-  });
-  t.equal(typeOf(world.builder, conflicting), "pending");
-  const { won, lost, paid, open, failed: failures } = world.builder.status;
-  t.same({ won, lost, paid, open, failures }, { won: 1, lost: 0, paid: 1n, open: 0, failures: 0 });
-  world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid) }));
-  t.equal(world.builder.status.won, 1, "each height once");
-  const again = must(world.consider({ height: 2 }));
-  t.equal(openedOf(again)?.length, 1, "what failed is tried again while it can stand");
-  world.builder.onFinal(finalOf({ height: 2, bidHash: bidHashOf(again.bid), bundle: [ran([b])] }));
-  t.same(reasonOf(world.builder, conflicting), { type: "conflict", with: { type: "bundle", id: ids[1] } });
-});
+t.test(
+  "onFinal: our bundle ran: its group index is reported, conflicting bundles for its nonces are over, and the payment is counted",
+  async (t) => {
+    const world = createWorld();
+    const [a, b] = [world.tx({ sender: "a" }, { pays: 90n }), world.tx({ sender: "b" }, { pays: 30n })];
+    const ids = [world.submit([a]), world.submit([b])];
+    const conflicting = world.submit([world.tx({ sender: "b", variant: 1 }), world.tx({ sender: "c" })], { tip: 1 });
+    const { bid } = must(world.consider());
+    const failed: BundleGroup = { hashes: [b.hash], result: { isIncluded: false, failed: receipt(b, TOY_CODES.failed), position: 0 } };
+    world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid), bundle: [ran([a]), failed] }));
+    t.same(world.builder.statusOf(ids[0] as BundleId), { type: "included", height: 1, blockHash: named("block 1"), group: 0 });
+    t.same(world.builder.statusOf(ids[1] as BundleId), {
+      type: "pending",
+      last: { type: "executionFailed", height: 1, position: 0, code: TOY_CODES.failed, operations: [{ index: 0, code: TOY_CODES.failed }] },
+    });
+    t.equal(typeOf(world.builder, conflicting), "pending");
+    const { won, lost, paid, open, failed: failures } = world.builder.status;
+    t.same({ won, lost, paid, open, failures }, { won: 1, lost: 0, paid: 1n, open: 0, failures: 0 });
+    world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid) }));
+    t.equal(world.builder.status.won, 1, "each height once");
+    const again = must(world.consider({ height: 2 }));
+    t.equal(openedOf(again)?.length, 1, "what failed is tried again while it can stand");
+    world.builder.onFinal(finalOf({ height: 2, bidHash: bidHashOf(again.bid), bundle: [ran([b])] }));
+    t.same(reasonOf(world.builder, conflicting), { type: "conflict", with: { type: "bundle", id: ids[1] } });
+  },
+);
 
 t.test("onFinal: somebody else built: bundles wait on, or end with the lost auction; losses are reported to the strategy", async (t) => {
   const reported: number[] = [];

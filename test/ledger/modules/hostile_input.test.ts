@@ -1,7 +1,7 @@
 /** MK8, MK12: input that a sender chooses in order to halt the validators, or to get block space without paying. */
 
 import t from "tap";
-import { createPurses } from "../../../engine/replica/builders/promises.ts";
+import { createSolvency } from "../../../engine/replica/builders/promises.ts";
 import { applicationState, defineApplication } from "../../../ledger/modules/application.ts";
 import { EntryStore } from "../../../ledger/modules/entry_store.ts";
 import { AssertionError, assert } from "../../../types/assert.ts";
@@ -69,10 +69,10 @@ t.test("MK12: a block takes nothing more from a sender whose operation may hand 
   );
   function verdictsBehind(slots) {
     const context = { application: world.ledger, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
-    const purses = createPurses(context, { parentHash: ZERO_HASH, lane: [] });
+    const solvency = createSolvency(context, { parentHash: ZERO_HASH, lane: [] });
     const paying = [transfer(BOB, 1n)];
     const transactions = [world.transaction(slots), world.transaction(paying), world.transaction([transfer(ALICE, 1n)], BOB)];
-    return transactions.map((transaction) => purses.judge(transaction));
+    return transactions.map((transaction) => solvency.check(transaction));
   }
   t.equal(world.resultOf(slotsOf("1")), "ok");
   t.same(verdictsBehind(slotsOf("1000")), ["pays", "pays", "pays"], "a module that has never paid out");

@@ -280,7 +280,7 @@ function leaderAtFive() {
   const builder = { bond: 1_000n, feeRecipient: userOf(0), endpoint: undefined, isActiveAt: () => true };
   const context = {
     builders: { auction, domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
-    place: { self: 0 },
+    epochContext: { self: 0 },
     config: { takesBids: true },
     application: { query: createQuery(() => ({ builder: () => builder })) },
     consensus: { view: View.of(7), leaderOf: () => 0 },
