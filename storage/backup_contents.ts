@@ -1,5 +1,5 @@
-/** E32: the files of a backup and how each ends. A live store takes a short journal for a crash, so only this list tells a whole backup from one
- *  whose transfer broke off. Damage before the end of a file is left to the checksums of its records. */
+/** E32: lists the files of a backup, each with its size and a checksum of its end. A live store treats a short journal as a crash, so
+ *  only this list distinguishes a complete backup from a truncated transfer. Record checksums detect damage before the end of a file. */
 
 import { crc32 } from "node:zlib";
 import { StoreError } from "./errors.ts";
@@ -16,9 +16,10 @@ export function describeFile(files: Files, { directory, name }: { readonly direc
   }
 }
 
-/** Throws StoreError "corrupt" for the first listed file that is missing or ends otherwise. Backups of earlier releases list nothing. */
+/** Throws StoreError "corrupt" for the first listed file that is missing or has a different end. Backups of earlier releases have no
+ *  list. */
 export function checkContents(files: Files, directory: string, { contents = [] }: StoredIdentity): void {
-  // An earlier release that opens a backup in place leaves the list as it is, and makes a counter.
+  // An earlier release that opens a backup in place creates a counter, and leaves the now outdated list unchanged.
   if (files.exists(`${directory}/counter`)) return;
   for (const { name, size, endCrc } of contents) {
     if (!files.exists(`${directory}/${name}`)) throw incompleteError(`${name} is missing`);
@@ -28,7 +29,7 @@ export function checkContents(files: Files, directory: string, { contents = [] }
   }
 }
 
-/** A transfer may give a file its full size first, and then leaves zeros where it broke off. */
+/** A transfer may preallocate a file, and so leave zeros after the point where it broke off. */
 const END_BYTES = 64 * 1024;
 
 const endCrcOf = (file: OpenFile): number => crc32(file.read(Math.max(0, file.size - END_BYTES), END_BYTES));

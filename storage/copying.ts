@@ -1,7 +1,7 @@
-/** A store's files in another place, taken while its node may run. The journal comes first: what it names is in the other logs already and never changes,
- *  and what they gain meanwhile is cut off when the copy is opened. Logs are copied twice, the second time only what is new, and snapshots in between.
- *  Counter and indexes stay behind. Without its counter, a copy opens only where somebody accepts that it may be old, and then with signing stopped (R17),
- *  so no copy makes a validator contradict itself. */
+/** Copies a store while its node may be running. The journal is copied first: everything it references is already in the other logs and
+ *  never changes, and whatever they gain meanwhile is truncated when the copy is opened. Logs are copied twice, the second time only
+ *  their new data, with the snapshots in between. The counter and the indexes are not copied. Without a counter, a copy opens only if the
+ *  operator accepts that it may be old, and then with signing stopped (R17), so no copy can make a validator double-sign. */
 
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
@@ -25,7 +25,7 @@ export const LOST_AND_FOUND = "lost+found";
 
 export interface CopyOptions {
   readonly acceptsDamage?: boolean;
-  /** NM4: SQLite files beside the store that its blocks do not give back. Those that exist are copied too. */
+  /** NM4: SQLite files next to the store that cannot be rebuilt from its blocks. Those that exist are copied too. */
   readonly databases?: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
   const files = createRealFiles({ isReadOnly: true });
   const identity = readIdentity(files, from);
   if (identity === undefined) throw noStoreError(from);
-  // The copy gets a list of its own, which would vouch for what an incomplete backup has lost.
+  // The copy gets a new file list, which would hide what an incomplete backup has lost.
   if (!acceptsDamage) checkContents(files, from, identity);
   const existing = await stat(to).catch(unlessMissing);
   if (existing?.isDirectory() === false) throw wrongPosition(`${to} is no directory`, "name a new directory");
@@ -55,13 +55,13 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
   }
 }
 
-/** Makes a store of a copy: it opens like any other, and its validator follows the chain and does not sign until an operator lets it. */
+/** Restores a store from a backup. It opens normally, and its validator follows the chain but does not sign until an operator allows it. */
 export async function restoreStore(
   copy: string,
   directory: string,
   { acceptsDamage = false, databases = [] }: CopyOptions = {},
 ): Promise<void> {
-  // A start reads only the ends of the logs: damage elsewhere would show much later, when other backups are gone.
+  // A start reads only the ends of the logs, so damage elsewhere would show much later, when other backups may be gone.
   inspectStore(copy, { checksAll: !acceptsDamage });
   await copyStore(copy, directory, { acceptsDamage, databases });
   const identity = readIdentity(createRealFiles(), directory);
@@ -74,23 +74,24 @@ const wrongPosition = (what: string, advice: string): StoreError =>
   new StoreError({ code: "invalidCall", message: `${what}. It is the operator's move: ${advice}.` });
 
 async function copyAll(from: string, to: string, databases: readonly string[]): Promise<void> {
-  // The bulk, which may take longer than the node keeps any snapshot.
+  // This copies the bulk of the data, which may take longer than the node keeps any snapshot.
   await copyLogs(from, to);
   for (let attempt = 1; !(await copyRest(from, to)); attempt++) {
     if (attempt < ATTEMPTS_MAX) continue;
     const message = `The node in ${from} prunes its history faster than it can be copied. It is the operator's move: copy to a faster disk, or stop the node meanwhile.`;
     throw new StoreError({ code: "writeFailed", message });
   }
-  // E7: after the journal, since a proof is written before the finality that it belongs to.
+  // E7: boundary proofs are copied after the journal, since a proof is written before the finality that it belongs to.
   await copyOne(from, to, BOUNDARY_FILE).catch(unlessMissing);
-  // After the snapshots: a start executes only what follows them, and events with a gap would begin anew.
+  // Databases are copied after the snapshots: a start replays only the blocks after a snapshot, and a gap would reset the history of
+  // events.
   for (const name of databases) await copyDatabase(from, to, name);
   await syncNow(to);
-  // Last, as at creation: it proves that the copy is whole.
+  // The identity file is written last, as at creation, so its presence proves that the copy is complete.
   await writeListedIdentity(from, to);
 }
 
-/** E32: the store's identity, with every file that was copied and how it ends. */
+/** E32: writes the store's identity with the list of copied files. */
 async function writeListedIdentity(from: string, to: string): Promise<void> {
   const files = createRealFiles({ isReadOnly: true });
   const identity = readIdentity(files, from);
@@ -107,7 +108,8 @@ async function namesIn(directory: string): Promise<readonly string[]> {
   return (await readdir(directory)).filter((name) => name !== LOST_AND_FOUND);
 }
 
-/** Snapshots, then what the logs have gained. A snapshot that the node still has after that lies within the copied history (E33). False: none does. */
+/** Copies the snapshots, then the logs' new data. A snapshot that the node still has after that lies within the copied history (E33).
+ *  Returns false if there is no such snapshot. */
 async function copyRest(from: string, to: string): Promise<boolean> {
   await copySnapshots(join(from, "snapshots"), join(to, "snapshots"));
   if (!(await copyLogs(from, to))) return false;
@@ -115,7 +117,8 @@ async function copyRest(from: string, to: string): Promise<boolean> {
   return kept.length === 0 || kept.some((name) => copied.includes(name));
 }
 
-/** False: a segment was pruned before its turn came. The journal that is copied next says so; what was copied already stays. */
+/** Returns false if a segment was pruned before it could be copied. The next copy of the journal records that pruning; files already
+ *  copied stay. */
 async function copyLogs(from: string, to: string): Promise<boolean> {
   const before = await readdir(from);
   await copyJournal(from, to);
@@ -138,7 +141,7 @@ async function isSameSize(left: string, right: string): Promise<boolean> {
   return sizes[0] !== undefined && sizes[0] === sizes[1];
 }
 
-/** A running node may write its journal anew, under the next name, and remove the old one. */
+/** A running node may rotate its journal to the next name and remove the old file. */
 async function copyJournal(from: string, to: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const newest = segmentsAmong(await readdir(from), "journal").at(-1);
@@ -153,7 +156,7 @@ async function copyJournal(from: string, to: string): Promise<void> {
   }
 }
 
-/** Parts before the manifests that name them. One that a newer snapshot has replaced meanwhile is left out. */
+/** Copies parts before the manifests that name them. A snapshot that a newer one has replaced meanwhile is left out. */
 async function copySnapshots(from: string, to: string): Promise<void> {
   await mkdir(join(to, "chunks"), { recursive: true, mode: 0o700 });
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -166,9 +169,10 @@ async function copySnapshots(from: string, to: string): Promise<void> {
   await syncNow(to);
 }
 
-/** Files that are not copied yet; none ever changes. False: one went before its turn, and what was needed of it may be in a newer pack now. */
+/** Copies the part files that are not copied yet; they never change. Returns false if one was deleted first, since its needed parts may
+ *  now be in a newer pack. */
 async function copyParts(from: string, to: string): Promise<boolean> {
-  // Twice: a listing that takes its time may miss both the pack that goes and the one that comes in its place.
+  // The directory is listed twice, because a slow listing may miss both a deleted pack and its replacement.
   const listed = new Set([...(await readdir(from)), ...(await readdir(from))].filter(isPartFile));
   for (const copied of await readdir(to)) listed.delete(copied);
   let isWhole = true;
@@ -191,7 +195,7 @@ async function copyDatabase(from: string, to: string, name: string): Promise<voi
     database.prepare("VACUUM INTO ?").run(copy);
   } catch (cause) {
     const message =
-      `${file} could not be copied (${cause instanceof Error ? cause.message : String(cause)}). It is the operator's move: see that ${to} has room. ` +
+      `${file} could not be copied (${cause instanceof Error ? cause.message : String(cause)}). It is the operator's move: make sure that ${to} has enough free space. ` +
       "If the file is damaged, stop the node and remove it: the history in it then begins anew.";
     throw new StoreError({ code: "writeFailed", message, cause });
   } finally {
@@ -200,7 +204,7 @@ async function copyDatabase(from: string, to: string, name: string): Promise<voi
   await syncNow(copy);
 }
 
-/** Shares the blocks of the disk where the file system can. */
+/** Uses a copy-on-write clone where the file system supports it. */
 async function copyOne(from: string, to: string, name: string): Promise<void> {
   await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE);
   await syncNow(join(to, name));

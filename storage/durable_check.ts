@@ -1,6 +1,5 @@
-/** The contract of `Store.save`, checked before anything is written: final heights follow each other and their blocks are
- *  stored; operations follow each other and belong to final blocks; a safety record never loses a field (R9); shares of a
- *  block never change. */
+/** Checks the contract of `Store.save` before anything is written: final heights are consecutive and their blocks are stored; operations
+ *  are consecutive and belong to final blocks; a safety record never loses a field (R9); the shares of a block never change. */
 
 import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
 import type { Block } from "../types/blocks/block.ts";
@@ -20,14 +19,14 @@ export interface DurableContext {
   /** 0 while nothing is executed. */
   readonly operationHeight: Height;
   isPending(blockHash: BlockHash): boolean;
-  /** Only asked for heights in [oldest, finalHeight]. */
+  /** Called only for heights in [oldest, finalHeight]. */
   finalHashAt(height: Height): BlockHash | undefined;
   record(key: Pick<SafetyRecord, "epoch" | "view">): SafetyRecord | undefined;
   /** Live shares of a block. */
   shares(blockHash: BlockHash): StoredShares | undefined;
 }
 
-/** Of a store on disk, as it stands whenever something is asked. */
+/** The context of a file store. Every read reflects the store's current state. */
 export function contextOf(
   { journal: { live }, operations }: Pick<StoreParts, "journal" | "operations">,
   finalHashAt: DurableContext["finalHashAt"],
@@ -52,7 +51,7 @@ export interface CheckedDurable {
   readonly blocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[];
   readonly finality: readonly FinalityEntry[];
   readonly operations: readonly OperationEntry[];
-  /** Operations at heights that were logged before; they must be the same. */
+  /** Operations at heights that are already logged. They must equal the logged ones. */
   readonly repeatedOperations: readonly OperationEntry[];
   readonly shares: readonly StoredShares[];
   readonly stop: StopChange | undefined;
@@ -80,7 +79,7 @@ export function checkDurable(durable: Durable, context: DurableContext): Checked
   };
 }
 
-/** Throws StoreError "invalidCall" unless these are the last operations that were logged, executed otherwise. */
+/** Throws StoreError "invalidCall" unless these are new results for the last logged operations. */
 export function checkReplaced(operations: readonly OperationEntry[], context: DurableContext): void {
   for (const [index, { height, blockHash }] of operations.entries()) {
     const expected = context.operationHeight - operations.length + 1 + index;
@@ -89,7 +88,7 @@ export function checkReplaced(operations: readonly OperationEntry[], context: Du
   }
 }
 
-/** Throws StoreError "invalidCall" for a snapshot of a state that was not logged, or with too long a state of key generation. */
+/** Throws StoreError "invalidCall" if the snapshot's state was never logged, or its DKG state is too large. */
 export function checkSnapshot(snapshot: ReplicaSnapshot, rootAt: (height: Height) => StateRoot | undefined): void {
   const { height, root, keygen } = snapshot;
   if (height !== Height.ZERO && rootAt(height) !== root)
@@ -148,7 +147,7 @@ function checkRecords(records: readonly SafetyRecord[], context: DurableContext)
   }
 }
 
-/** Shares that are neither stored nor of heights that are final with this save. */
+/** The shares that are not stored yet, and whose heights this save does not make final. */
 function freshShares(durable: Durable, context: DurableContext): readonly StoredShares[] {
   const finalHeight = durable.finality.at(-1)?.height ?? context.finalHeight;
   const fresh = new Map<BlockHash, StoredShares>();

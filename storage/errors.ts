@@ -1,5 +1,5 @@
-/** The one error that storage throws. `code` is for programs; the message is for the operator and says what happened,
- *  whose move it is, and what to do next. */
+/** The only error that storage throws. `code` is for programs. The message tells the operator what happened, who has to act, and what to
+ *  do next. */
 
 import type { OperationEntry } from "../engine/replica/interface.ts";
 import { describeDisk, fullDiskOf } from "./files/full_disk.ts";
@@ -33,7 +33,7 @@ export class StoreError extends Error {
   }
 }
 
-/** A whole store of another format. The formats and the releases that write them are listed in docs/upgrading.md. */
+/** The error for an intact store of another format. docs/upgrading.md lists the formats and the releases that write them. */
 export function storeFormatError(format: { readonly found: number; readonly read: readonly number[] }): StoreError {
   const { found } = format;
   const isLater = found > Math.max(...format.read);
@@ -43,7 +43,7 @@ export function storeFormatError(format: { readonly found: number; readonly read
   return new StoreError({ code: "unknownVersion", message });
 }
 
-/** `what` the disk has refused, in a sentence. */
+/** The error for a failed write. `what` is a sentence that describes the write. */
 export function writeError(what: string, cause: unknown): StoreError {
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
   const full = fullDiskOf(cause);
@@ -59,7 +59,7 @@ export function writeError(what: string, cause: unknown): StoreError {
   });
 }
 
-/** What is left to do with a store that cannot be used. It needs neither a backup nor other keys. */
+/** The advice for an unusable store. Following it needs neither a backup nor new keys. */
 export const BEGIN_AGAIN =
   "move the data directory away, and restore a backup in its place (`sealstone store restore`) or leave it empty: the node loads the rest from its peers. " +
   "A validator then starts once with --resume-signing, when no other process has its key; on a chain with members it also needs `sealstone validator rotate`. " +
@@ -71,8 +71,8 @@ export function corruptError(what: string, cause?: unknown): StoreError {
   return new StoreError({ code: "corrupt", message, cause });
 }
 
-/** Damage to the history, found when something old was read. Nothing new depends on it, so the store goes on. `next`: the name of the segment after it, if
- *  there is one: whichever copy has that has the whole of this one. */
+/** The error for damage found while reading old history. Nothing new depends on that data, so the store keeps running. `next` names the
+ *  following segment, if any: a backup that has it also has this segment complete. */
 export function unreadableError({ name, next }: { readonly name: string; readonly next: string | undefined }, fault: string): StoreError {
   const putBack =
     next === undefined
@@ -84,7 +84,7 @@ export function unreadableError({ name, next }: { readonly name: string; readonl
   return new StoreError({ code: "corrupt", message });
 }
 
-/** The device fails to read the only snapshot from which the state could be made. */
+/** The error when the device cannot read the only snapshot from which the state could be rebuilt. */
 export function unreadableSnapshotError(snapshot: {
   readonly directory: string;
   readonly height: number;
@@ -111,14 +111,14 @@ export function invalidCall(what: string): StoreError {
   });
 }
 
-/** After a failed write. */
+/** The error for calls after a failed write. */
 export function stoppedError(cause: unknown): StoreError {
   const reason = cause instanceof Error ? cause.message : String(cause);
   const message = `The store has stopped after an earlier failure and takes nothing more (${reason}). Restart the node once the cause is removed.`;
   return new StoreError({ code: "stopped", message, cause });
 }
 
-/** Executing a final block a second time gave something else than the first time. */
+/** The error when executing a final block again gives a different result. */
 export function divergedError(again: OperationEntry, logged: OperationEntry): StoreError {
   const message =
     `Executing block ${again.height} again gave state root ${again.stateRoot}, and ${logged.stateRoot} was logged before (or the receipts or openings differ). ` +

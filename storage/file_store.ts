@@ -1,8 +1,9 @@
-/** The durable store of a node: one directory of logs under one journal. R9: `save` resolves when a kill or a power cut
- *  can no longer undo it. R12: evidence survives restart. FILES.md has the table of files and what is synced when.
+/** A node's durable store: one directory of logs under one journal. R9: `save` resolves when a kill or a power cut can no longer undo
+ *  it. R12: evidence survives a restart. FILES.md lists the files and when each is synced.
  *
- *  Order of a save: blocks (synced when they are large) and evidence (synced), operations with openings (synced), journal frame (synced, unless it
- *  holds finality alone: V4), finality and other operations (derivable, synced lazily), counter. Fail-stop: after one failed write nothing is written until a restart has judged what is on disk. */
+ *  A save writes in this order: blocks (synced if large) and evidence (synced), operations with openings (synced), the journal frame
+ *  (synced, unless it holds only finality: V4), finality and other operations (derivable, synced lazily), the counter. The store is
+ *  fail-stop: after one failed write, nothing is written until a restart has validated what is on disk. */
 
 import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { Block } from "../types/blocks/block.ts";
@@ -127,7 +128,7 @@ class FileStore implements Store {
     checkReplaced(operations, this.#context);
     try {
       const stored = this.#appendSynced(operations);
-      // Until the journal names them, an opening cuts them off again.
+      // Until the journal references the new entries, a restart would truncate them.
       this.#saveInJournal(NO_CHANGE, { isLazy: false, blockPayloads: [] });
       this.#count();
       for (const operation of stored) this.#index.addOperations([operation]);
@@ -141,7 +142,7 @@ class FileStore implements Store {
     if (this.#snapshotInProgress !== undefined) throw invalidCall("A snapshot is being written already.");
     checkSnapshot(snapshot, (height) => this.#rootAt(height));
     try {
-      // A snapshot must not outlive the operations that it stands on.
+      // A snapshot must not become durable before the operations that led to it.
       this.#syncLazy();
     } catch (error) {
       throw this.#stop(error);
@@ -286,7 +287,8 @@ class FileStore implements Store {
     const openedFirst = this.#saveOpened(checked.operations);
     if (isJournaled) {
       const change = { records, finality: storedFinality, blocks: storedBlocks, shares, stop };
-      // V4: finality rests on commit votes that a quorum has synced, so a power cut may take it. Whatever else there is may not be forgotten.
+      // V4: finality rests on commit votes that a quorum has synced, so it may be lost in a power cut and recovered. Everything else
+      // must be synced.
       const isLazy = !hasEvidence && openedFirst === undefined && isFinalityAlone(change);
       this.#saveInJournal(change, { isLazy, blockPayloads: saved.payloads });
     }
@@ -298,10 +300,10 @@ class FileStore implements Store {
     this.#index.addOperations(storedOperations);
   }
 
-  /** E35: on the device before a file goes. */
+  /** E35: records a pruning in the journal, durably, before any file is deleted. */
   #notePruned(prepare: () => Pick<JournalChange, "beginning" | "evidenceStart">): void {
     try {
-      // The ends that the journal names must not lie before the beginning.
+      // The log ends that the journal names must not lie before the new beginning.
       this.#syncLazy();
       this.#saveInJournal({ ...NO_CHANGE, ...prepare() }, { isLazy: false, blockPayloads: [] });
       this.#count();
@@ -326,9 +328,9 @@ class FileStore implements Store {
     this.#framesSinceSync += 1;
   }
 
-  /** Openings cannot be derived from the blocks: operations with some are on the device before the journal says that their heights
-   *  are final, and that frame names them, so that damage to them is noticed. A restart without the frame cuts them off again.
-   *  So finality that was journaled earlier must be on the device, too. */
+  /** Openings cannot be derived from the blocks. So operations with openings are synced before the journal frame that makes their heights
+   *  final, and that frame references them, so that damage is detected. Without the frame, a restart truncates them. Finality that was
+   *  journaled earlier must therefore be synced too. */
   #saveOpened(entries: readonly OperationEntry[]): readonly StoredOperation[] | undefined {
     return entries.every(({ openings }) => openings.length === 0) ? undefined : this.#appendSynced(entries);
   }

@@ -1,4 +1,4 @@
-/** How a store on disk is opened. */
+/** The options for opening a file store. */
 
 import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./files/files.ts";
 import { createRealFiles } from "./files/real_files.ts";
@@ -10,14 +10,15 @@ export interface FileStoreOptions {
   /** Created when it does not exist. One node per directory. */
   readonly directory: string;
   readonly identity: StoreIdentity;
-  /** A second copy of the counter, on another disk or at least outside `directory`: with it, a whole directory restored
-   *  from an old backup, or deleted, is noticed. */
+  /** A second copy of the counter, on another disk or at least outside `directory`. It detects that the whole directory was deleted or
+   *  restored from an old backup. */
   readonly counterFile?: string | undefined;
-  /** The operator vouches that the directory was never restored from a copy: writes missing counter files again. */
+  /** The operator confirms that the directory was never restored from a copy, so missing counter files are written again. */
   readonly acceptMissingCounter?: boolean | undefined;
   /** Opens a store that is known to be an old copy, or to have been lost, with signing stopped (R17), instead of refusing it. */
   readonly acceptOldCopy?: boolean | undefined;
-  /** tail: the last segment of each log and the headers of all (default). all: every byte; reads check in both cases. */
+  /** What is verified at opening. tail (default): the last segment of each log and the headers of all. all: every byte. Reads verify
+   *  their data in both cases. */
   readonly verify?: "tail" | "all" | undefined;
   /** Called right before and right after every change on disk; a test may kill the process in it. */
   readonly onDurableWrite?: DurableWriteHook | undefined;
@@ -25,7 +26,7 @@ export interface FileStoreOptions {
   readonly limits?: Partial<StoreLimits> | undefined;
 }
 
-/** With the defaults filled in. `closeAll`: for an opening that fails halfway. */
+/** Fills in the defaults. `closeAll` cleans up if opening fails halfway. */
 export function recoveryOf(options: FileStoreOptions): { readonly recovery: RecoveryOptions; readonly closeAll: () => void } {
   const base = options.files ?? createRealFiles();
   const { files, closeAll } = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));

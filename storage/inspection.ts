@@ -1,4 +1,4 @@
-/** What a store holds, without changing it, and also while its node runs: everything that opening repairs is repaired in memory. */
+/** Inspects a store without changing it, even while its node runs. Any repairs that opening makes happen only in memory. */
 
 import { toHex } from "../types/bytes.ts";
 import type { ChainId, Height, StoreId } from "../types/ids.ts";
@@ -18,19 +18,19 @@ import { Snapshots, snapshotHeightsAmong } from "./snapshots/snapshots.ts";
 export interface StoreSummary {
   readonly chainId: ChainId;
   readonly validatorKey: string;
-  /** E24: by which a seat names it. */
+  /** E24: the id by which the validator set names this store. */
   readonly store: StoreId;
   /** 0 while nothing is final. */
   readonly oldestHeight: Height;
   readonly finalHeight: Height;
   readonly executedHeight: Height;
   readonly snapshotHeights: readonly Height[];
-  /** R17: the validator does not sign with it. */
+  /** R17: set if the validator has stopped signing with this store. */
   readonly stop: SigningStop | undefined;
-  /** A copy that was made by `copyStore` has none, and opens only with signing stopped. */
+  /** A copy made by `copyStore` has no counter, and opens only with signing stopped. */
   readonly hasCounter: boolean;
   readonly bytes: Readonly<Record<LogName, number>>;
-  /** What the next start will mend: one sentence each. */
+  /** A message for each repair that the next start will make. */
   readonly repairs: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export function inspectStore(directory: string, options: { readonly checksAll: b
     try {
       return inspect(files, directory, checksAll);
     } catch (error) {
-      // A running node has pruned, or written its journal anew, meanwhile.
+      // A running node has pruned a file, or rotated its journal, in the meantime.
       const isGone = error instanceof Error && "code" in error && error.code === "ENOENT";
       if (!isGone || attempt === ATTEMPTS_MAX) throw error;
     }
@@ -70,7 +70,7 @@ function inspect(given: Files, directory: string, checksAll: boolean): StoreSumm
         ...{ acceptMissingCounter: true, acceptOldCopy: false, verifiesAll, limits: STORE_LIMITS },
       });
     const parts = open(false);
-    // Before the logs, which take longer than a running node keeps a snapshot.
+    // Snapshots are checked first, because reading the logs takes longer than a running node keeps a snapshot.
     const setAside = checksAll ? checkSnapshots(createMemoryChanges(files), directory, parts) : [];
     if (checksAll) open(true);
     const { live } = parts.journal;
@@ -92,7 +92,7 @@ function inspect(given: Files, directory: string, checksAll: boolean): StoreSumm
   }
 }
 
-/** Returns what a start would say of damaged ones. */
+/** Returns the messages that a start would log for damaged snapshots. */
 function checkSnapshots(files: Files, directory: string, { journal, operations }: StoreParts): readonly string[] {
   const { beginning } = journal.live;
   const executed = Math.max(operations.lastHeight, beginning?.origin?.height ?? 0);

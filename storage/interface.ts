@@ -1,4 +1,4 @@
-/** What a node's durable store does; every store has an in-memory twin behind the same interface. */
+/** The interface of a node's durable store. A file store and an in-memory store implement it. */
 
 import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
@@ -10,14 +10,14 @@ import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 
-/** Who may open the store. A store of another chain or another key is foreign and is refused. */
+/** The chain and key that a store belongs to. Opening it with another identity fails as foreign. */
 export interface StoreIdentity {
   readonly chainId: ChainId;
   /** Ed25519 public key of the validator, hex; for an observer its node key. */
   readonly validatorKey: string;
 }
 
-/** What a restart finds. */
+/** The state that a restart recovers. */
 export interface Recovered {
   /** Newest record of each view not yet pruned (R9), ascending by (epoch, view). */
   readonly records: readonly SafetyRecord[];
@@ -27,9 +27,9 @@ export interface Recovered {
   /** Our shares of blocks above the final head, ascending by (height, block hash); at most SHARE_BLOCKS_MAX (limits.ts). */
   readonly shares: readonly StoredShares[];
   readonly snapshot: ReplicaSnapshot | undefined;
-  /** R17: this validator had stopped signing. */
+  /** R17: set if this validator had stopped signing. */
   readonly stop: SigningStop | undefined;
-  /** Torn tails that were cut off, for the log: one sentence each. */
+  /** A log message for each repair, such as a truncated torn tail. */
   readonly repairs: readonly string[];
 }
 
@@ -39,7 +39,7 @@ export interface StoredSnapshot {
   readonly root: StateRoot;
   readonly manifest: Uint8Array;
   readonly names: readonly ChunkName[];
-  /** Of the part that holds the state of key generation: its SHA-256. */
+  /** The SHA-256 of the part that holds the DKG state. */
   readonly keygenName: ChunkName;
 }
 
@@ -48,42 +48,43 @@ export interface NamedPart {
   readonly bytes: Uint8Array;
 }
 
-/** Snapshots as others load them, and the parts of one that is being loaded here. */
+/** The store's side of state sync: snapshots for peers to load, and the parts of one that this node is loading. */
 export interface StoredSnapshots {
   /** Ascending. */
   readonly heights: readonly Height[];
   at(height: Height): StoredSnapshot | undefined;
-  /** Checked against damage, not against its name. */
+  /** The part is checked for damage, but not verified against its name. */
   part(name: string): Uint8Array | undefined;
-  /** Those up to the first that is missing or damaged, and no more once they make PARTS_READ_BYTES (limits.ts). Read off the main thread; neighbours
-   *  are views of one buffer. */
+  /** Reads parts up to the first missing or damaged one, and stops after PARTS_READ_BYTES (limits.ts). It reads off the main thread;
+   *  adjacent parts are views of one buffer. */
   parts(names: readonly string[]): Promise<readonly Uint8Array[]>;
-  /** Parts of these names, here already or still to come, are not removed although no manifest names them. In place of those that were held before. */
+  /** Protects these parts, present or still to come, from removal even though no manifest names them. Replaces the previous set. */
   hold(names: ReadonlySet<string>): void;
-  /** The caller has checked that it is the part of this name. Durable once a history that it belongs to is adopted. */
+  /** The caller has verified the part against its name. It is durable once a history that includes it is adopted. */
   keepPart(name: string, bytes: Uint8Array): Promise<void>;
-  /** The same for many, which then share files: pages, or encoded blocks under their hashes. */
+  /** Like `keepPart` for many parts, which then share files. They are pages, or encoded blocks named by their hashes. */
   keepParts(blocks: readonly NamedPart[]): Promise<void>;
 }
 
-/** E30: a state that others have executed, and the blocks up to it, ascending. All of it is there as parts; blocks, encoded, under their hashes. */
+/** E30: a state from state sync, and the blocks up to it, ascending. All of it is already stored as parts; the encoded blocks are named
+ *  by their hashes. */
 export interface AdoptedHistory {
   readonly snapshot: StoredSnapshot;
   readonly blocks: readonly BlockHash[];
   /** A CC that proves the last block. */
   readonly certificate: Certificate;
-  /** Of the epochs that ended up to there, and are not known here. */
+  /** The boundary proofs up to that block that this store lacks. */
   readonly boundaries: readonly BoundaryProof[];
 }
 
-/** The first place at which a transaction was executed; a later one of the same bytes was refused. */
+/** The first location at which a transaction was executed. Any later copy of the same bytes was rejected. */
 export interface TransactionLocation {
   readonly height: Height;
-  /** Of the block's transactions, or, from its `transactionCount` on, of what its bundle executed. */
+  /** The index among the block's transactions. From `transactionCount` on, it counts those that its bundle executed. */
   readonly index: number;
 }
 
-/** How much a store holds that finality has to free. */
+/** The amounts of live data that only finality can free. */
 export interface LiveSizes {
   readonly records: number;
   readonly pendingBlocks: number;
@@ -91,38 +92,41 @@ export interface LiveSizes {
   readonly shareBlocks: number;
 }
 
-/** Every call but the reads rejects with StoreError (errors.ts) when the store cannot or must not do it. */
+/** Every call except the reads rejects with StoreError (errors.ts) if the store cannot or must not perform it. */
 export interface Store {
   readonly recovered: Recovered;
   readonly sizes: LiveSizes;
-  /** E24: made with the store; a copied directory has the same, a new or restored store has another one (E32). */
+  /** E24: the id drawn when the store was created. A copied directory has the same id; a new or restored store has a different one (E32). */
   id(): StoreId;
   /** Drops recovered records, blocks, shares and snapshot from memory once the replica was built from them. */
   releaseRecovered(): void;
-  /** Before a recovery: lets it begin with the newest snapshot that is not above `height`, or with genesis where all blocks are there. Where neither is
-   *  possible, `recovered` stays. */
+  /** Call before recovery. Makes it begin at the newest snapshot not above `height`, or at genesis if all blocks are stored. If neither
+   *  is possible, `recovered` is unchanged. */
   recoverBelow(height: Height): void;
-  /** Resolves when the last logged operations, as many as are given, are replaced by these, and that is synced. For results that nobody has certified:
-   *  `save` refuses to change one. */
+  /** Replaces the last logged operations with these, and resolves when that is synced. It is for results that nobody has certified, which
+   *  `save` refuses to change. */
   replaceOperations(operations: readonly OperationEntry[]): Promise<void>;
-  /** Resolves when everything given is synced (finality alone, and operations without openings: written; both come back). Calls are made
-   *  one at a time. Blocks and shares that are stored already, or at or below the final height, are ignored. Operations of heights
-   *  that are logged already, and shares of a block, must be the same as before, which is checked. */
+  /** Resolves when everything given is synced. Finality alone, and operations without openings, are only written, since both can be
+   *  recovered. Calls must not overlap. Blocks and shares that are already stored, or at or below the final height, are ignored.
+   *  Operations that are already logged, and the shares of a block, must be the same as before, which is checked. */
   save(durable: Durable): Promise<void>;
-  /** Writes a snapshot and drops older ones; not in the path of votes. Its height's operation is saved already. E28: the work is spread over `withinMs`
-   *  at most, or done at once from when the store closes. */
+  /** Writes a snapshot and drops older ones, without delaying votes. The operation of its height must already be saved. E28: the work is
+   *  spread over at most `withinMs`, and runs at full speed once the store is closing. */
   saveSnapshot(snapshot: ReplicaSnapshot, withinMs?: number): Promise<void>;
   readonly snapshots: StoredSnapshots;
-  /** E30: begins anew with a history that was loaded from others. What this key has signed stays recorded. Closes the store: the node starts again. */
+  /** E30: replaces the history with one from state sync. The record of what this key has signed is kept. It closes the store, and the
+   *  node then restarts. */
   adopt(history: AdoptedHistory): Promise<void>;
-  /** E34: removes the oldest part of the history if it takes more than `bytesMax` on disk and nobody needs it (E33). Resolves to the height with which
-   *  it begins now, or to undefined when nothing was removed. */
+  /** E34: removes the oldest part of the history if the history exceeds `bytesMax` on disk and that part is not needed (E33). Resolves to
+   *  the new first height, or to undefined if nothing was removed. */
   prune(bytesMax: number): Promise<Height | undefined>;
-  /** E33: removes the evidence of epochs that ended `keptMs` or more before the last final block. Resolves to how many pieces that were. */
+  /** E33: removes the evidence of epochs that ended `keptMs` or more before the last final block. Resolves to the number of pieces
+   *  removed. */
   pruneEvidence(keptMs: number): Promise<number>;
   /** 0 while nothing is final. */
   readonly finalHeight: Height;
-  /** The first final height of which everything is stored; 0 while nothing is final. E36: whoever asks for one below is told this one. */
+  /** The first final height that is stored completely; 0 while nothing is final. E36: a request for a lower height gets this one in its
+   *  error. */
   readonly oldestHeight: Height;
   finality(height: Height): FinalityEntry | undefined;
   /** The final block of a height. */
@@ -132,11 +136,11 @@ export interface Store {
   /** Height of a final block. */
   heightOf(blockHash: BlockHash): Height | undefined;
   operation(height: Height): OperationEntry | undefined;
-  /** Where an executed transaction stands; `receiptAt` (receipt_places.ts) gives its receipt. `isLate`: looked for in the newest part of the history
-   *  alone, an eighth of it at most, which costs the same however long it is. */
+  /** Locates an executed transaction; `receiptAt` (indexes/receipt_positions.ts) gives its receipt. `isLate` searches only the newest
+   *  part of the history, an eighth at most, at a cost that does not grow with its length. */
   locate(hash: TransactionHash, among?: { readonly isLate: boolean }): TransactionLocation | undefined;
   evidence(): readonly Evidence[];
-  /** E7: how this epoch ended; undefined: it has not. */
+  /** E7: the proof of this epoch's end; undefined if it has not ended. */
   boundary(epoch: Epoch): BoundaryProof | undefined;
   close(): Promise<void>;
 }

@@ -4,16 +4,17 @@ import { COMMON_HEIGHTS_APART, STATE_SYNC_BLOCKS } from "../types/limits.ts";
 import { storedSharesCodec } from "../types/sealing/opening_message.ts";
 import type { HistoryRangesOptions } from "./indexes/history_ranges.ts";
 
-/** Blocks whose shares are live. Beyond it those saved first are forgotten: a validator can make its shares again from the block and
- *  its secret, so that a long outage costs it work after a restart, and never the store. */
+/** The maximum number of blocks with live shares. Beyond it the oldest are forgotten. A validator can recompute its shares from the block
+ *  and its secret, so a long outage costs it work after a restart, but never overflows the store. */
 export const SHARE_BLOCKS_MAX = 64;
 /** Our shares of one block, in bytes. All live shares together: SHARE_BLOCKS_MAX times as many, 4 MiB. */
 export const BLOCK_SHARES_BYTES_MAX = storedSharesCodec.bytesMax;
 
-/** After so many frames of a new journal the other logs are synced. Until it names two ends of a log, an opening reads its whole last segment. */
+/** The other logs are synced after this many frames of a new journal. Until the journal names two ends of a log, opening reads that log's
+ *  whole last segment. */
 export const FIRST_LAZY_FRAMES = 8;
 
-/** One call for parts of snapshots reads no further part once it has so many bytes: 64 pages. */
+/** One read of snapshot parts stops after this many bytes, which is 64 pages. */
 export const PARTS_READ_BYTES = 4 * 1024 * 1024;
 
 export interface StoreLimits {
@@ -25,7 +26,7 @@ export interface StoreLimits {
   readonly finalitySegmentEntries: number;
   /** The journal is rewritten to its live records beyond this many bytes. */
   readonly journalBytesMax: number;
-  /** V4: blocks of one save that are no larger together travel in its journal frame and need no sync of their own. */
+  /** V4: if a save's blocks total at most this size, they are included in its journal frame and need no sync of their own. */
   readonly journaledBlockBytesMax: number;
   /** Logs that can be derived again, and the counter, are synced once per this many journal frames. */
   readonly framesPerLazySync: number;
@@ -37,21 +38,21 @@ export interface StoreLimits {
   /** Index rows per transaction, about half a millisecond. */
   readonly indexSliceRows: number;
   readonly indexFlushDelayMs: number;
-  /** I1: a run of the transaction index begins with so many transactions or heights, whichever comes first. Until then they are in memory; after
-   *  a crash they are read from the log again. */
+  /** I1: a run of the transaction index is written at this many transactions or heights, whichever comes first. Until then they are in
+   *  memory, and after a crash they are read from the log again. */
   readonly indexRunTransactions: number;
   readonly indexRunHeights: number;
-  /** A range of the index ends when it has so many bytes, and is a sixteenth of the whole. */
+  /** A range of the index ends once it has this many bytes and is a sixteenth of the whole. */
   readonly indexRangeBytes: number;
   /** Open segment files kept for reads, per log. */
   readonly openSegmentsMax: number;
-  /** E28: a pack takes no further part once it has so many bytes. A sync of the journal may have to wait for that of a pack. */
+  /** E28: a pack is full at this many bytes. A sync of the journal may have to wait for the sync of a pack. */
   readonly packBytes: number;
   readonly snapshotsKept: number;
-  /** E28: of common heights, for others. */
+  /** E28: the number of snapshots at common heights that are kept for peers. */
   readonly commonSnapshotsKept: number;
   readonly commonHeightsApart: number;
-  /** E33: blocks up to the oldest snapshot that are never pruned: whoever begins with it needs them. */
+  /** E33: this many blocks up to the oldest snapshot are never pruned, because a node that state-syncs from it needs them. */
   readonly stateSyncBlocks: number;
   /** Pieces of evidence kept against one validator; more are dropped. */
   readonly evidencePerValidatorMax: number;
@@ -83,4 +84,4 @@ export const STORE_LIMITS: StoreLimits = {
 };
 
 /** I4: until a run is complete it is in memory; after a crash it is read from the blocks again. */
-export const HISTORY_LIMITS: HistoryRangesOptions["limits"] = { runPlaces: 4_096, runHeights: 1_024, rangeBytes: 64 * 1024 * 1024 };
+export const HISTORY_LIMITS: HistoryRangesOptions["limits"] = { runPositions: 4_096, runHeights: 1_024, rangeBytes: 64 * 1024 * 1024 };

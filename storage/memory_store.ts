@@ -30,9 +30,9 @@ export interface MemoryStore extends Store {
   saveSnapshotNow(snapshot: ReplicaSnapshot): void;
   /** `adopt` without a promise. */
   adoptNow(history: AdoptedHistory): void;
-  /** It has no files whose size could ask for it: the history begins with `height` from now on. */
+  /** Prunes the history below `height`. Tests call it directly, since this store has no file sizes to trigger pruning. */
   pruneTo(height: Height): void;
-  /** Simulates a crash and restart. Throws StoreError "foreign" for another identity; the same one when left out. */
+  /** Simulates a crash and restart. Throws StoreError "foreign" for a different identity. The default is the same identity. */
   reopen(identity?: StoreIdentity): MemoryStore;
 }
 
@@ -52,12 +52,12 @@ interface Disk {
   readonly transactions: Map<TransactionHash, TransactionLocation>;
   readonly evidence: EvidenceSet;
   readonly boundaries: Map<Epoch, BoundaryProof>;
-  /** Of blocks above the final head, in the order of saving. */
+  /** Our shares of blocks above the final head, in the order of saving. */
   shares: readonly StoredShares[];
   snapshot: ReplicaSnapshot | undefined;
-  /** The newest ones, by height, for others. */
+  /** The newest snapshots by height, for peers to load. */
   readonly snapshots: Map<Height, ReplicaSnapshot>;
-  /** Loaded from others. */
+  /** Parts loaded from peers. */
   readonly parts: Map<string, Uint8Array>;
   origin: Origin | undefined;
   stop: SigningStop | undefined;
@@ -354,7 +354,7 @@ function finalize(disk: Disk, entry: FinalityEntry): void {
   disk.finalHeight = entry.height;
 }
 
-/** R9: records up to the view of the durable final head may go. Blocks that lost the race for their height go too. */
+/** R9: drops records up to the view of the durable final head, and blocks that another block has beaten to their height. */
 function forgetOld(disk: Disk): void {
   const head = disk.finality.get(disk.finalHeight);
   for (const [key, record] of disk.records) if (head !== undefined && isPrunable(record, head)) disk.records.delete(key);

@@ -1,5 +1,6 @@
-/** The events of declared modules, with an index by key. An SQLite file beside the store, written behind execution. Only executing blocks produces events:
- *  after a crash the replayed blocks bring the last ones again, and a node that started from a snapshot has those after the snapshot. */
+/** The events of declared modules, indexed by key, in an SQLite file next to the store. It is written behind execution. Only executing
+ *  blocks produces events: after a crash the replayed blocks restore the last ones, and a state-synced node has only those after its
+ *  snapshot. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { type ChainId, Height, TimestampMs } from "../types/ids.ts";
@@ -16,7 +17,7 @@ export interface StoredEvent extends EventPosition {
 export interface EventsOfBlock {
   readonly height: Height;
   readonly timeMs: TimestampMs;
-  /** `keys`: under which `find` returns the event. */
+  /** `find` returns the event under each of its `keys`. */
   readonly events: readonly { readonly text: string; readonly keys: readonly Uint8Array[] }[];
 }
 
@@ -47,7 +48,7 @@ export class ModuleEvents extends ChainDatabase {
     return new ModuleEvents(openChainDatabase({ file, chainId, version: VERSION, settings: SETTINGS, schema: SCHEMA }));
   }
 
-  /** Appends blocks in ascending order, all or none. After a gap, `first` moves to the block behind it. */
+  /** Appends blocks in ascending order, atomically. After a gap, `first` moves to the first block after it. */
   write(blocks: readonly EventsOfBlock[]): void {
     const { insertEvent, insertKey } = this.#statements;
     this.append(blocks, ({ height, timeMs, events }) => {

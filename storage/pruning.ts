@@ -1,5 +1,5 @@
-/** Forgetting the oldest part of the history, a segment of blocks at a time (E33, E34). First the journal says where the history begins, then files go:
- *  a crash between the two leaves files that the next opening removes (E35). */
+/** Prunes the oldest history, one segment of blocks at a time (E33, E34). The journal records the new beginning before any file is
+ *  deleted. After a crash between the two, the next opening removes the leftover files (E35). */
 
 import { setImmediate } from "node:timers/promises";
 import { Height } from "../types/ids.ts";
@@ -9,7 +9,7 @@ import type { FinalityLog } from "./logs/finality_log.ts";
 import type { Beginning } from "./logs/live_state.ts";
 import type { StoreParts } from "./recovery.ts";
 
-/** A block is stored when it is voted for, and others below it may come later: as many as may wait to be executed, and some more. */
+/** A block is stored when it is voted for, so lower blocks may be stored after it: as many as may await execution, plus a margin. */
 const LATE_BLOCKS_MAX = 4 * EXECUTION_LAG_MAX;
 
 export type PrunableParts = Pick<StoreParts, "journal" | "blocks" | "finality" | "operations"> & { readonly index: StoreIndex };
@@ -19,7 +19,8 @@ export function historyBytes({ blocks, finality, operations, index }: PrunablePa
   return blocks.bytes + finality.bytes + operations.bytes + index.bytes;
 }
 
-/** Where the history begins without its oldest segment of blocks; `last` at the latest. Undefined: that segment is needed, or still written to. */
+/** The beginning of the history without its oldest segment of blocks, at most `last`. Undefined if that segment is needed or still being
+ *  written. */
 export function nextBeginning({ journal, blocks, finality, operations, index }: PrunableParts, last: Height): Beginning | undefined {
   const { live } = journal;
   const segment = blocks.start.segment;
@@ -38,7 +39,7 @@ export function nextBeginning({ journal, blocks, finality, operations, index }: 
   };
 }
 
-/** From which height on no block stands in `segment` or before it? Blocks stand almost in the order of their heights. */
+/** The height from which on no block is stored in `segment` or earlier. Blocks are stored almost in order of height. */
 function firstHeightAfter(
   segment: number,
   { finality, from, to }: { readonly finality: FinalityLog; readonly from: Height; readonly to: Height },
@@ -54,7 +55,7 @@ function firstHeightAfter(
   return Height.of(low);
 }
 
-/** Removes the files that lie wholly before a beginning that the journal names. The event loop has its turn between two of them. */
+/** Removes the files that lie wholly before a beginning that the journal has recorded. It yields to the event loop between files. */
 export async function removePruned(parts: PrunableParts, { height, blocks, finality, operations }: Beginning): Promise<void> {
   parts.index.removeBelow(height);
   for (const [log, start] of [

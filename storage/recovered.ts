@@ -1,4 +1,4 @@
-/** What a restart is told of an opened store, in the order that the machine asks for. */
+/** Builds the recovered state of an opened store, in the order that the replica needs. */
 
 import type { ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { BlockHash, Height } from "../types/ids.ts";

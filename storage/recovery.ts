@@ -31,7 +31,7 @@ export interface RecoveryOptions {
   readonly identity: StoreIdentity;
   readonly counterFile: string | undefined;
   readonly acceptMissingCounter: boolean;
-  /** What shows that the store is an old copy, or gone, does not keep it closed: it opens with signing stopped (R17). */
+  /** Opens an old copy or a lost store anyway, with signing stopped (R17). */
   readonly acceptOldCopy: boolean;
   readonly verifiesAll: boolean;
   readonly limits: StoreLimits;
@@ -40,7 +40,7 @@ export interface RecoveryOptions {
 /** The open parts of a store. */
 export interface StoreParts {
   readonly storeId: Uint8Array;
-  /** E32: left out: `storeId`. */
+  /** E32: defaults to `storeId`. */
   readonly signingId?: Uint8Array | undefined;
   readonly journal: Journal;
   readonly blocks: BlockStore;
@@ -52,7 +52,7 @@ export interface StoreParts {
   readonly repairs: readonly string[];
 }
 
-/** Takes the lock of the directory, and of the counter file outside it, which two directories with one key would share. */
+/** Locks the directory, and the external counter file, which two directories with one key would share. */
 export function lockStore(options: RecoveryOptions): readonly FileLock[] {
   const { files, directory, counterFile } = options;
   files.makeDirectory(directory);
@@ -86,7 +86,7 @@ export function openParts(options: RecoveryOptions): StoreParts {
   return createParts(options, isLost);
 }
 
-/** Without an identity file, creation never finished and nothing was signed; anything else means that files were lost. */
+/** Without an identity file, creation never finished and nothing was signed. Any sign of use then means that files were lost. */
 function refuseRemains({ files, directory, counterFile, identity }: RecoveryOptions): void {
   const probe = { ...identity, storeId: new Uint8Array(STORE_ID_BYTES) };
   for (const path of counterFile === undefined ? [] : [counterFile]) {
@@ -128,7 +128,7 @@ function createParts(options: RecoveryOptions, isLost: boolean): StoreParts {
   const evidence = create("evidence");
   const positions = { blocks: blocks.end, finality: finality.end, operations: operations.end, evidence: evidence.end };
   const journal = Journal.create(journalOptions(options, storeId), { ...positions, operationHeight: Height.ZERO });
-  // Before the counters, which are all that knows of it.
+  // The stop is saved before the counters are rewritten, since they are the only evidence of the loss.
   if (isLost) journal.save(STOPPED, { ...positions, operationHeight: Height.ZERO });
   const paths = [`${directory}/${COUNTER_FILE}`, ...(counterFile === undefined ? [] : [counterFile])];
   const counters = paths.map((path) => CounterFile.create(files, path, { identity, counter: journal.sequence }));
@@ -167,7 +167,7 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   const isNewest = isCounted && isProven && journal.sequence >= acknowledged.highest;
   const isCopy = !isNewest || (options.acceptOldCopy && isMissing !== undefined && !options.acceptMissingCounter);
   const { signingId } = isCopy ? renewIdentity(files, directory, identity) : identity;
-  // Before the counters are written anew, which are all that knows of it.
+  // The stop is saved before the counters are rewritten, since they are the only evidence of the rollback.
   if (!isNewest) journal.save(STOPPED, positions);
   const reports = [...repairs];
   const { beginning, evidenceStart } = journal.live;
@@ -178,13 +178,13 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   };
   const open = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]): SegmentedLog => {
     const opened = openLog(log, committed, accept);
-    if (opened.cutBytes > 0 && log !== "finality") reports.push(cutReport(log, opened.cutBytes));
+    if (opened.truncatedBytes > 0 && log !== "finality") reports.push(truncationReport(log, opened.truncatedBytes));
     return opened.log;
   };
   const blockLog = openLog("blocks", positions.blocks, refuseAll);
   const blocks = new BlockStore(blockLog.log, limits);
-  const cutBytes = blockLog.cutBytes - blocks.restore(journaled);
-  if (cutBytes > 0) reports.push(cutReport("blocks", cutBytes));
+  const truncatedBytes = blockLog.truncatedBytes - blocks.restore(journaled);
+  if (truncatedBytes > 0) reports.push(truncationReport("blocks", truncatedBytes));
   const evidence = new EvidenceLog(open("evidence", positions.evidence, refuseAll), limits.evidencePerValidatorMax);
   const finality = openFinality(journal, { log: open("finality", positions.finality, refuseAll), unlogged, limits });
   const followed = followOperations({ journal, finality, from: positions });
@@ -193,13 +193,14 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   const paths = [`${directory}/${COUNTER_FILE}`, ...(options.counterFile === undefined ? [] : [options.counterFile])];
   const counters = paths.map((path) => reopenCounter(files, path, { identity, counter: journal.sequence, isNewest }));
   files.syncDirectory(directory);
-  // E39: last, and at once: before, it is a whole store of the older format. A backup's list of files is out of date from here on.
+  // E39: the format is upgraded last, and atomically; until then this is an intact store of the older format. A backup's file list is
+  // outdated from here on.
   if (identity.format !== STORE_FORMAT || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId });
   const boundaries = new BoundaryLog(files, directory);
   return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, repairs: reports };
 }
 
-/** Runs a check; false when it found an old copy, or nothing where there was a store, and that is accepted. */
+/** Runs a check. Returns false if it found an old copy or a lost store, and the options accept that. */
 function isAcceptable({ acceptOldCopy }: RecoveryOptions, check: () => void): boolean {
   try {
     check();
@@ -233,7 +234,7 @@ function readCounters(
   return { highest, missing };
 }
 
-/** Of an old copy the file begins anew: its other slot is ahead. */
+/** For an old copy the counter file is recreated, because its other slot is ahead. */
 function reopenCounter(
   files: Files,
   path: string,
@@ -246,7 +247,7 @@ function reopenCounter(
   return counter;
 }
 
-/** The log as far as it was synced, and the rest from the journal. */
+/** Opens the finality log as far as it was synced, and restores the rest from the journal. */
 function openFinality(
   journal: Journal,
   { log, unlogged, limits }: { readonly log: SegmentedLog; readonly unlogged: readonly StoredFinality[]; readonly limits: StoreLimits },
@@ -262,9 +263,9 @@ function openFinality(
   return finality;
 }
 
-/** Accepts operations beyond what the journal names as long as they follow each other and are of final blocks. Openings are synced
- *  before their height's finality is journaled, so a crash between the two leaves entries above the final head: those go. Their
- *  blocks are pending again, our shares of them live again, and whoever opens them a second time may prove a failure otherwise. */
+/** Accepts operations beyond the journal's end as long as they are consecutive and belong to final blocks. Openings are synced before
+ *  their height's finality is journaled, so a crash between the two leaves entries above the final head. Those are dropped: their blocks
+ *  are pending again, our shares are live again, and a second opening may prove a failure with different shares. */
 function followOperations(start: { readonly journal: Journal; readonly finality: FinalityLog; readonly from: LogPositions }): {
   readonly accept: LogOpening["accept"];
   readonly lastHeight: () => Height;
@@ -282,7 +283,7 @@ function followOperations(start: { readonly journal: Journal; readonly finality:
   return { accept, lastHeight: () => lastHeight };
 }
 
-function cutReport(log: LogName, bytes: number): string {
+function truncationReport(log: LogName, bytes: number): string {
   const reason =
     log === "operations"
       ? "which were not synced yet or belonged to a save that was never acknowledged; the blocks are executed again"

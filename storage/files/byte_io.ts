@@ -1,4 +1,4 @@
-/** Little-endian reading and writing of the store's own small structures. What cannot be read is reported, never thrown. */
+/** Little-endian encoding of the store's own small structures. Decoding errors are reported through flags, never thrown. */
 
 import { Buffer } from "node:buffer";
 import { writeHex } from "../../types/bytes.ts";
@@ -78,12 +78,12 @@ export class ByteReader {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** Everything was read, and nothing beyond. */
+  /** True if exactly all bytes were read. */
   get isExhausted(): boolean {
     return !this.#isBroken && this.#offset === this.#bytes.length;
   }
 
-  /** Something beyond the end was asked for, or an integer is not a safe one; all values since are zero. */
+  /** True after a read beyond the end, or of an unsafe integer. All later values are zero. */
   get isBroken(): boolean {
     return this.#isBroken;
   }

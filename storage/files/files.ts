@@ -1,5 +1,5 @@
-/** The few file operations that the store is made of. One implementation over node:fs (`real_files.ts`), one in memory
- *  that loses and tears unsynced writes (the simulator's). All calls throw the platform's error; callers give it a meaning. */
+/** The file operations that the store uses. One implementation is on node:fs (`real_files.ts`); the simulator's is in memory, and loses
+ *  and tears unsynced writes. All calls throw the platform's errors, which callers interpret. */
 
 export interface OpenFile {
   readonly path: string;
@@ -8,7 +8,7 @@ export interface OpenFile {
   append(parts: readonly Uint8Array[]): void;
   /** Overwrites `bytes.length` bytes; used for files of fixed size, and to write the same bytes again (V10). */
   writeAt(bytes: Uint8Array, position: number): void;
-  /** Up to `length` bytes; fewer at the end of the file. The result is the caller's own. */
+  /** Reads up to `length` bytes; fewer at the end of the file. The caller owns the result. */
   read(position: number, length: number): Uint8Array;
   truncate(length: number): void;
   /** Data, and the size when it changed, are on the device when this returns (fdatasync). */
@@ -38,14 +38,14 @@ export interface Files {
   /** Creates a file that must not exist. */
   create(path: string): OpenFile;
   readAll(path: string): Uint8Array | undefined;
-  /** Fewer bytes at the end of the file, and none where there is no file. The result is the caller's own. */
+  /** Returns fewer bytes at the end of the file, and none if the file does not exist. The caller owns the result. */
   readRange(path: string, range: FileRange): Uint8Array;
-  /** The same, off the main thread where the platform allows. Of the file that has this name when it is called. */
+  /** Like `readRange`, off the main thread where the platform allows. It reads the file that has this name at the time of the call. */
   readRangeLater(path: string, range: FileRange): Promise<Uint8Array>;
-  /** A file that replaces another takes over its owner, where the process may give it away. */
+  /** A file that replaces another inherits its owner, if the process is allowed to change owners. */
   rename(from: string, to: string): void;
   remove(path: string): void;
-  /** As `remove`: the name is gone when this returns. The room is given back off the main thread, since that may wait for the device. */
+  /** Like `remove`: the name is gone when this returns. The space is freed off the main thread, since that may wait for the device. */
   discard(path: string): Promise<void>;
   /** Makes creations, renames and removals in a directory durable. */
   syncDirectory(path: string): void;
@@ -63,7 +63,7 @@ export const TEMPORARY_SUFFIX = ".tmp";
 /** Called right before and right after every write, sync, rename, truncation and removal; the ordinal counts the calls. */
 export type DurableWriteHook = (ordinal: number, label: string) => void;
 
-/** The same files with `hook` around every change, so that a test can kill the process at each of them. */
+/** Wraps `files` so that `hook` runs around every change, and a test can kill the process at each of them. */
 export function hookFiles(files: Files, hook: DurableWriteHook): Files {
   let ordinal = 0;
   const around = <T>(verb: string, path: string, change: () => T): T => {
@@ -108,7 +108,7 @@ export function hookFiles(files: Files, hook: DurableWriteHook): Files {
   };
 }
 
-/** The same files, and a way to close all that were opened through them: for an opening that fails halfway. */
+/** Wraps `files` so that all files opened through it can be closed, in case opening the store fails halfway. */
 export function trackFiles(files: Files): { readonly files: Files; readonly closeAll: () => void } {
   const opened = new Set<OpenFile>();
   const track = (file: OpenFile): OpenFile => {
@@ -172,10 +172,10 @@ export function replaceNow(files: Files, options: { readonly directory: string; 
   } catch (error) {
     try {
       file.close();
-      // The disk may be full, and whoever waits for room would wait for this file too.
+      // The disk may be full, and the temporary file would keep it full.
       files.remove(temporary);
     } catch {
-      // The first error says more, and the next opening removes the file.
+      // The first error is more useful, and the next opening removes the file.
     }
     throw error;
   }

@@ -1,21 +1,21 @@
-/** No room on a disk: how the system says it, and which disk it is, in words for an operator. */
+/** Recognizes out-of-space errors, and describes the affected disk for the operator. */
 
 import fs from "node:fs";
 import { constants } from "node:os";
 import { dirname } from "node:path";
 import { isSqliteFull } from "../indexes/sqlite.ts";
 
-/** ENOSPC: the disk. EDQUOT: a quota on it. EFBIG: a limit on the size of files, which room does not lift. */
+/** ENOSPC: the disk is full. EDQUOT: a quota is exhausted. EFBIG: a file size limit is reached, which free space does not fix. */
 const FULL_CODES = ["ENOSPC", "EDQUOT", "EFBIG"] as const;
 
 export interface FullDisk {
-  /** The file that found no room; undefined when the system did not say. */
+  /** The file whose write failed; undefined if the system did not name it. */
   readonly path: string | undefined;
-  /** Will it go on once there is room? */
+  /** Whether freeing space would let the node continue. */
   readonly isWorthWaiting: boolean;
 }
 
-/** Was it for want of room that this failed, whatever it is wrapped in? */
+/** Finds an out-of-space error anywhere in the chain of causes. */
 export function fullDiskOf(error: unknown): FullDisk | undefined {
   let innermost: FullDisk | undefined;
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
@@ -28,7 +28,7 @@ export function fullDiskOf(error: unknown): FullDisk | undefined {
   return innermost;
 }
 
-/** "the disk mounted at /data (0 MiB of 8 MiB free)"; as much of it as can be found out. */
+/** Returns "the disk mounted at /data (0 MiB of 8 MiB free)", or as much of that as can be determined. */
 export function describeDisk(path: string): string {
   try {
     const { mount, existing } = mountOf(path);
@@ -36,7 +36,7 @@ export function describeDisk(path: string): string {
     const mib = (count: number): string => `${Math.floor((count * bsize) / 2 ** 20)} MiB`;
     return `the disk mounted at ${mount} (${mib(bavail)} of ${mib(blocks)} free)`;
   } catch {
-    // Not a real path, or it cannot be asked now: its name has to do.
+    // The path is not real, or cannot be queried now, so only its name is given.
     return `the disk of ${path}`;
   }
 }
@@ -49,7 +49,7 @@ function fullCodeOf({ code, errno, message }: SystemError): (typeof FULL_CODES)[
   return FULL_CODES.find((name) => name === code || constants.errno[name] === number);
 }
 
-/** The uppermost directory on the same device, and the nearest that exists. */
+/** Returns the topmost directory on the same device, and the nearest existing ancestor. */
 function mountOf(path: string): { readonly mount: string; readonly existing: string } {
   let existing = path;
   while (!fs.existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);

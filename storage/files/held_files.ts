@@ -1,10 +1,11 @@
-/** A store's logs as they are now, however long it takes to read them: their files are held open, so what a running node prunes or writes anew meanwhile is
- *  still there. First the counter, then the journal, then the other logs, since each may be behind the next and never ahead of it. */
+/** A stable view of a store's logs, however long reading takes. Their files are held open, so whatever a running node prunes or rewrites
+ *  meanwhile stays readable. The counter is opened first, then the journal, then the other logs, since each may lag behind the next but
+ *  is never ahead of it. */
 
 import { LOG_KINDS, type LogName, segmentName, segmentsAmong } from "../logs/segment_header.ts";
 import type { Files, OpenFile } from "./files.ts";
 
-/** For reading. Throws ENOENT where a file goes before it is held. Whoever gave the files closes them. */
+/** Opens the logs for reading. Throws ENOENT if a file is deleted before it is opened. The owner of `files` closes them. */
 export function holdLogs(files: Files, directory: string): Files {
   const counterPath = `${directory}/counter`;
   const counter = files.readAll(counterPath);

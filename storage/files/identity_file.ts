@@ -1,5 +1,5 @@
-/** The store's header file `identity`: which chain and key it belongs to. Written last when a store is created, so that
- *  its presence proves that everything else once existed. Readable text, sealed by a checksum in its last line. */
+/** The store's header file `identity`, which names its chain and key. It is written last when a store is created, so its presence proves
+ *  that all other files once existed. It is readable text with a checksum in its last line. */
 
 import { createHash, randomBytes } from "node:crypto";
 import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
@@ -12,11 +12,11 @@ import { type Files, replaceNow } from "./files.ts";
 
 export interface StoredIdentity extends StoreIdentity {
   readonly storeId: Uint8Array;
-  /** E32: what the chain knows it by, where that is no longer `storeId`, which all its files carry. */
+  /** E32: the id by which the chain knows this store, if that is no longer the `storeId` that all its files carry. */
   readonly signingId?: Uint8Array | undefined;
-  /** Of the release that wrote it last. */
+  /** The store format of the release that last wrote the file. */
   readonly format?: number;
-  /** E32: the other files of a backup. Left out in a store that has been opened. */
+  /** E32: the other files of a backup. Absent once the store has been opened. */
   readonly contents?: readonly ListedFile[];
 }
 
@@ -43,7 +43,7 @@ export function writeIdentity(files: Files, directory: string, identity: StoredI
   replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
 }
 
-/** E32: a store that may have forgotten what it signed is another one from here on, which no seat names. */
+/** E32: gives a new id to a store that may have forgotten what it signed. No validator set names that id. */
 export function renewIdentity(files: Files, directory: string, identity: StoredIdentity): StoredIdentity {
   const renewed = { ...identity, signingId: new Uint8Array(randomBytes(STORE_ID_BYTES)) };
   writeIdentity(files, directory, renewed, identity.format);
@@ -96,7 +96,7 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
   return fromHex(checksumOf(`${identity.chainId}/${identity.validatorKey}`));
 }
 
-/** A store of an older one is of ours as soon as it was opened: its logs and its journal are read as they are. */
+/** The formats that can be opened. An older store is upgraded by opening it, since its logs and journal are read unchanged. */
 const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT];
 const IDENTITY_TEXT =
   /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;

@@ -1,11 +1,11 @@
-/** Files that can be opened as a store opens them, and stay as they are: whatever is written, cut off or removed happens in memory alone. So a store can
- *  be looked into, also while its node runs. */
+/** A copy-on-write overlay for a store's files: writes, truncations and removals happen only in memory. So a store can be inspected
+ *  without changing it, even while its node runs. */
 
 import { Buffer } from "node:buffer";
 import { type FileRange, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 
 export function createMemoryChanges(files: Files): Files {
-  /** What is changed; undefined: removed. */
+  /** The changed files; undefined marks a removed one. */
   const changed = new Map<string, MemoryTail | undefined>();
 
   function open(path: string): MemoryTail {
@@ -61,7 +61,7 @@ export function createMemoryChanges(files: Files): Files {
   };
 }
 
-/** The beginning of a file as it was opened, and in memory what follows. */
+/** A file whose beginning is read from disk, and whose changed tail is in memory. */
 class MemoryTail implements OpenFile {
   readonly path: string;
   readonly #file: OpenFile | undefined;
@@ -109,6 +109,6 @@ class MemoryTail implements OpenFile {
 
   sync(): void {}
 
-  /** Another opening reads it again. Whoever gave the files closes them. */
+  /** Does nothing, since the file may be opened again. The owner of the underlying files closes them. */
   close(): void {}
 }

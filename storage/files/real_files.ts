@@ -51,7 +51,7 @@ class RealFile implements OpenFile {
     if (written < length) this.#appendRest(Buffer.concat(parts).subarray(written));
   }
 
-  /** The kernel took only a part, as it does when the disk is almost full; the next write says why. */
+  /** Continues after a short write, which happens when the disk is almost full. The next write reports the cause. */
   #appendRest(rest: Uint8Array): void {
     let offset = 0;
     while (offset < rest.length) {
@@ -88,7 +88,7 @@ class RealFile implements OpenFile {
     this.#named(() => fs.fdatasyncSync(this.#descriptor));
   }
 
-  /** The system does not say which file a descriptor is of, and an operator wants to know which disk it was. */
+  /** Adds the path to errors. The system does not name a descriptor's file, and the operator needs to know which disk failed. */
   #named<T>(call: () => T): T {
     try {
       return call();
@@ -104,7 +104,7 @@ class RealFile implements OpenFile {
   }
 }
 
-/** Copies only what shares its memory with other buffers, as small ones do. */
+/** Copies the bytes only if they share memory with other buffers, as small ones do. */
 function plainBytesOf(read: Uint8Array): Uint8Array {
   return read.length === read.buffer.byteLength ? new Uint8Array(read.buffer) : new Uint8Array(read);
 }
@@ -155,7 +155,7 @@ function openIfThere(path: string): number | undefined {
   }
 }
 
-/** Root may open the store of a service's user, who must be able to open it afterwards. */
+/** Root may open a store that belongs to a service user, who must still be able to open it afterwards. */
 function renameKeepingOwner(from: string, to: string): void {
   const old = fs.lstatSync(to, { throwIfNoEntry: false });
   try {
@@ -175,7 +175,7 @@ function syncDirectory(path: string): void {
   }
 }
 
-/** By descriptors: the handles of node:fs/promises cost a fifth more. */
+/** Uses descriptors, because the handles of node:fs/promises cost a fifth more. */
 const [open, writeFile] = [promisify(fs.open), promisify(fs.writeFile)];
 const [fdatasync, close, rename] = [promisify(fs.fdatasync), promisify(fs.close), promisify(fs.rename)];
 
@@ -195,7 +195,7 @@ async function replace(path: string, parts: readonly Uint8Array[]): Promise<void
   const descriptor = await open(temporary, "w", 0o600);
   try {
     const bytesWritten = await writev(descriptor, parts);
-    // The kernel took only a part, as it does when the disk is almost full; the next write says why.
+    // A short write happens when the disk is almost full. The next write reports the cause.
     if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
       await writeFile(descriptor, Buffer.concat(parts).subarray(bytesWritten));
     await fdatasync(descriptor);
@@ -209,7 +209,7 @@ async function replace(path: string, parts: readonly Uint8Array[]): Promise<void
   await rename(temporary, path);
 }
 
-/** The blocks of a file are freed when it is last closed. */
+/** A file's blocks are freed when its last descriptor is closed. */
 async function discard(path: string): Promise<void> {
   const descriptor = fs.openSync(path, "r");
   try {

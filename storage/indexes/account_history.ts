@@ -1,8 +1,10 @@
-/** Where each account's transactions stand, the newest first: those of a range of heights (history_ranges.ts), in a file of its own beside the store. It is made
- *  from the blocks behind their execution and at a pace that the caller sets. It may be behind, and it may be deleted.
+/** An index from accounts to the locations of their transactions, newest first, for one range of heights (history_ranges.ts). It has its
+ *  own file next to the store, and is built from executed blocks at a pace that the caller sets. It may lag behind, and it may be
+ *  deleted.
  *
- *  I4: places are written in sorted runs, eight of which are merged into one, a few hundred rows at a time: a table by account alone would write a page
- *  somewhere for each. Accounts are cut to 16 bytes. What is in no run yet is in memory, and is read from the blocks again after a crash. */
+ *  I4: locations are written in sorted runs, and eight runs are merged into one, a few hundred rows at a time. A single table by account
+ *  would cost a random page write per row. Accounts are truncated to 16 bytes. Entries that are not in a run yet are in memory, and are
+ *  read from the blocks again after a crash. */
 
 import { rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
@@ -15,20 +17,20 @@ import { sqliteSettings } from "./sqlite.ts";
 
 export interface AccountHistoryOptions {
   readonly file: string;
-  /** Of the store that it belongs to; undefined where that has no such height. */
+  /** The block hash in the store that this index belongs to; undefined if the store lacks that height. */
   readonly blockHashAt: (height: Height) => BlockHash | undefined;
   readonly limits: HistoryLimits;
-  /** More than there are in any height; left out: than the transactions of a block and its bundle. */
-  readonly placesMax?: number;
+  /** An upper bound on the positions in one height. The default covers the transactions of a block and its bundle. */
+  readonly positionsMax?: number;
 }
 
-/** A run ends after the height that reaches one of these. */
+/** A run ends after the height that reaches one of these limits. */
 export interface HistoryLimits {
-  readonly runPlaces: number;
+  readonly runPositions: number;
   readonly runHeights: number;
 }
 
-const PLACES_MAX = 2 ** 16;
+const POSITIONS_MAX = 2 ** 16;
 
 const VERSION = 1;
 const SETTINGS = sqliteSettings(2_048);
@@ -41,23 +43,23 @@ export class AccountHistory {
   readonly #database: DatabaseSync;
   readonly #runs: HistoryRuns;
   readonly #limits: HistoryLimits;
-  readonly #placesMax: number;
+  readonly #positionsMax: number;
   #height: Height;
   #filling = new PendingHistory();
-  /** Some transactions of the next height were noted, not all. */
+  /** True while the next height is only partly noted. */
   #isWithinHeight = false;
-  /** Complete, and not written yet; the oldest first. */
+  /** Complete runs that are not written yet, oldest first. */
   #waiting: readonly PendingHistory[] = [];
 
-  private constructor(database: DatabaseSync, height: Height, { limits, placesMax = PLACES_MAX }: AccountHistoryOptions) {
+  private constructor(database: DatabaseSync, height: Height, { limits, positionsMax = POSITIONS_MAX }: AccountHistoryOptions) {
     this.#database = database;
     this.#limits = limits;
-    this.#placesMax = placesMax;
+    this.#positionsMax = positionsMax;
     this.#runs = new HistoryRuns(database);
     this.#height = height;
   }
 
-  /** What is of another chain or another release, or is damaged, is deleted and begun anew. */
+  /** A file of another chain or release, or a damaged one, is deleted and recreated. */
   static open(options: AccountHistoryOptions): AccountHistory {
     const { file, blockHashAt } = options;
     let database: DatabaseSync | undefined;
@@ -69,7 +71,7 @@ export class AccountHistory {
       if (marks?.version === VERSION && (height === Height.ZERO || blockHashAt(height) === marks.block))
         return new AccountHistory(database, height, options);
     } catch (error) {
-      // A new file has no marks, and whatever else is wrong with it: it can be made again.
+      // A new file has no marks. Any other error is handled the same way, since the index can be rebuilt.
       if (!(error instanceof Error)) throw error;
     }
     database?.close();
@@ -79,12 +81,12 @@ export class AccountHistory {
     return new AccountHistory(fresh, Height.ZERO, options);
   }
 
-  /** Everything up to this height is in it. */
+  /** The index is complete up to this height. */
   get height(): Height {
     return this.#height;
   }
 
-  /** On disk. */
+  /** The size on disk. */
   get bytes(): number {
     return Number(
       this.#database.prepare("SELECT page_count * page_size AS bytes FROM pragma_page_count(), pragma_page_size()").get()?.bytes,
@@ -96,7 +98,7 @@ export class AccountHistory {
     return this.#filling.heightCount === 0 && !this.#isWithinHeight;
   }
 
-  /** Noting is faster than writing: whoever notes more now lets memory and the number of runs grow without bound. */
+  /** True while writing lags behind noting. Noting more now would grow memory and the number of runs without bound. */
   get isBehind(): boolean {
     return this.#waiting.length > 0 || this.#runs.isCrowded;
   }
@@ -105,30 +107,30 @@ export class AccountHistory {
     return this.#waiting.length > 0 || this.#runs.isMergeDue;
   }
 
-  /** A transaction of the next height, and whom it concerns; in order. */
+  /** Notes a transaction of the next height and the accounts that it concerns. Call in order. */
   note(place: TransactionLocation, accounts: Iterable<AccountId>): void {
     this.#isWithinHeight = true;
     this.#filling.add(this.#numberOf(place), accounts);
   }
 
-  /** All transactions of the height were noted. */
+  /** Call when all transactions of the height are noted. */
   finish(height: Height, blockHash: BlockHash): void {
     assert(height > this.#height, "heights are noted in order");
     this.#height = height;
     this.#isWithinHeight = false;
     this.#filling.finish(height, blockHash);
-    const { runPlaces, runHeights } = this.#limits;
-    if (this.#filling.count >= runPlaces || this.#filling.heightCount >= runHeights) this.#endRun();
+    const { runPositions, runHeights } = this.#limits;
+    if (this.#filling.count >= runPositions || this.#filling.heightCount >= runHeights) this.#endRun();
   }
 
-  /** One short piece of the writing that is due, about a millisecond. May be tried again when it throws. */
+  /** Does about a millisecond of pending writes. It may be retried if it throws. */
   work(): void {
     const [run, ...later] = this.#waiting;
     if (run === undefined) this.#runs.mergeSome();
     else if (this.#runs.writeSome(run)) this.#waiting = later;
   }
 
-  /** The newest first. `before`: only what stands below this place. */
+  /** Returns the newest first. `before` limits the result to earlier locations. */
   find(
     account: AccountId,
     { before, count }: { readonly before: TransactionLocation | undefined; readonly count: number },
@@ -136,15 +138,15 @@ export class AccountHistory {
     const below = before === undefined ? Number.MAX_SAFE_INTEGER : this.#numberOf(before);
     const found: number[] = [];
     for (const run of [this.#filling, ...this.#waiting.toReversed()]) {
-      const places = run.placesOf(account);
+      const places = run.positionsOf(account);
       for (let at = places.length - 1; at >= 0 && found.length < count; at--)
         if ((places[at] as number) < below) found.push(places[at] as number);
     }
     if (found.length < count) found.push(...this.#runs.find(account, { below, count: count - found.length }));
-    return found.map((place) => ({ height: Height.of(Math.floor(place / this.#placesMax)), index: place % this.#placesMax }));
+    return found.map((place) => ({ height: Height.of(Math.floor(place / this.#positionsMax)), index: place % this.#positionsMax }));
   }
 
-  /** Writes what is in memory, so that the next start has nothing to read again; with half a height it has. */
+  /** Writes what is in memory, so that the next start need not read it again. The last run is not written if it ends within a height. */
   close(): void {
     if (this.#filling.heightCount > 0 && !this.#isWithinHeight) this.#endRun();
     try {
@@ -154,15 +156,15 @@ export class AccountHistory {
     }
   }
 
-  /** Of a file that is about to be removed: nothing more is written. */
+  /** Closes a file that is about to be removed, without writing more. */
   abandon(): void {
     this.#database.close();
   }
 
-  /** Places in one number, in their order. */
+  /** Packs a location into one number, preserving order. */
   #numberOf({ height, index }: TransactionLocation): number {
-    assert(index < this.#placesMax, "no height has as many places");
-    return height * this.#placesMax + index;
+    assert(index < this.#positionsMax, "the position is within the bound for one height");
+    return height * this.#positionsMax + index;
   }
 
   #endRun(): void {

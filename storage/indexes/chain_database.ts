@@ -81,7 +81,8 @@ export function openChainDatabase(options: {
     const marks = database.prepare("SELECT version, chain FROM marks").get();
     if (marks?.version === version && marks.chain === chainId) return database;
   } catch (error) {
-    // A new file has no marks, and a damaged one begins again. No block gives the events back, so a full disk must not cost them.
+    // A new file has no marks, and a damaged one is recreated. Events cannot be rebuilt from blocks, so a full disk must not cause their
+    // deletion.
     if (!(error instanceof Error) || isSqliteUnavailable(error)) {
       database?.close();
       throw error;
@@ -102,7 +103,7 @@ export function inTransaction(database: DatabaseSync, write: () => void): void {
     write();
     database.exec("COMMIT");
   } catch (error) {
-    // Where the disk is full, SQLite may have rolled back by itself.
+    // On a full disk, SQLite may already have rolled back.
     if (database.isTransaction) database.exec("ROLLBACK");
     throw error;
   }

@@ -1,5 +1,5 @@
-/** The history of accounts, or another one like it, as the node uses it: a file for each range of heights, so that what is pruned gives its room back (E34).
- *  Only the newest grows. */
+/** The history of accounts, or a similar index, split into one file per range of heights, so that pruning frees disk space (E34). Only
+ *  the newest file grows. */
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -10,13 +10,13 @@ import type { TransactionLocation } from "../interface.ts";
 import { AccountHistory, type AccountHistoryOptions, type HistoryLimits } from "./account_history.ts";
 import { type RangeFile, rangeFileFrom, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
 
-export interface HistoryRangesOptions extends Pick<AccountHistoryOptions, "placesMax"> {
-  /** Of its files. */
+export interface HistoryRangesOptions extends Pick<AccountHistoryOptions, "positionsMax"> {
+  /** The base name of its files. */
   readonly name: string;
   readonly directory: string;
-  /** Of the store that it belongs to; undefined where that has no such height. */
+  /** The block hash in the store that this index belongs to; undefined if the store lacks that height. */
   readonly blockHashAt: (height: Height) => BlockHash | undefined;
-  /** What the store begins with. */
+  /** The store's first height. */
   readonly oldestHeight: Height;
   readonly limits: HistoryLimits & { readonly rangeBytes: number };
 }
@@ -25,7 +25,7 @@ interface Range extends RangeFile {
   readonly history: AccountHistory;
 }
 
-/** As for the index of the store. */
+/** The same value as for the store's index. */
 const RANGES_WANTED = 16;
 
 export class HistoryRanges {
@@ -38,7 +38,7 @@ export class HistoryRanges {
     this.#ranges = ranges;
   }
 
-  /** What follows a range that lacks something is made again. */
+  /** Ranges after an incomplete one are rebuilt. */
   static open(options: HistoryRangesOptions): HistoryRanges {
     const { directory, name, oldestHeight } = options;
     const all = rangeFilesAmong(readdirSync(directory), name);
@@ -58,13 +58,13 @@ export class HistoryRanges {
     return new HistoryRanges(options, ranges.length > 0 ? ranges : [{ ...first, history: openFile(options, first) }]);
   }
 
-  /** Everything up to this height is in it, as far as the store has it. */
+  /** The index is complete up to this height, for the blocks that the store has. */
   get height(): Height {
     const { history, first } = this.#newest;
     return this.#ranges.length > 1 && history.height === Height.ZERO ? Height.previous(first) : history.height;
   }
 
-  /** On disk. */
+  /** The size on disk. */
   get bytes(): number {
     return this.#ranges.reduce((sum, { history }) => sum + history.bytes, 0);
   }
@@ -73,7 +73,7 @@ export class HistoryRanges {
     return this.#ranges.some(({ history }) => history.isWorkDue);
   }
 
-  /** Nothing more is to be noted before `work` has caught up. */
+  /** While true, note nothing more until `work` has caught up. */
   get isBehind(): boolean {
     return this.#ranges.some(({ history }) => history.isBehind);
   }
@@ -90,12 +90,12 @@ export class HistoryRanges {
     this.#ranges = [...this.#ranges, { ...next, history: openFile(this.#options, next) }];
   }
 
-  /** One short piece of the writing that is due, the oldest first. May be tried again when it throws. */
+  /** Does a short piece of pending writes, oldest first. It may be retried if it throws. */
   work(): void {
     this.#ranges.find(({ history }) => history.isWorkDue)?.history.work();
   }
 
-  /** The newest first. `before`: only what stands below this place. */
+  /** Returns the newest first. `before` limits the result to earlier locations. */
   find(
     account: AccountId,
     { before, count }: { readonly before: TransactionLocation | undefined; readonly count: number },
@@ -118,7 +118,7 @@ export class HistoryRanges {
     }
   }
 
-  /** Writes what is in memory, so that the next start has nothing to read again; with half a height it has. */
+  /** Writes what is in memory, so that the next start need not read it again. The last run is not written if it ends within a height. */
   close(): void {
     for (const { history } of this.#ranges) history.close();
   }

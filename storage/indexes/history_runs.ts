@@ -1,18 +1,19 @@
-/** The runs of an account history (I4) in its database: rows of account and place, sorted within each run. A run is written, merged and removed by short
- *  pieces. After a crash, what was written of an unfinished run is removed, and a merge goes on where it was. */
+/** The runs of an account history (I4) in SQLite: rows of account and location, sorted within each run. Runs are written, merged and
+ *  removed in short pieces. After a crash, an unfinished run is removed, and a merge resumes where it was. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { AccountId } from "../../types/ids.ts";
 import { type HistoryRow, historyKeyOf, type PendingHistory } from "./pending_history.ts";
 
-/** `first`: the lowest place. `state`: complete; being merged from the oldest runs of the level below; merged into another and to be removed. */
+/** `first` is the run's lowest location. `state` is one of: complete; being merged from the oldest runs of the level below; merged into
+ *  another and to be removed. */
 export const RUNS_SCHEMA = `
   CREATE TABLE runs (run INTEGER PRIMARY KEY, level INTEGER NOT NULL, first INTEGER NOT NULL, state TEXT NOT NULL);
   CREATE TABLE places (run INTEGER NOT NULL, account BLOB NOT NULL, place INTEGER NOT NULL, PRIMARY KEY (run, account, place)) WITHOUT ROWID;`;
 
 const RUNS_MERGED = 8;
 const CROWDED_RUNS = 64;
-/** Rows of one piece of the work; removing them costs less. */
+/** The number of rows in one piece of work. Removing rows is cheaper than writing them. */
 const PIECE_ROWS = 256;
 const REMOVED_ROWS = 2_048;
 
@@ -28,7 +29,7 @@ export class HistoryRuns {
   readonly #statements: ReturnType<typeof prepareStatements>;
   /** The newest first. */
   #runs: readonly Run[];
-  /** Of the run that is being written. */
+  /** The remaining rows of the run that is being written. */
   #rows: Iterator<HistoryRow> | undefined;
 
   constructor(database: DatabaseSync) {
@@ -41,24 +42,24 @@ export class HistoryRuns {
     return this.#runs.some(({ state }) => state !== "complete") || this.#mergeable() !== undefined;
   }
 
-  /** So many runs wait for a merge that every look-up would be slow with more. */
+  /** True if so many runs wait for a merge that more would slow down every lookup. */
   get isCrowded(): boolean {
     return this.#runs.length >= CROWDED_RUNS && this.isMergeDue;
   }
 
-  /** True when the run is complete. */
+  /** Writes a piece of the run. Returns true when the run is complete. */
   writeSome(pending: PendingHistory): boolean {
     const run = this.#nextRun;
-    const { insertPlace, insertRun, removeFrom, setMarks } = this.#statements;
+    const { insertPosition, insertRun, removeFrom, setMarks } = this.#statements;
     const isNew = this.#rows === undefined;
     const rows = this.#rows ?? pending.rows();
-    // Begun anew unless all goes well.
+    // If this write fails, the run starts over.
     this.#rows = undefined;
     const isComplete = this.#atOnce(() => {
       if (isNew) removeFrom.run(run);
       for (let written = 0; written < PIECE_ROWS; written++) {
         const next = rows.next();
-        if (next.done !== true) insertPlace.run(run, ...next.value);
+        if (next.done !== true) insertPosition.run(run, ...next.value);
         else {
           if (pending.count > 0) insertRun.run(run, 0, pending.first, "complete");
           setMarks.run(pending.end.height, pending.end.blockHash);
@@ -71,7 +72,7 @@ export class HistoryRuns {
     return isComplete;
   }
 
-  /** Not while a run is being written. */
+  /** Must not be called while a run is being written. */
   mergeSome(): void {
     const merged = this.#runs.find(({ state }) => state === "removing");
     if (merged === undefined) this.#mergePiece();
@@ -118,7 +119,7 @@ export class HistoryRuns {
     }
   }
 
-  /** The runs of the merge that goes on, or of the next one that is due; newest first. */
+  /** The runs of the merge in progress, or of the next one that is due, newest first. */
   #mergeable(): readonly Run[] | undefined {
     const levels = Map.groupBy(
       this.#runs.filter(({ state }) => state === "complete"),
@@ -147,14 +148,14 @@ export class HistoryRuns {
       this.#runs = this.#readRuns();
       return result;
     } catch (error) {
-      // Where the disk is full, SQLite may have gone back by itself.
+      // On a full disk, SQLite may already have rolled back.
       if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
       throw error;
     }
   }
 }
 
-/** Before all others. */
+/** Sorts before all other keys. */
 const NO_KEY = new Uint8Array(0);
 
 function prepareStatements(database: DatabaseSync) {
@@ -170,8 +171,8 @@ function prepareStatements(database: DatabaseSync) {
     setState: prepare("UPDATE runs SET state = ? WHERE run = ?"),
     removeRun: prepare("DELETE FROM runs WHERE run = ?"),
     setMarks: prepare("UPDATE marks SET height = ?, block = ?"),
-    // Two accounts that begin alike may stand in one transaction.
-    insertPlace: prepare("INSERT OR IGNORE INTO places VALUES (?, ?, ?)"),
+    // One transaction may name two accounts with the same prefix.
+    insertPosition: prepare("INSERT OR IGNORE INTO places VALUES (?, ?, ?)"),
     merge: prepare(`INSERT INTO places SELECT ?1, account, place FROM (${merged})`),
     find: prepare("SELECT place FROM places WHERE run = ? AND account = ? AND place < ? ORDER BY place DESC LIMIT ?"),
     lastOf: prepare("SELECT account, place FROM places WHERE run = ? ORDER BY account DESC, place DESC LIMIT 1"),

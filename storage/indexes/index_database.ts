@@ -1,8 +1,8 @@
-/** The index of a range of heights in SQLite: block hash → height, height → place in the operation log, and the runs of executed transactions. Derived from the logs: a
- *  damaged or foreign database is deleted and filled again. Hashes are cut; readers check what they find against the log, so that the index can
- *  be incomplete but never lie.
+/** The index of a range of heights in SQLite: block hash → height, height → location in the operation log, and the runs of executed
+ *  transactions. It is derived from the logs, so a damaged or foreign database is deleted and rebuilt. Hashes are truncated, and readers
+ *  verify matches against the log, so the index can be incomplete but never gives a wrong result.
  *
- *  I3: release 0.1.0 kept a row for each transaction. These rows are read for ever and never written. */
+ *  I3: release 0.1.0 kept a row for each transaction. These rows are still read, and never written. */
 
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { fromHex, toHex } from "../../types/bytes.ts";
@@ -56,14 +56,14 @@ export class IndexDatabase {
         return new IndexDatabase(database, marks);
       }
     } catch (error) {
-      // Whatever is wrong with it, the index can be made again from the logs.
+      // Any error is handled the same way, since the index can be rebuilt from the logs.
       if (!(error instanceof Error)) throw error;
     }
     database?.close();
     return undefined;
   }
 
-  /** An empty index in the place of whatever is there. */
+  /** Creates an empty index, replacing any existing file. */
   static create(files: Files, path: string, storeId: Uint8Array): IndexDatabase {
     removeDatabase(files, path);
     const database = new DatabaseSync(files.databasePath(path));
@@ -104,20 +104,20 @@ export class IndexDatabase {
     return row === undefined ? undefined : { segment: Number(row.segment), offset: Number(row.offset), length: Number(row.length) };
   }
 
-  /** All places at which the transaction may stand, the first one first. */
+  /** Yields all candidate locations of the transaction, earliest first. */
   *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
     const row = this.#findOldRow?.get(keyOf(hash));
     if (row !== undefined) yield { height: Height.of(Number(row.height)), index: Number(row.position) };
     yield* this.runs.find(hash, filters);
   }
 
-  /** Forgets operations above `height`: they were lost before they were synced and will be derived again, alike. */
+  /** Forgets operations above `height`. They were lost before they were synced, and will be derived again with the same result. */
   rewindOperations(height: Height): void {
     this.#database.prepare("DELETE FROM operations WHERE height > ?").run(height);
     this.write([], { ...this.#marks, operationHeight: height });
   }
 
-  /** Finality above `height` was lost before it was synced. It comes back, alike, so its rows may stay. */
+  /** Finality above `height` was lost before it was synced. The same blocks become final again, so their rows may stay. */
   rewindFinality(height: Height): void {
     this.write([], { ...this.#marks, finalHeight: height });
   }
@@ -137,7 +137,7 @@ const SCHEMA = `${SETTINGS};
   CREATE TABLE blocks (hash BLOB PRIMARY KEY, height INTEGER NOT NULL) WITHOUT ROWID;
   CREATE TABLE operations (height INTEGER PRIMARY KEY, segment INTEGER NOT NULL, offset INTEGER NOT NULL, length INTEGER NOT NULL);
   ${RUNS_SCHEMA}`;
-/** I3: whatever is marked as indexed has its rows; runs begin above. */
+/** I3: everything marked as indexed has its rows, and runs begin above that. */
 const FROM_OLD_ROWS = `BEGIN; ${RUNS_SCHEMA}
   INSERT INTO runs_end SELECT operation_height, 0 FROM marks;
   UPDATE marks SET version = ${INDEX_VERSION};

@@ -1,5 +1,5 @@
-/** Brings the index up to the logs when a store is opened: what was not written before the last stop, or everything when
- *  the index was deleted, damaged, or does not fit the logs. */
+/** Brings the index up to date with the logs when a store is opened. It adds what was not written before the last stop, or everything if
+ *  the index is missing, damaged, or inconsistent with the logs. */
 
 import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
@@ -23,7 +23,7 @@ interface OpenDatabase extends RangeFile {
   readonly database: IndexDatabase;
 }
 
-/** An index that knows all of the logs. A range that cannot be used is thrown away, and the one before it goes on. */
+/** Returns an index that covers all of the logs. An unusable range is deleted, and the one before it continues. */
 export function openIndex(options: IndexOptions): StoreIndex {
   const { parts, limits } = options;
   const place: IndexLocation = { ...options, storeId: parts.storeId };
@@ -35,7 +35,7 @@ export function openIndex(options: IndexOptions): StoreIndex {
         return fill(new StoreIndex(place, ranges), parts, endOf(found));
       }
     } catch (error) {
-      // Damage that SQLite met on the way; damage to our own logs meets the last attempt again and is thrown there.
+      // SQLite found damage in the index. Damage in our own logs recurs in the last attempt, and is thrown there.
       if (!(error instanceof Error)) throw error;
     }
     newest.database.close();
@@ -50,7 +50,7 @@ export function openIndex(options: IndexOptions): StoreIndex {
   }
 }
 
-/** Ranges that are there, up to the first one that lacks something, which goes on growing. What follows it is made again. */
+/** Opens the existing ranges up to the first incomplete one, which continues to grow. Later ranges are rebuilt. */
 function openRanges({ files, directory, parts }: IndexOptions): readonly OpenDatabase[] {
   const { live } = parts.journal;
   const all = rangeFilesAmong(files.list(directory), INDEX_NAME);
@@ -61,7 +61,7 @@ function openRanges({ files, directory, parts }: IndexOptions): readonly OpenDat
     const path = `${directory}/${file.name}`;
     const isWanted: boolean = index >= pruned.length && isWhole && file.first <= Height.next(live.finalHeight);
     const database: IndexDatabase | undefined = isWanted ? IndexDatabase.openExisting(files, path, parts.storeId) : undefined;
-    // Of what was there before the store began anew.
+    // The range predates a state sync, so it ends below the store's first block.
     const isStale = database !== undefined && database.marks.finalHeight > 0 && database.marks.finalHeight < live.oldestHeight;
     if (isStale) database?.close();
     if (database === undefined || isStale) removeDatabase(files, path);
@@ -90,7 +90,7 @@ function fits(database: IndexDatabase, { journal, finality, operations }: StoreP
   return location !== undefined && operations.read(last, location).height === last;
 }
 
-/** `indexed`: the last operation that the index needs no more. */
+/** `indexed` is the last operation that is already fully indexed. */
 function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, indexed: FrameLocation | undefined): StoreIndex {
   const { live } = journal;
   let next = Math.max(index.marks.finalHeight + 1, live.oldestHeight);
@@ -120,7 +120,7 @@ function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, 
 
 const FLUSHED_HEIGHTS = 1_024;
 
-/** Of the last operation that is indexed with its transactions. */
+/** The location of the last operation whose transactions are indexed. */
 function endOf(ranges: readonly OpenDatabase[]): FrameLocation | undefined {
   for (const { database } of ranges.toReversed()) {
     const last = Height.of(Math.min(database.marks.operationHeight, database.runs.end.height));

@@ -1,6 +1,6 @@
-/** One range of the index as the store uses it: what is new is found at once in memory and written to SQLite later, in short slices
- *  between other work, never while a vote waits. Bounded: when too much waits, it is written at once. I2: transactions stay in memory until
- *  there are enough for a run (I1), and are read from the operation log again after a restart. */
+/** One range of the index. New entries are found in memory at once, and written to SQLite later, in short slices and never while a vote
+ *  waits. If too many wait, they are written at once. I2: transactions stay in memory until there are enough for a run (I1), and are read
+ *  from the operation log again after a restart. */
 
 import { setImmediate, setTimeout } from "node:timers";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
@@ -28,7 +28,7 @@ export class IndexRange {
   #marks: IndexMarks;
   #isScheduled = false;
   #isClosed = false;
-  /** Since the last write: every save asks for it. */
+  /** The file size, cached until the next write, because every save reads it. */
   #bytes: number | undefined;
   #failure: unknown;
 
@@ -85,7 +85,7 @@ export class IndexRange {
     return this.#operations.get(height) ?? this.#database.operationAt(height);
   }
 
-  /** All places at which the transaction may stand, the first one first: older ones are on disk. */
+  /** Yields all candidate locations of the transaction, earliest first. The older ones are on disk. */
   *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
     this.#checkHealth();
     yield* this.#database.findTransaction(hash, filters);
@@ -95,13 +95,13 @@ export class IndexRange {
     }
   }
 
-  /** Writes everything that waits, but for the transactions of a run that is not complete. Throws StoreError "writeFailed". */
+  /** Writes everything pending, except the transactions of an incomplete run. Throws StoreError "writeFailed". */
   flush(): void {
     while (this.#isWorkDue && this.#failure === undefined) this.#tryWork();
     this.#checkHealth();
   }
 
-  /** An early end for that run: it is written like the others. */
+  /** Ends the current run early, so that it is written like the others. */
   endRun(): void {
     const { end, heightCount } = this.#runs.at(-1) as PendingRun;
     if (heightCount > 0) this.#runs.push(new PendingRun(end));
@@ -113,7 +113,7 @@ export class IndexRange {
     this.#database.close();
   }
 
-  /** A failing index stops lookups by hash, never a save: it is derived, and a restart makes it again. */
+  /** A failing index stops lookups by hash, but never a save. It is derived data, and a restart rebuilds it. */
   #checkHealth(): void {
     if (this.#failure === undefined) return;
     const message =
@@ -122,7 +122,7 @@ export class IndexRange {
     throw new StoreError({ code: "writeFailed", message, cause: this.#failure });
   }
 
-  /** What is in a run already comes again after a restart. */
+  /** After a restart, transactions that are already in a run are added again, and must be skipped. */
   #addTransactions(entry: OperationEntry): void {
     const run = this.#runs.at(-1) as PendingRun;
     if (entry.height <= run.end.height) return;
@@ -153,7 +153,7 @@ export class IndexRange {
     setImmediate(() => this.#runSlice());
   }
 
-  /** One short piece of it: rows, then a run, then a part of a merge. */
+  /** Does one short piece of work: rows first, then a run, then part of a merge. */
   #tryWork(): void {
     this.#bytes = undefined;
     const [run, ...later] = this.#runs;
@@ -189,7 +189,7 @@ export class IndexRange {
   }
 }
 
-/** Complete runs that wait to be written; beyond it they are written at once. */
+/** The number of complete runs that may wait. Beyond it they are written at once. */
 const RUNS_WAITING_MAX = 2;
 
 const isFilled = (runs: PendingRun[]): runs is [PendingRun, ...PendingRun[]] => runs.length > 0;

@@ -1,5 +1,6 @@
-/** I5: which hashes are certainly not in a run? A chain without senders asks that of every new transaction, and reading pages costs as much as all else
- *  that is done with it. Each page gets a Bloom filter of two bits when it is first read: one or two bytes for each entry, which go with their run. */
+/** I5: Bloom filters that rule out hashes in a run. A chain without senders looks up every new transaction, and reading pages would cost
+ *  as much as all its other processing. Each page gets a filter with two hash functions when it is first read. It takes one or two bytes
+ *  per entry, and is freed with its run. */
 
 import { type HashStart, pageCountFor, pageOf, readEntries } from "./run_pages.ts";
 
@@ -18,7 +19,7 @@ const FILTER_BYTES = 1 + FILTER_BITS / 8;
 export class PageFilters {
   readonly #byRun = new WeakMap<Run, Uint8Array>();
 
-  /** `page` is where this hash would stand. */
+  /** `page` is the page that would hold this hash. */
   note(run: Run, start: HashStart, page: Uint8Array): void {
     if (run.level > LEVEL_MAX) return;
     const bytes = this.#byRun.get(run) ?? new Uint8Array(FILTER_BYTES * pageCountFor(run.entries));
@@ -32,7 +33,7 @@ export class PageFilters {
     });
   }
 
-  /** False also where the page has not been read. */
+  /** True if the hash is certainly absent. Also false if the page has not been read. */
   lacks(run: Run, start: HashStart): boolean {
     const bytes = this.#byRun.get(run);
     if (bytes === undefined) return false;
@@ -43,7 +44,7 @@ export class PageFilters {
 
 const filterAt = (bytes: Uint8Array, start: HashStart): number => FILTER_BYTES * pageOf(start, bytes.length / FILTER_BYTES);
 
-/** Bits 18 to 39 of the hash: earlier ones name the page, later ones give way to the place. */
+/** The filters use bits 18 to 39 of the hash. Earlier bits select the page, and later ones are replaced by the position. */
 const firstBitOf = ({ high }: HashStart): number => (high >>> 3) % FILTER_BITS;
 const secondBitOf = ({ high, low }: HashStart): number => ((high & 7) << 8) | (low >>> 24);
 

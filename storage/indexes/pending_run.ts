@@ -1,4 +1,4 @@
-/** Executed transactions that stand in no run of the index yet: whole heights, found at once in memory. */
+/** Executed transactions that are not in a run of the index yet: whole heights, held in memory. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { HashList } from "../../types/collections/hash_list.ts";
@@ -7,7 +7,7 @@ import type { TransactionLocation } from "../interface.ts";
 import { receiptPositions } from "./receipt_positions.ts";
 import type { HashStart } from "./run_pages.ts";
 
-/** How far transactions are in runs. `ordinal`: each place of each height has one, counted over the whole chain. */
+/** The end of the transactions that are in runs. Ordinals number all positions of all heights across the whole chain. */
 export interface RunsEnd {
   readonly height: Height;
   readonly ordinal: number;
@@ -20,11 +20,11 @@ export interface HeightStart {
 
 export class PendingRun {
   readonly first: number;
-  /** Of heights with transactions, ascending. */
+  /** The starts of the heights that have transactions, ascending. */
   readonly starts: HeightStart[] = [];
   readonly #hashes = new HashList<TransactionHash>();
-  /** Of each hash, counted from the first of the run. */
-  readonly #places: number[] = [];
+  /** The position of each hash, relative to the start of the run. */
+  readonly #positions: number[] = [];
   #end: RunsEnd;
   #heightCount = 0;
 
@@ -37,7 +37,7 @@ export class PendingRun {
     return this.#end;
   }
 
-  /** Different transactions. */
+  /** The number of distinct transactions. */
   get size(): number {
     return this.#hashes.size;
   }
@@ -49,27 +49,27 @@ export class PendingRun {
   add(entry: OperationEntry): void {
     const { height } = entry;
     const { ordinal } = this.#end;
-    const places = receiptPositions(entry);
-    // The first place wins: a transaction that is ordered again does not execute again.
-    for (const { hash, index } of places) if (this.#hashes.add(hash)) this.#places.push(ordinal - this.first + index);
-    if (places.length > 0) this.starts.push({ height, ordinal });
-    this.#end = { height, ordinal: ordinal + places.length };
+    const positions = receiptPositions(entry);
+    // The first position wins: a transaction that is ordered again does not execute again.
+    for (const { hash, index } of positions) if (this.#hashes.add(hash)) this.#positions.push(ordinal - this.first + index);
+    if (positions.length > 0) this.starts.push({ height, ordinal });
+    this.#end = { height, ordinal: ordinal + positions.length };
     this.#heightCount += 1;
   }
 
   find(hash: TransactionHash): TransactionLocation | undefined {
     const at = this.#hashes.indexOf(hash);
     if (at < 0) return undefined;
-    const ordinal = this.first + (this.#places[at] as number);
+    const ordinal = this.first + (this.#positions[at] as number);
     const start = this.starts.findLast((each) => each.ordinal <= ordinal) as HeightStart;
     return { height: start.height, index: ordinal - start.ordinal };
   }
 
-  /** Hands each transaction on, with its place in the run. */
-  readEntries(onEntry: (start: HashStart, place: number) => void): void {
+  /** Calls `onEntry` for each transaction, with its position in the run. */
+  readEntries(onEntry: (start: HashStart, position: number) => void): void {
     for (let index = 0; index < this.size; index++) {
       const start = { high: this.#hashes.wordOf({ index, word: 0 }), low: this.#hashes.wordOf({ index, word: 1 }) };
-      onEntry(start, this.#places[index] as number);
+      onEntry(start, this.#positions[index] as number);
     }
   }
 }

@@ -1,5 +1,5 @@
-/** Databases that hold a range of heights each. What is pruned goes with its file (E34): rows that are deleted leave their room behind. The first file has
- *  the bare name, which was the only one before there were ranges. */
+/** Databases that each hold a range of heights. Pruning deletes whole files (E34), because deleting rows frees no disk space. The first
+ *  file has the bare name, which was the only one before there were ranges. */
 
 import { Height } from "../../types/ids.ts";
 import type { Files } from "../files/files.ts";
@@ -10,7 +10,7 @@ export interface RangeFile {
   readonly first: Height;
 }
 
-/** Of all files with this base name, ascending. */
+/** The ranges of all files with this base name, ascending. */
 export function rangeFilesAmong(names: readonly string[], base: string): RangeFile[] {
   const found: RangeFile[] = [];
   for (const name of names) {
@@ -20,7 +20,7 @@ export function rangeFilesAmong(names: readonly string[], base: string): RangeFi
   return found.sort((left, right) => left.first - right.first);
 }
 
-/** `isFirst`: nothing older is left, wherever that begins. */
+/** `isFirst`: no older range is left, whatever height this one begins at. */
 export function rangeFileFrom(base: string, first: Height, isFirst: boolean): RangeFile {
   return isFirst ? { name: `${base}.sqlite`, first: Height.of(1) } : { name: `${base}-${String(first).padStart(16, "0")}.sqlite`, first };
 }
@@ -30,7 +30,7 @@ export function rangesBelow<Range extends Pick<RangeFile, "first">>(ranges: read
   return ranges.filter((_, index) => (ranges[index + 1]?.first ?? Number.POSITIVE_INFINITY) <= height);
 }
 
-/** With what SQLite keeps beside it. */
+/** Also removes SQLite's auxiliary files. */
 export function removeDatabase(files: Pick<Files, "exists" | "remove">, path: string): void {
   for (const end of ["", "-wal", "-shm"]) if (files.exists(`${path}${end}`)) files.remove(`${path}${end}`);
 }

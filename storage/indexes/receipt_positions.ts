@@ -1,5 +1,5 @@
-/** Where the receipts of a block stand, as `TransactionLocation.index` counts them: first those of its transactions, in the order of the
- *  block, then those of its bundle, so that the n-th of the bundle stands at `transactionCount + n`. */
+/** The positions of a block's receipts, as in `TransactionLocation.index`: first its own transactions in block order, then those of its
+ *  bundle, so that the n-th of the bundle is at `transactionCount + n`. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
@@ -7,13 +7,13 @@ import type { TransactionHash } from "../../types/ids.ts";
 
 type Receipts = Pick<OperationEntry, "receipts" | "bundleReceipts">;
 
-/** The receipt at a place that `locate` gave; undefined when there is none. */
+/** The receipt at a position that `locate` returned; undefined if there is none. */
 export function receiptAt({ receipts, bundleReceipts }: Receipts, index: number): TransactionReceipt | undefined {
   return index < receipts.length ? receipts[index] : bundleReceipts[index - receipts.length];
 }
 
-/** All places in the order in which they win. A transaction that stands in the bundle and in the tail has run in the bundle, and in the
- *  tail it could only be refused: its place is the bundle's. */
+/** All positions in order of precedence. A transaction that is in both the bundle and the tail ran in the bundle and was rejected in the
+ *  tail, so the bundle's position wins. */
 export function receiptPositions({
   receipts,
   bundleReceipts,

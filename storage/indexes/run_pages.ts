@@ -1,19 +1,21 @@
-/** Pages of a run of the transaction index (I1): sorted entries of 8 bytes, the first bits of a transaction's hash and then its place in the run.
- *  A longer run spends more bits on places, so that an entry never grows. An entry claims, it proves nothing: other hashes begin alike.
+/** The pages of a run of the transaction index (I1): sorted entries of 8 bytes, with the first bits of a transaction's hash and then its
+ *  position in the run. A longer run spends more bits on positions, so entries never grow. A match is only a candidate, since other
+ *  hashes may have the same prefix.
  *
- *  Entries stand in the memory order of this machine, little-endian everywhere that this runs; the index is never copied between machines. */
+ *  Entries are in the machine's byte order, which is little-endian on all supported platforms. The index is never copied between
+ *  machines. */
 
 import { hexWordAt } from "../../types/bytes.ts";
 
-/** A run of level 0 has up to 2^16 places, one of the next level four times as many, and so on. More runs to a merge would cost fewer writes, which are
- *  few anyway, and more pages to read for each look-up. */
+/** A run of level 0 has up to 2^16 positions, and each level has four times as many. Merging more runs at once would save writes, which
+ *  are few anyway, but each lookup would read more pages. */
 const POSITION_BITS_MIN = 16;
 const LEVEL_BITS = 2;
 export const RUNS_MERGED = 2 ** LEVEL_BITS;
-/** Places have 32 bits there: a run of thousands of millions of transactions. */
+/** At this level positions have 32 bits, enough for a run of billions of transactions. */
 export const LEVEL_MAX = 8;
 
-/** On average; a page of SQLite holds one or two of ours. */
+/** The average number of entries per page. An SQLite page holds one or two of our pages. */
 const PAGE_ENTRIES = 256;
 
 /** The 64 bits of a hash that entries are made from. */
@@ -34,7 +36,7 @@ export function pageCountFor(entryCount: number): number {
   return count;
 }
 
-/** Hashes are spread evenly, so their first bits name the page. */
+/** Hashes are uniformly distributed, so their first bits select the page. */
 export function pageOf({ high }: HashStart, pageCount: number): number {
   return Math.floor((high / 2 ** 32) * pageCount);
 }
@@ -50,13 +52,13 @@ export class EntryWriter {
     this.#positionUnit = positionUnitOf(options.level);
   }
 
-  add({ high, low }: HashStart, place: number): void {
-    this.#words[2 * this.#count] = low - (low % this.#positionUnit) + place;
+  add({ high, low }: HashStart, position: number): void {
+    this.#words[2 * this.#count] = low - (low % this.#positionUnit) + position;
     this.#words[2 * this.#count + 1] = high;
     this.#count += 1;
   }
 
-  /** Sorts, and cuts into `pageCount` pages of which the first is page `first` of `total`. */
+  /** Sorts the entries and splits them into `pageCount` pages, beginning with page `first` of `total`. */
   toPages({ first, pageCount, total }: { readonly first: number; readonly pageCount: number; readonly total: number }): Uint8Array[] {
     new BigUint64Array(this.#words.buffer, 0, this.#count).sort();
     const pages: Uint8Array[] = [];
@@ -71,8 +73,8 @@ export class EntryWriter {
   }
 }
 
-/** Places of all hashes in the page that begin like this one, ascending. */
-export function placesIn(page: Uint8Array, { high, low }: HashStart, level: number): number[] {
+/** The positions of all entries in the page with this hash prefix, ascending. */
+export function positionsIn(page: Uint8Array, { high, low }: HashStart, level: number): number[] {
   const words = wordsOf(page);
   const unit = positionUnitOf(level);
   const wanted = low - (low % unit);
@@ -84,26 +86,26 @@ export function placesIn(page: Uint8Array, { high, low }: HashStart, level: numb
     if (middleHigh < high || (middleHigh === high && (words[2 * middle] as number) < wanted)) from = middle + 1;
     else to = middle;
   }
-  const places: number[] = [];
+  const positions: number[] = [];
   for (; words[2 * from + 1] === high && (words[2 * from] as number) - wanted < unit; from++)
-    places.push((words[2 * from] as number) - wanted);
-  return places;
+    positions.push((words[2 * from] as number) - wanted);
+  return positions;
 }
 
-/** Hands each entry of a page on, as it was written; of the hash only the bits that the level keeps. */
-export function readEntries(page: Uint8Array, level: number, onEntry: (start: HashStart, place: number) => void): void {
+/** Calls back with each entry of a page. The hash has only the bits that this level keeps. */
+export function readEntries(page: Uint8Array, level: number, onEntry: (start: HashStart, position: number) => void): void {
   const words = wordsOf(page);
   const unit = positionUnitOf(level);
   for (let index = 0; index < words.length; index += 2) {
     const low = words[index] as number;
-    const place = low % unit;
-    onEntry({ high: words[index + 1] as number, low: low - place }, place);
+    const position = low % unit;
+    onEntry({ high: words[index + 1] as number, low: low - position }, position);
   }
 }
 
 const positionUnitOf = (level: number): number => 2 ** (POSITION_BITS_MIN + LEVEL_BITS * level);
 
-/** A copy where the bytes begin anywhere. */
+/** Copies the page if it is not aligned to 4 bytes. */
 function wordsOf(page: Uint8Array): Uint32Array {
   const bytes = page.byteOffset % 4 === 0 ? page : page.slice();
   return new Uint32Array(bytes.buffer, bytes.byteOffset, Math.floor(bytes.length / 8) * 2);

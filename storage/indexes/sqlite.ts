@@ -6,7 +6,7 @@ export function sqliteSettings(cacheKiB: number): string {
   return `PRAGMA fullfsync = ON; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -${cacheKiB}`;
 }
 
-/** SQLite reports ENOSPC so. A full quota is an I/O error to it, and the store's own next write names the cause. */
+/** SQLite reports ENOSPC with this code. It reports a full quota as an I/O error, and the store's own next write then names the cause. */
 export function isSqliteFull(error: unknown): boolean {
   return hasResult(error, RESULTS.full);
 }

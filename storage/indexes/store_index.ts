@@ -1,5 +1,5 @@
-/** The index of the store: one file for each range of heights, of which only the newest grows. So what is pruned gives its room back (E34). A range is long
- *  enough that a look-up has few files to ask, and a small part of the whole, so that the room does not come back in great pieces. */
+/** The store's index, with one file per range of heights, so that pruning frees disk space (E34). Only the newest file grows. A range is
+ *  large enough that a lookup reads few files, and small enough that space is freed in small steps. */
 
 import { assert } from "../../types/assert.ts";
 import { type BlockHash, Height, type TransactionHash } from "../../types/ids.ts";
@@ -15,7 +15,7 @@ import { PageFilters } from "./page_filters.ts";
 import { type RangeFile, rangeFileFrom, rangesBelow, removeDatabase } from "./range_files.ts";
 
 export const INDEX_NAME = "index";
-/** A range is at most so small a part of the index, or as long as `indexRangeBytes`. */
+/** A range ends once it has `indexRangeBytes` and is at least one part in this many of the index. */
 const RANGES_WANTED = 16;
 
 export interface IndexLocation {
@@ -30,16 +30,16 @@ export interface OpenRange extends RangeFile {
 }
 
 export class StoreIndex {
-  readonly #place: IndexLocation;
+  readonly #location: IndexLocation;
   /** Ascending. */
   #ranges: readonly OpenRange[];
-  /** I5: of the newest ranges. */
+  /** I5: the Bloom filters of the newest ranges. */
   #filters = new PageFilters();
 
-  /** `ranges`: what there is, none of which lacks anything but the newest. */
-  constructor(place: IndexLocation, ranges: readonly OpenRange[]) {
-    this.#place = place;
-    this.#ranges = ranges.length > 0 ? ranges : [createRange(place, rangeFileFrom(INDEX_NAME, Height.ZERO, true))];
+  /** `ranges` are the existing ranges. All but the newest are complete. */
+  constructor(location: IndexLocation, ranges: readonly OpenRange[]) {
+    this.#location = location;
+    this.#ranges = ranges.length > 0 ? ranges : [createRange(location, rangeFileFrom(INDEX_NAME, Height.ZERO, true))];
   }
 
   /** How far rows were added, written or not. */
@@ -58,7 +58,7 @@ export class StoreIndex {
     this.#newest.range.addFinality(entries);
   }
 
-  /** Of one range: new ones, or one that takes the place of an earlier one. */
+  /** The operations must belong to one range. They are new, or replace earlier ones. */
   addOperations(operations: readonly StoredOperation[]): void {
     const [first] = operations;
     if (first !== undefined) this.#rangeOf(first.entry.height)?.range.addOperations(operations);
@@ -77,18 +77,19 @@ export class StoreIndex {
     return this.#rangeOf(height)?.range.operationAt(height);
   }
 
-  /** All places at which the transaction may stand, the first one first. `isLate`: among the newest alone, which costs the same however long the history. */
+  /** Yields all candidate locations of the transaction, earliest first. `isLate` searches only the newest ranges, at a cost that does not
+   *  grow with the history. */
   *findTransaction(hash: TransactionHash, { isLate }: { readonly isLate: boolean }): Generator<TransactionLocation> {
     for (const { range } of isLate ? this.#ranges.slice(-2) : this.#ranges)
       yield* range.findTransaction(hash, isLate ? this.#filters : undefined);
   }
 
-  /** Writes everything that waits, but for the transactions of a run that is not complete. Throws StoreError "writeFailed". */
+  /** Writes everything pending, except the transactions of an incomplete run. Throws StoreError "writeFailed". */
   flush(): void {
     for (const { range } of this.#ranges) range.flush();
   }
 
-  /** The same, and an early end for that run: the next opening has nothing to read again. */
+  /** Like `flush`, but also writes the incomplete run, so that the next opening has nothing to read again. */
   finish(): void {
     this.#newest.range.endRun();
     this.flush();
@@ -100,7 +101,7 @@ export class StoreIndex {
     this.#ranges = this.#ranges.slice(pruned.length);
     for (const { range, name } of pruned) {
       range.close();
-      removeDatabase(this.#place.files, `${this.#place.directory}/${name}`);
+      removeDatabase(this.#location.files, `${this.#location.directory}/${name}`);
     }
   }
 
@@ -118,11 +119,11 @@ export class StoreIndex {
     return newest;
   }
 
-  /** A range ends where everything that is final is executed, and when nothing older waits to be written. */
+  /** A range ends only at a height where all final blocks are executed, and only when no older range has pending writes. */
   #isRangeFull(): boolean {
     const { range } = this.#newest;
     const { finalHeight, operationHeight } = range.marks;
-    if (finalHeight !== operationHeight || range.bytes < this.#place.limits.indexRangeBytes) return false;
+    if (finalHeight !== operationHeight || range.bytes < this.#location.limits.indexRangeBytes) return false;
     return range.bytes >= this.bytes / RANGES_WANTED && !this.#ranges.slice(0, -1).some((older) => older.range.isBusy);
   }
 
@@ -131,7 +132,7 @@ export class StoreIndex {
     range.endRun();
     this.#filters = new PageFilters();
     const next = rangeFileFrom(INDEX_NAME, Height.next(range.marks.finalHeight), false);
-    this.#ranges = [...this.#ranges, createRange(this.#place, next)];
+    this.#ranges = [...this.#ranges, createRange(this.#location, next)];
   }
 }
 

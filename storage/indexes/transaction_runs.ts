@@ -1,12 +1,12 @@
-/** Where executed transactions stand, on disk: sorted runs that are written once (I1), as pages in the index's database. Four runs are merged into one
- *  of the next level, a few pages at a time. What is found is a claim that the operation log has to confirm (I2). */
+/** The on-disk index of executed transactions: sorted runs that are written once (I1), as pages in the index's database. Four runs are
+ *  merged into one of the next level, a few pages at a time. A match is only a candidate, which the operation log must confirm (I2). */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { Height, type TransactionHash } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { NO_RUNS, type PendingRun, type RunsEnd } from "./pending_run.ts";
-import { EntryWriter, hashStartOf, LEVEL_MAX, pageCountFor, pageOf, placesIn, RUNS_MERGED, readEntries } from "./run_pages.ts";
+import { EntryWriter, hashStartOf, LEVEL_MAX, pageCountFor, pageOf, positionsIn, RUNS_MERGED, readEntries } from "./run_pages.ts";
 
 /** `run_pages` hold the pages of a run one after the other, from `page` on. */
 export const RUNS_SCHEMA = `
@@ -18,7 +18,7 @@ export const RUNS_SCHEMA = `
 const NO_ENTRIES = new Uint8Array(0);
 
 interface Run {
-  /** Ordinal of its first place. */
+  /** The ordinal of the run's first position. */
   readonly first: number;
   readonly level: number;
   readonly entries: number;
@@ -33,7 +33,7 @@ export class TransactionRuns {
   #end: RunsEnd;
   #nextPage: number;
   #merge: Generator<void> | undefined;
-  /** By the number of pages that they find. */
+  /** Prepared statements, keyed by the number of pages that they fetch. */
   readonly #finders = new Map<number, StatementSync>();
 
   constructor(database: DatabaseSync) {
@@ -84,7 +84,7 @@ export class TransactionRuns {
     if (this.#merge?.next().done === true) this.#merge = undefined;
   }
 
-  /** All places at which the transaction may stand, the first one first. */
+  /** Yields all candidate locations of the transaction, earliest first. */
   *find(hash: TransactionHash, filters?: PageFilters): Generator<TransactionLocation> {
     const start = hashStartOf(hash);
     const runs = this.#runs.filter((run) => filters?.lacks(run, start) !== true);
@@ -99,14 +99,14 @@ export class TransactionRuns {
       const { first, level } = run;
       const page = pages.get(ids[index] as number) ?? NO_ENTRIES;
       filters?.note(run, start, page);
-      for (const place of placesIn(page, start, level)) {
+      for (const place of positionsIn(page, start, level)) {
         const found = this.#statements.findStart.get(first + place);
         if (found !== undefined) yield { height: Height.of(Number(found.height)), index: first + place - Number(found.ordinal) };
       }
     }
   }
 
-  /** One question for all pages: each question costs more than a page. */
+  /** One query fetches all pages, because a query costs more than a page. */
   #finderOf(count: number): StatementSync {
     let finder = this.#finders.get(count);
     if (finder === undefined) {
@@ -131,7 +131,7 @@ export class TransactionRuns {
     const merged: Run = { first: oldest.first, level: oldest.level + 1, entries, page: this.#nextPage };
     const total = pageCountFor(entries);
     this.#nextPage += total;
-    // Parts of all hashes that begin alike, so that each page is read once.
+    // The merge proceeds by hash prefix, so that each page is read once.
     const parts = Math.min(...runs.map((run) => pageCountFor(run.entries)));
     for (let part = 0; part < parts; part++) {
       const pages = runs.flatMap((run) => this.#pagesOf(run, part, parts).map((page) => ({ run, page })));
@@ -169,7 +169,7 @@ export class TransactionRuns {
     this.#statements.insertRun.run(first, level, entries, page);
   }
 
-  /** What a merge left when its process ended. Returns the first free page. */
+  /** Removes the pages of a merge that a crash interrupted. Returns the first free page. */
   #removeStrayPages(): number {
     let next = 0;
     for (const { page, entries } of [...this.#runs].sort((left, right) => left.page - right.page)) {

@@ -1,4 +1,4 @@
-/** The blocks and the finality of a save, each with its block's place in the block log. */
+/** Pairs the blocks and finality of a save with their locations in the block log. */
 
 import { assert } from "../../types/assert.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -6,14 +6,14 @@ import type { CheckedDurable } from "../durable_check.ts";
 import type { StoredBlock, StoredFinality } from "./live_state.ts";
 import type { FrameLocation } from "./segmented_log.ts";
 
-/** `locations`: of the save's blocks, in their order. `pending`: blocks of earlier saves. */
+/** `locations` are those of the save's blocks, in order. `pending` holds the blocks of earlier saves. */
 export function withLocations(
   { blocks, finality }: Pick<CheckedDurable, "blocks" | "finality">,
   { locations, pending }: { readonly locations: readonly FrameLocation[]; readonly pending: ReadonlyMap<BlockHash, StoredBlock> },
 ): { readonly storedBlocks: readonly StoredBlock[]; readonly storedFinality: readonly StoredFinality[] } {
   const storedBlocks = blocks.map(({ blockHash, block }, index) => {
     const location = locations[index];
-    assert(location !== undefined, "each block has a place");
+    assert(location !== undefined, "each block has a location");
     return { blockHash, height: block.header.height, location };
   });
   const places = new Map(storedBlocks.map(({ blockHash, location }) => [blockHash, location]));

@@ -1,5 +1,6 @@
-/** Encoded blocks in append-only segments. A safety record never refers to a block that is not there: large ones are synced before the journal frame
- *  that names them is written, small ones also stand in that frame (V4). A block's place is kept by the journal, then by the finality log. */
+/** Encoded blocks in append-only segments. A safety record never refers to a missing block: large blocks are synced before the journal
+ *  frame that references them, and small ones are also included in that frame (V4). A block's location is kept in the journal, and later
+ *  in the finality log. */
 
 import { assert } from "../../types/assert.ts";
 import { type Block, blockCodec } from "../../types/blocks/block.ts";
@@ -16,7 +17,7 @@ import type { FrameLocation, SegmentedLog } from "./segmented_log.ts";
 
 export interface SavedBlocks {
   readonly locations: readonly FrameLocation[];
-  /** For the journal; empty when the blocks are synced. */
+  /** The encoded blocks for the journal to carry; empty if the blocks were synced. */
   readonly payloads: readonly Uint8Array[];
   readonly isSynced: boolean;
 }
@@ -34,7 +35,7 @@ export class BlockStore extends PrunableLog {
   /** Not durable until `sync`. */
   append(blockHash: BlockHash, block: Block): FrameLocation {
     const [location] = this.log.append([[fromHex(blockHash), blockCodec.encode(block)]]);
-    assert(location !== undefined, "each block has a place");
+    assert(location !== undefined, "each block has a location");
     return location;
   }
 
@@ -49,10 +50,10 @@ export class BlockStore extends PrunableLog {
     return { locations, payloads: [], isSynced: true };
   }
 
-  /** Puts back what the journal carries and a power cut may have taken. Returns by how many bytes the log grew. */
+  /** Restores blocks that the journal carries and a power cut may have lost. Returns the number of bytes by which the log grew. */
   restore(blocks: readonly JournaledBlock[]): number {
     const before = this.log.end;
-    // Segment by segment: the blocks of one save stand in one, however full the first of them has made it.
+    // Restores segment by segment: the blocks of one save are all in one segment, even if the first of them filled it.
     for (const [segment, own] of Map.groupBy(blocks, ({ location }) => location.segment)) {
       if (segment > this.log.end.segment) this.log.rotate();
       const places = this.log.append(own.map(({ payload }) => [payload]));
@@ -64,7 +65,7 @@ export class BlockStore extends PrunableLog {
     return blocks.reduce((sum, { location }) => sum + location.length, headers);
   }
 
-  /** Throws StoreError "corrupt" when the place does not hold this block. */
+  /** Throws StoreError "corrupt" if the location does not hold this block. */
   read(blockHash: BlockHash, location: FrameLocation): Block {
     const cached = this.#cache.get(blockHash);
     if (cached !== undefined) return cached;

@@ -1,8 +1,9 @@
-/** E7: how each epoch ended, kept for ever: whoever comes late follows the validator sets by these proofs. A file of its own, made with the first of them, so the
- *  store of a chain with one validator set for good has none.
+/** E7: the proof of each epoch's end, kept for ever, since new nodes follow the validator sets by these proofs. The file is created with
+ *  the first proof, so a chain with a fixed validator set has none.
  *
- *  A proof is synced before the journal frame that makes its closing block final. A crash between the two leaves a proof of what is not final here yet; the
- *  block becomes final again, perhaps by another certificate, and the later proof takes the place of the first. A torn tail was never vouched for. */
+ *  A proof is synced before the journal frame that makes its closing block final. A crash between the two leaves a proof of a block that
+ *  is not final here yet. The block becomes final again, perhaps by another certificate, and the later proof replaces the first. A torn
+ *  tail was never acknowledged. */
 
 import { type BoundaryProof, boundaryCodec } from "../../types/blocks/boundary.ts";
 import type { Epoch } from "../../types/ids.ts";
@@ -30,7 +31,7 @@ export class BoundaryLog {
     return `${this.#directory}/${BOUNDARY_FILE}`;
   }
 
-  /** How this epoch ended; undefined: it has not, as far as this store knows. */
+  /** The proof of this epoch's end; undefined if this store knows of none. */
   get(epoch: Epoch): BoundaryProof | undefined {
     return this.#proofs.get(epoch);
   }

@@ -61,7 +61,7 @@ export class CounterFile {
   }
 }
 
-/** The higher of the two slots; undefined when there is no file. Throws StoreError when neither slot is valid. */
+/** Returns the higher of the two slots, or undefined if there is no file. Throws StoreError if neither slot is valid. */
 export function readCounter(files: Files, path: string): CounterReading | undefined {
   const bytes = files.readAll(path);
   if (bytes === undefined) return undefined;
@@ -105,7 +105,7 @@ export function counterMissingError(path: string, counter: number): StoreError {
   return new StoreError({ code: "counterMissing", message });
 }
 
-/** One slot to a sector, so that a torn write spoils one of them at most. */
+/** Each slot has its own sector, so a torn write damages at most one. */
 const SLOT_BYTES = 512;
 const PAYLOAD_BYTES = 8 + 16 + STORE_ID_BYTES;
 

@@ -1,6 +1,6 @@
-/** R12: evidence survives restart. One frame each, synced before the journal frame that covers it, each kept once.
- *  At most `evidencePerValidatorMax` against one validator: one is enough to convict, and an offender must not fill the disk.
- *  E33: when some has expired, the rest is written again behind it, and the log begins there. */
+/** R12: evidence survives a restart. Each piece is stored once, in its own frame, and synced before the journal frame that covers it. At
+ *  most `evidencePerValidatorMax` pieces are kept per validator: one is enough for slashing, and an offender must not fill the disk. E33:
+ *  when some evidence has expired, the rest is appended again, and the log begins there. */
 
 import { toHex } from "../../types/bytes.ts";
 import { type Evidence, evidenceCodec, offenceOf } from "../../types/votes/evidence.ts";
@@ -40,7 +40,7 @@ export class EvidenceLog {
     this.#log.sync();
   }
 
-  /** Appends and syncs all but `expired` in a segment of its own. The journal has to name that start before `removeBefore`. */
+  /** Appends and syncs all but `expired` in a new segment. The journal must record that start before `removeBefore` is called. */
   writeWithout(expired: readonly Evidence[]): LogStart {
     this.#kept.forget(expired);
     this.#log.rotate();
@@ -59,7 +59,7 @@ export class EvidenceLog {
   }
 }
 
-/** E33: of epochs that ended `keptMs` or more before the last final block. The chain's time counts, as it does for a conviction (E21). */
+/** E33: the evidence of epochs that ended `keptMs` or more before the last final block. Block time counts, as it does for slashing (E21). */
 export function expiredEvidence(
   store: Pick<Store, "evidence" | "boundary" | "blockAt" | "finalHeight">,
   keptMs: number,
@@ -72,10 +72,10 @@ export function expiredEvidence(
   });
 }
 
-/** Which evidence is kept: each once, a bounded number against one validator, the first ones. */
+/** Decides which evidence is kept: no duplicates, and only the first few pieces against each validator. */
 export class EvidenceSet {
   readonly #entries = new Map<string, Evidence>();
-  /** By epoch and seat: in another epoch it is somebody else's. */
+  /** Keyed by epoch and validator index, since an index means a different validator in another epoch. */
   readonly #counts = new Map<string, number>();
   readonly #perValidatorMax: number;
 
@@ -95,7 +95,7 @@ export class EvidenceSet {
     for (const evidence of rest) this.add(evidence);
   }
 
-  /** False when it is known or one too many. */
+  /** Returns false for a duplicate, or if the validator's limit is reached. */
   add(evidence: Evidence): boolean {
     const key = toHex(evidenceCodec.encode(evidence));
     const accused =

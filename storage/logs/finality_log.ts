@@ -1,6 +1,6 @@
-/** Every final height with its certificate and the place of its block, in frames of one size and so many to a segment: a
- *  height's place is arithmetic, so that a long history costs no memory. Appended after the journal frame that makes it durable, synced
- *  lazily, and completed from the journal at restart. */
+/** Stores every final height with its certificate and its block's location. Frames have a fixed size and a fixed number per segment, so a
+ *  height's offset is computed and a long history costs no memory. An entry is appended after the journal frame that makes it durable,
+ *  synced lazily, and restored from the journal at restart. */
 
 import type { FinalityEntry } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
@@ -16,7 +16,7 @@ import type { FrameLocation, LogPosition, LogStart, SegmentedLog } from "./segme
 export class FinalityLog {
   readonly #log: SegmentedLog;
   readonly #entriesPerSegment: number;
-  /** Whoever reads a block asks for its entry several times, and many ask for the same blocks. */
+  /** Caches recent entries: reading a block looks up its entry several times, and many clients read the same blocks. */
   readonly #recent = createBoundedMap<Height, StoredFinality>(RECENT_ENTRIES_MAX);
   #start: FinalityStart;
 
@@ -48,8 +48,8 @@ export class FinalityLog {
     if (first !== undefined && this.#start.height === Height.ZERO)
       this.#start = { segment: this.#log.end.segment, height: first.entry.height };
     for (let start = 0; start < entries.length; ) {
-      if (this.#room === 0) this.#log.rotate();
-      const batch = entries.slice(start, start + this.#room);
+      if (this.#freeEntries === 0) this.#log.rotate();
+      const batch = entries.slice(start, start + this.#freeEntries);
       this.#log.append(batch.map((entry) => [encodeFinality(entry)]));
       start += batch.length;
     }
@@ -60,7 +60,7 @@ export class FinalityLog {
   }
 
   read(height: Height): StoredFinality {
-    const location = this.#placeOf(height);
+    const location = this.#locationOf(height);
     assert(location.segment >= this.#log.start.segment && height <= this.lastHeight, "the height is in the finality log");
     const stored = this.#recent.get(height) ?? decodeFinality(this.#log.read(location));
     if (stored === undefined || stored.entry.height !== height) throw corruptError(`The finality log holds no entry for height ${height}.`);
@@ -72,9 +72,9 @@ export class FinalityLog {
     return this.read(height).entry;
   }
 
-  /** Where the log begins when all that stands wholly below `height` is gone. */
+  /** The log's start after removing the segments that lie wholly below `height`. */
   startFor(height: Height): FinalityStart & LogStart {
-    const { segment } = this.#placeOf(height);
+    const { segment } = this.#locationOf(height);
     const { start } = this;
     return { ...this.#log.startAt(segment), height: Height.of(start.height + (segment - start.segment) * this.#entriesPerSegment) };
   }
@@ -83,7 +83,7 @@ export class FinalityLog {
     return this.#start;
   }
 
-  /** What comes next, from `height` on, begins the log anew, once the journal says so. */
+  /** Starts a new segment at `height`, which becomes the log's beginning once the journal records that. */
   beginAnew(height: Height): FinalityStart & LogStart {
     this.#log.rotate();
     const start = { ...this.#log.startAt(this.#log.end.segment), height };
@@ -100,12 +100,12 @@ export class FinalityLog {
     this.#log.close();
   }
 
-  /** Entries that the current segment still takes. */
-  get #room(): number {
+  /** The number of entries that still fit in the current segment. */
+  get #freeEntries(): number {
     return this.#entriesPerSegment - (this.#log.end.length - SEGMENT_HEADER_BYTES) / FRAME_BYTES;
   }
 
-  #placeOf(height: Height): FrameLocation {
+  #locationOf(height: Height): FrameLocation {
     const index = height - this.#start.height;
     const segment = this.#start.segment + Math.floor(index / this.#entriesPerSegment);
     const offset = SEGMENT_HEADER_BYTES + (index % this.#entriesPerSegment) * FRAME_BYTES;

@@ -3,7 +3,7 @@
  *    magic 0..4 | format 4 | type 5 | zero 6..8 | length 8..12 | previous 12..28 | checksum 28..44 | payload
  *
  *  `checksum` is the first 16 bytes of SHA-256 over header bytes 0..28 and the payload; `previous` is the checksum of the
- *  frame before, so that a log is a hash chain. A frame proves itself, a scan proves the order. */
+ *  frame before, so that a log is a hash chain. The checksum verifies a frame, and a scan verifies the order. */
 
 import { createHash } from "node:crypto";
 import { bytesEqual } from "../../types/bytes.ts";
@@ -12,9 +12,9 @@ export const FRAME_HEADER_BYTES = 44;
 export const CHECKSUM_BYTES = 16;
 /** Larger than any block or batch of records. A length beyond it is damage. */
 export const FRAME_PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;
-/** Of a whole store: what its files are, and what they hold. */
+/** The version of the whole store: its set of files and their contents. */
 export const STORE_FORMAT = 5;
-/** Of the framing, which has stayed the same since store format 3. */
+/** The version of the framing, unchanged since store format 3. */
 const FRAME_FORMAT = 3;
 
 export const FRAME_TYPES = {
@@ -37,7 +37,7 @@ export interface Frame {
   readonly previous: Uint8Array;
   readonly checksum: Uint8Array;
   readonly payload: Uint8Array;
-  /** Header and payload, as they stand in the file. */
+  /** Header and payload, as stored in the file. */
   readonly bytes: Uint8Array;
 }
 
@@ -88,7 +88,7 @@ export function decodeFrame(bytes: Uint8Array): Frame | FrameFailure {
   return { type: head.type, previous: bytes.subarray(12, 28), checksum: bytes.subarray(28, 44), payload, bytes };
 }
 
-/** Is there a whole, valid frame anywhere in `bytes`? Tells a torn tail from damage in the middle. */
+/** Whether `bytes` contains a complete, valid frame anywhere. That distinguishes a torn tail from damage in the middle. */
 export function containsFrame(bytes: Uint8Array): boolean {
   for (let offset = bytes.indexOf(MAGIC[0] as number); offset >= 0; offset = bytes.indexOf(MAGIC[0] as number, offset + 1)) {
     const head = frameHead(bytes.subarray(offset, offset + FRAME_HEADER_BYTES));

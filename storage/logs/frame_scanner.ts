@@ -4,7 +4,7 @@ import { bytesEqual } from "../../types/bytes.ts";
 import type { ReadableFile } from "../files/files.ts";
 import { decodeFrame, FRAME_HEADER_BYTES, type Frame, type FrameFailure, frameHead } from "./frame.ts";
 
-/** broken: the frame proves itself but does not follow the one before (another log's frame, or one is missing). */
+/** broken: the frame's checksum is valid, but it does not follow the previous frame (it is from another log, or a frame is missing). */
 export type ScanResult =
   | { readonly type: "frame"; readonly frame: Frame; readonly offset: number; readonly end: number }
   | { readonly type: "end"; readonly offset: number }

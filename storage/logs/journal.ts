@@ -1,5 +1,5 @@
-/** R9: the safety journal, the root of the store. One frame per save holds the save's records, finality, shares and the places of
- *  its blocks, and how far the other logs must reach for it to be true. Synced before `save` resolves.
+/** R9: the safety journal, the root of the store. One frame per save holds the save's records, finality, shares and the locations of
+ *  its blocks, and the lengths that the other logs must have. Synced before `save` resolves.
  *
  *  The journal is one file. When it has grown, a new one with a checkpoint of everything live is written beside it, synced
  *  and renamed into its final name before the old one goes, so that at every moment one complete journal exists. */
@@ -23,22 +23,22 @@ export interface JournalOptions {
   readonly journalBytesMax: number;
 }
 
-/** A block that a frame carries, and its place in the block log. */
+/** A block included in a journal frame, and its location in the block log. */
 export interface JournaledBlock {
   readonly location: FrameLocation;
   readonly payload: Uint8Array;
 }
 
-/** For each log, the last end that the journal names before the present one: a record begins there. Left out where it names none. */
+/** For each log, the end that the journal named before the current one, which is a record boundary. Absent if there is none. */
 export type EarlierEnds = Partial<Record<(typeof POSITION_NAMES)[number], LogPosition>>;
 
 export interface JournalOpening {
   readonly journal: Journal;
   readonly positions: LogPositions;
   readonly earlier: EarlierEnds;
-  /** Finality of all frames since the checkpoint, ascending: the finality log may lack its end. */
+  /** The finality of all frames since the checkpoint, ascending. The finality log may lack the last of these. */
   readonly finality: readonly StoredFinality[];
-  /** Those beyond the synced end of the block log, in its order. */
+  /** The journaled blocks beyond the synced end of the block log, in log order. */
   readonly blocks: readonly JournaledBlock[];
   readonly repairs: readonly string[];
 }
@@ -50,7 +50,7 @@ export class Journal {
   #segment: number;
   #chain: Uint8Array;
   #sequence: number;
-  /** The last frame that is on the device, and every one before it. */
+  /** This frame and all earlier ones are synced. */
   #syncedSequence: number;
   /** Size of the file when it held its checkpoint only. */
   #checkpointEnd: number;
@@ -84,8 +84,8 @@ export class Journal {
     return new Journal(options, { live, ...written, segment: 1, sequence: 0 });
   }
 
-  /** Reads the newest journal file. `acknowledged` is the counter: a journal that ends before it was damaged or rolled back.
-   *  `admit` gets the number of saves before anything is written, and may throw. */
+  /** Reads the newest journal file. `acknowledged` is the counter: a journal that ends before it was damaged or rolled back. `admit` gets
+   *  the number of saves before anything is written, and may throw. */
   static open(options: JournalOptions, acknowledged: number, admit: (sequence: number) => void): JournalOpening {
     const { files, directory } = options;
     const present = segmentsAmong(files.list(directory), "journal");
@@ -96,7 +96,7 @@ export class Journal {
     const scan = scanSegment(found, { storeId: options.storeId, segment });
     const repairs = validateTail(found, { ...scan, acknowledged });
     admit(scan.sequence);
-    // V10: after a failed sync the last frames are in the page cache alone, and another sync of the same file would skip them.
+    // V10: after a failed sync the last frames are only in the page cache, and another sync of the same file would skip them.
     replaceNow(files, { directory, name, bytes: found.read(0, scan.end) });
     for (const old of present.slice(0, -1)) files.remove(`${directory}/${segmentName("journal", old)}`);
     const { live, positions, earlier, finality, blocks, chain, sequence, checkpointEnd } = scan;
@@ -112,12 +112,12 @@ export class Journal {
     return this.#syncedSequence;
   }
 
-  /** Worth rewriting. In a long outage nothing can be pruned: the file may then grow to twice what is live. */
+  /** True if the journal should be rotated. In a long outage nothing can be pruned, so the file may grow to twice its live data. */
   get isFull(): boolean {
     return this.#file.size >= Math.max(this.#options.journalBytesMax, 2 * this.#checkpointEnd);
   }
 
-  /** Appends one frame and syncs it, unless it may be `lazy`: the next sync takes it along. Only then does `live` change. */
+  /** Appends one frame and syncs it. A `lazy` frame is left for the next sync. `live` changes only after that. */
   save(
     change: JournalChange,
     positions: LogPositions,
@@ -259,8 +259,8 @@ function scanSegment(file: ReadableFile, expected: { readonly storeId: Uint8Arra
   return { live, earlier, finality, blocks: blocks.filter(isUnsynced), checkpointEnd: second.end, ...state };
 }
 
-/** Whoever writes a transaction must not be able to write a frame: in a torn tail it would look like damage (`validateTail`). Nobody else knows the
- *  store's id. Masking twice gives the bytes back. */
+/** Masks a payload with the store's secret id, so that a transaction's author cannot embed a valid frame, which would make a torn tail
+ *  look like damage (`validateTail`). Masking twice restores the bytes. */
 function masked(payload: Uint8Array, storeId: Uint8Array): Uint8Array {
   const words = new Uint32Array(Math.ceil(payload.length / 4));
   const bytes = new Uint8Array(words.buffer, 0, payload.length);

@@ -20,7 +20,8 @@ import { CHECKSUM_BYTES } from "./frame.ts";
 import type { Beginning, JournalChange, StoredBlock, StoredFinality } from "./live_state.ts";
 import type { FrameLocation, LogPosition, LogStart } from "./segmented_log.ts";
 
-/** How far each log must reach for this frame to be true. `blocks`, `finality` and `operations`: synced this far, may reach farther. */
+/** The length that each log must have for this frame to be valid. `blocks`, `finality` and `operations` are synced this far, and may be
+ *  longer. */
 export interface LogPositions {
   readonly blocks: LogPosition;
   readonly evidence: LogPosition;
@@ -36,7 +37,7 @@ export interface JournalFrame {
   readonly positions: LogPositions;
   readonly oldestHeight: Height;
   readonly change: JournalChange;
-  /** V4: what the block log holds of `change.blocks`, in their order, where that is not synced. Otherwise empty. */
+  /** V4: the block log's payloads of `change.blocks`, in order, if they are not synced there. Otherwise empty. */
   readonly blockPayloads: readonly Uint8Array[];
 }
 
@@ -103,7 +104,7 @@ export function decodeJournalFrame(payload: Uint8Array): JournalFrame | JournalD
   }
   const shares = readShares(reader);
   const stop = version === JOURNAL_VERSION ? undefined : readStop(reader);
-  // Copies: they must not keep the journal's whole read buffer in memory.
+  // The payloads are copied, so that they do not keep the journal's whole read buffer in memory.
   const blockPayloads = version === JOURNAL_VERSION_WITH_BLOCKS ? storedBlocks.map(() => reader.bytes(reader.u32()).slice()) : [];
   const evidenceStart = version === JOURNAL_VERSION_WITH_EVIDENCE_START ? readStart(reader) : undefined;
   const hasBeginning = evidenceStart === undefined ? version === JOURNAL_VERSION_WITH_BEGINNING : reader.u8() === 1;
@@ -120,7 +121,7 @@ export function decodeJournalFrame(payload: Uint8Array): JournalFrame | JournalD
   };
 }
 
-/** One final height in a fixed number of bytes, so that a height's place in the finality log is arithmetic. */
+/** A final height has a fixed size, so that its offset in the finality log can be computed. */
 export const FINALITY_BYTES = 8 + 32 + 8 + 16 + 1 + CERTIFICATE_BYTES;
 
 export function encodeFinality(stored: StoredFinality): Uint8Array {
@@ -138,7 +139,7 @@ const JOURNAL_VERSION_WITH_STOP = 3;
 const JOURNAL_VERSION_WITH_BLOCKS = 4;
 const JOURNAL_VERSION_WITH_BEGINNING = 5;
 const JOURNAL_VERSION_WITH_EVIDENCE_START = 6;
-/** By position; 0 stands for the end of a stop, the code after the last one for no change. */
+/** A stop is encoded by its kind's position here. Code 0 ends a stop, and the code after the last kind means no change. */
 const STOP_KINDS = ["vote", "commit", "timeout", "proposal", "store"] as const satisfies readonly SigningStop["kind"][];
 export const POSITION_NAMES = ["blocks", "finality", "operations", "evidence"] as const;
 
@@ -203,7 +204,7 @@ function readShares(reader: ByteReader): readonly StoredShares[] | undefined {
     const height = Height.of(reader.u64());
     const length = reader.u32();
     if (length > BLOCK_SHARES_BYTES_MAX) return undefined;
-    // A copy: live shares must not keep the journal's whole read buffer in memory.
+    // The shares are copied, so that they do not keep the journal's whole read buffer in memory.
     entries.push({ blockHash, height, shares: reader.bytes(length).slice() });
   }
   return entries;

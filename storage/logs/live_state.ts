@@ -9,7 +9,7 @@ import type { LiveSizes } from "../interface.ts";
 import { SHARE_BLOCKS_MAX } from "../limits.ts";
 import type { FrameLocation, LogStart } from "./segmented_log.ts";
 
-/** A final height with the place of its block. */
+/** A final height with its block's location. */
 export interface StoredFinality {
   readonly entry: FinalityEntry;
   readonly block: FrameLocation;
@@ -21,13 +21,13 @@ export interface StoredBlock {
   readonly location: FrameLocation;
 }
 
-/** The state that a store began with and did not execute: it came from others. Results are there from the next height on. */
+/** The state that a store got from state sync instead of execution. Execution results exist from the next height on. */
 export interface Origin {
   readonly height: Height;
   readonly root: StateRoot;
 }
 
-/** E35: where the history that is stored begins, if not with the chain. */
+/** E35: where the stored history begins, if not at genesis. */
 export interface Beginning {
   /** The first height whose block is there. */
   readonly height: Height;
@@ -45,7 +45,7 @@ export interface JournalChange {
   readonly shares: readonly StoredShares[];
   readonly stop?: StopChange | undefined;
   readonly beginning?: Beginning | undefined;
-  /** E33: where the log of evidence begins from now on. */
+  /** E33: the new start of the evidence log. */
   readonly evidenceStart?: LogStart | undefined;
 }
 
@@ -85,7 +85,7 @@ export class LiveState {
     return this.#evidenceStart;
   }
 
-  /** R17: whatever becomes final, it stays until the change that ends it. */
+  /** R17: the signing stop. Finality never clears it; only an explicit change does. */
   get stop(): SigningStop | undefined {
     return this.#stop;
   }
@@ -127,8 +127,8 @@ export class LiveState {
     for (const entry of change.shares) this.#shares.set(entry.blockHash, entry);
   }
 
-  /** Applies a change that is durable. R9: records at or below the view of the durable final head are dropped, no others: the
-   *  CC may be of a later block whose body we still lack, and what we signed between the two must survive a restart. */
+  /** Applies a durable change. R9: only records at or below the view of the durable final head are dropped. The CC may be for a later
+   *  block whose body we still lack, and what we signed between the two must survive a restart. */
   apply(change: JournalChange): void {
     for (const record of change.records) this.#records.set(keyOf(record), record);
     for (const block of change.blocks) this.#pending.set(block.blockHash, block);
@@ -158,7 +158,7 @@ export class LiveState {
   }
 }
 
-/** V4: does a change hold nothing that a quorum would not give back? */
+/** V4: whether a change holds only finality, which can be recovered from a quorum. */
 export function isFinalityAlone({ records, blocks, shares, stop, beginning, evidenceStart }: JournalChange): boolean {
   return records.length === 0 && blocks.length === 0 && shares.length === 0 && (stop ?? beginning ?? evidenceStart) === undefined;
 }
@@ -168,8 +168,8 @@ export function stopAfter(stop: SigningStop | undefined, change: StopChange | un
   return change.type === "stopped" ? change.stop : undefined;
 }
 
-/** R9: may this record be forgotten once `head` is durable? A restart signs nothing at or below the head's view. The CC is of the
- *  head's epoch; its view, which may be higher, is no bound: the machine signs again above the head. */
+/** R9: whether this record may be forgotten once `head` is durable. A restart signs nothing at or below the head's view. The CC supplies
+ *  only the epoch. Its view may be higher and is no bound, because the replica signs again above the head. */
 export function isPrunable(record: Pick<SafetyRecord, "epoch" | "view">, head: Pick<FinalityEntry, "view" | "certificate">): boolean {
   const { epoch } = head.certificate.ballot;
   return record.epoch < epoch || (record.epoch === epoch && record.view <= head.view);
@@ -177,7 +177,7 @@ export function isPrunable(record: Pick<SafetyRecord, "epoch" | "view">, head: P
 
 const keyOf = ({ epoch, view }: Pick<SafetyRecord, "epoch" | "view">): string => `${epoch}/${view}`;
 
-/** Whose entry stands first in a segment; every other place follows from it. */
+/** The height of a segment's first entry, from which all other offsets are computed. */
 export interface FinalityStart {
   readonly segment: number;
   /** 0 while the log is empty. */

@@ -30,7 +30,7 @@ export function encodeOperation(entry: OperationEntry): Uint8Array {
   return writer.finish();
 }
 
-/** Undefined when the bytes are no entry of this version. */
+/** Undefined if the bytes are not an entry of this version. */
 export function decodeOperation(payload: Uint8Array): OperationEntry | undefined {
   const reader = new ByteReader(payload);
   if (reader.u8() !== OPERATION_VERSION) return undefined;
@@ -48,7 +48,7 @@ export function decodeOperation(payload: Uint8Array): OperationEntry | undefined
   return reader.isExhausted ? { height, blockHash, stateRoot, receipts, bundleReceipts, openings } : undefined;
 }
 
-/** Hash of the receipt at a place (receipt_places.ts), without decoding the others; undefined when there is none. */
+/** The hash of the receipt at a position (indexes/receipt_positions.ts), without decoding the others; undefined if there is none. */
 export function receiptHashAt(payload: Uint8Array, index: number): TransactionHash | undefined {
   const reader = new ByteReader(payload);
   reader.skip(HEAD_BYTES);
@@ -63,7 +63,7 @@ export function receiptHashAt(payload: Uint8Array, index: number): TransactionHa
   return reader.isBroken ? undefined : hash;
 }
 
-/** Did both do the same? Any t proven shares show that an opening failed, so which of them were kept makes no difference. */
+/** Whether two entries have the same result. Any t proven shares show that an opening failed, so it does not matter which were kept. */
 export function operationsEqual(left: OperationEntry, right: OperationEntry): boolean {
   return bytesEqual(encodeOperation(withoutProofs(left)), encodeOperation(withoutProofs(right)));
 }
@@ -134,7 +134,7 @@ function readOpening(reader: ByteReader): Opening | undefined {
 
 const OPERATION_VERSION = 3;
 const OPENING_TYPES = { seed: 1, failed: 2 } as const;
-/** Before the receipts. */
+/** The size of the fields before the receipts. */
 const HEAD_BYTES = 1 + 8 + 32 + 32;
 
 function code(value: number): number {

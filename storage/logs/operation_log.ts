@@ -1,8 +1,8 @@
-/** The operation log: one entry per executed height, hash-chained. An entry without openings can be derived again by executing
- *  its block, so it is written without a sync of its own and synced lazily, and always before a snapshot that stands on it.
- *  Openings cannot: an entry with some is synced before the journal frame that makes its height final.
- *  An entry that is saved again must be the same: executing a block twice must never differ. Where it did, and nobody had certified the first result,
- *  the later entry of a height replaces the earlier one, and the openings stand in both. */
+/** The operation log: one hash-chained entry per executed height. An entry without openings can be derived again by executing its block,
+ *  so it is synced lazily, but always before a snapshot that depends on it. Openings cannot be derived, so an entry with openings is
+ *  synced before the journal frame that makes its height final. An entry that is saved again must be the same, since execution is
+ *  deterministic. If it differs and nobody had certified the first result, the later entry replaces the earlier one; both hold the
+ *  openings. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { type BoundedCache, createBoundedCache } from "../../types/collections/bounded_map.ts";
@@ -69,13 +69,13 @@ export class OperationLog extends PrunableLog {
     return cached?.location.segment === segment && cached.location.offset === offset ? cached.entry : undefined;
   }
 
-  /** The transaction at this place of a height (receipt_places.ts); undefined when there is none. */
+  /** The hash of the transaction at this position of a height (indexes/receipt_positions.ts); undefined if there is none. */
   receiptHash(height: Height, place: { readonly location: FrameLocation; readonly index: number }): TransactionHash | undefined {
     const cached = this.#cached(height, place.location);
     return cached === undefined ? receiptHashAt(this.log.read(place.location), place.index) : receiptAt(cached, place.index)?.hash;
   }
 
-  /** All entries from a place on, in order. */
+  /** Yields all entries from a position on, in order. */
   *entries(from: LogPosition): Generator<StoredOperation> {
     for (const { payload, location } of this.log.frames(from)) {
       const entry = decodeOperation(payload);

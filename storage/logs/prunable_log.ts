@@ -13,7 +13,7 @@ export abstract class PrunableLog {
     return this.log.end;
   }
 
-  /** On disk. */
+  /** The size on disk. */
   get bytes(): number {
     return this.log.bytes;
   }
@@ -26,7 +26,7 @@ export abstract class PrunableLog {
     return this.log.startAt(segment);
   }
 
-  /** What comes next begins the log anew, once the journal says so. */
+  /** Starts a new segment, which becomes the log's beginning once the journal records that. */
   beginAnew(): LogStart {
     this.log.rotate();
     return this.log.startAt(this.log.end.segment);

@@ -1,4 +1,4 @@
-/** The first frame of every segment file: which log, which segment, whose store, how long the segment before is. */
+/** The first frame of every segment file. It names the log, the segment number, the store, and the previous segment's length. */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
@@ -13,7 +13,7 @@ export interface SegmentHeader {
   readonly segment: number;
   /** 16 random bytes drawn when the store was created: files of two stores never mix. */
   readonly storeId: Uint8Array;
-  /** Bytes of the segment before; 0 for the first. */
+  /** The previous segment's length in bytes; 0 for the first. */
   readonly previousLength: number;
 }
 

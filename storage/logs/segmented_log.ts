@@ -1,6 +1,6 @@
 /** An append-only log in segment files, hash-chained from the first frame to the last, across segments.
  *
- *  It begins with the first segment that is not pruned (E35). How it is opened: segments.ts. */
+ *  It begins with the first segment that is not pruned (E35). segments.ts describes how it is opened. */
 
 import { assert } from "../../types/assert.ts";
 import { type BoundedMap, createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -34,7 +34,7 @@ export class SegmentedLog {
   #segment: number;
   #chain: Uint8Array;
   #isDirty = false;
-  /** Of finished segments, once somebody has asked. */
+  /** The total size of the finished segments, computed on first use. */
   #finishedBytes: number | undefined;
 
   private constructor(
@@ -55,8 +55,8 @@ export class SegmentedLog {
     return new SegmentedLog(options, { ...start, segment: 1, start: FIRST_SEGMENT });
   }
 
-  /** E35: what stands before the start is removed, if a crash has left it. */
-  static open(options: LogOptions, opening: LogOpening): { readonly log: SegmentedLog; readonly cutBytes: number } {
+  /** E35: removes any segments before the start that a crash has left. */
+  static open(options: LogOptions, opening: LogOpening): { readonly log: SegmentedLog; readonly truncatedBytes: number } {
     const { files, directory } = options;
     const { start, committed } = opening;
     if (committed.segment < start.segment)
@@ -69,20 +69,20 @@ export class SegmentedLog {
     }
     for (const segment of pruned) files.remove(`${directory}/${segmentName(options.log, segment)}`);
     const tail = openTail(options, { opening, ...findBefore(options, opening) });
-    let cutBytes = tail.cutBytes;
+    let truncatedBytes = tail.truncatedBytes;
     for (const segment of present.filter((candidate) => candidate > tail.segment).reverse()) {
       const path = `${directory}/${segmentName(options.log, segment)}`;
-      cutBytes += sizeOf(files, path);
+      truncatedBytes += sizeOf(files, path);
       files.remove(path);
     }
-    return { log: new SegmentedLog(options, { ...tail, start }), cutBytes };
+    return { log: new SegmentedLog(options, { ...tail, start }), truncatedBytes };
   }
 
   get start(): LogStart {
     return this.#start;
   }
 
-  /** On disk. */
+  /** The size on disk. */
   get bytes(): number {
     if (this.#finishedBytes === undefined) {
       this.#finishedBytes = 0;
@@ -133,7 +133,7 @@ export class SegmentedLog {
     this.#chain = next.chain;
   }
 
-  /** What the log begins with when all before `segment` is gone. */
+  /** The log's start after removing everything before `segment`. */
   startAt(segment: number): LogStart {
     const file = segment === this.#segment ? this.#file : this.#reader(segment);
     const header = decodeFrame(file.read(0, SEGMENT_HEADER_BYTES));
@@ -141,7 +141,7 @@ export class SegmentedLog {
     return { segment, previous: header.previous.slice() };
   }
 
-  /** E34: removes the segments before `start`, one for each turn of the caller. That it begins there is in the journal already (E35). */
+  /** E34: removes the segments before `start`, one per step of the generator. The journal must already record that start (E35). */
   *removeBefore(start: LogStart): Generator<void> {
     const first = this.#start.segment;
     this.#start = start;
@@ -153,8 +153,8 @@ export class SegmentedLog {
     }
   }
 
-  /** The payload of a frame, checked. Throws StoreError "corrupt" when the disk gives back something else: damage to older records is
-   *  found here, and that to the header of a finished segment when its first record is read. */
+  /** Reads and verifies a frame's payload. Throws StoreError "corrupt" on a mismatch. Damage to older records is found here, and damage
+   *  to a finished segment's header when its first record is read. */
   read(location: FrameLocation): Uint8Array {
     const file = location.segment === this.#segment ? this.#file : this.#reader(location.segment);
     const frame = decodeFrame(file.read(location.offset, location.length));
@@ -165,7 +165,7 @@ export class SegmentedLog {
     return frame.payload;
   }
 
-  /** All frames from `from` on, where one begins or the log ends, in order; for rebuilding what is derived from the log. */
+  /** Yields all frames from `from` on, in order, for rebuilding derived data. `from` must be a frame boundary. */
   *frames(from: LogPosition): Generator<{ readonly location: FrameLocation; readonly payload: Uint8Array }> {
     for (let segment = from.segment; segment <= this.#segment; segment++) {
       const file = segment === this.#segment ? this.#file : this.#reader(segment);

@@ -1,9 +1,9 @@
-/** The segment files of a log: how one begins, and what is read of them when the log is opened.
+/** The segment files of a log: how one begins, and what is read when the log is opened.
  *
- *  Opening costs what is new: all that is *committed* (named by a synced journal frame) has to be there, and what its last sync added must be whole, or
- *  the store refuses to open. Older records are checked when they are read (or all of them, with `verifiesAll`). What lies beyond was
- *  never acknowledged, or can be derived again: it is cut off, or kept as far as it is valid, as the owner of the log says.
- *  V10: what is kept is written again, because a sync that failed leaves it readable and never writes it. */
+ *  Opening reads only recent data. Everything *committed* (referenced by a synced journal frame) must be present, and what the last sync
+ *  added must be intact, or the store refuses to open. Older records are verified when they are read, or at opening with `verifiesAll`.
+ *  Data beyond the committed end was never acknowledged, or can be derived again. The log's owner decides whether it is truncated, or
+ *  kept as far as it is valid. V10: kept data is written again, because a failed sync leaves it readable but never writes it. */
 
 import { corruptError, versionError } from "../errors.ts";
 import { type Files, nameOf, type OpenFile } from "../files/files.ts";
@@ -23,10 +23,10 @@ export interface LogStart {
   readonly previous: Uint8Array<ArrayBuffer>;
 }
 
-/** Of a log that nothing was pruned of. */
+/** The start of a log that was never pruned. */
 export const FIRST_SEGMENT: LogStart = { segment: 1, previous: new Uint8Array(CHECKSUM_BYTES) };
 
-/** Where one frame stands; `length` includes the frame header. */
+/** The location of one frame; `length` includes the frame header. */
 export interface FrameLocation {
   readonly segment: number;
   readonly offset: number;
@@ -46,11 +46,11 @@ export interface LogOptions {
 export interface LogOpening {
   readonly start: LogStart;
   readonly committed: LogPosition;
-  /** An end that the log had before: the check begins there. Undefined: with the segment. */
+  /** An earlier end of the log, where verification begins. Undefined: it begins at the start of the segment. */
   readonly earlier: LogPosition | undefined;
   /** Read every record. */
   readonly verifiesAll: boolean;
-  /** Called for each valid frame beyond `committed`; the first one that is not accepted is cut off with all after it. */
+  /** Called for each valid frame beyond `committed`. The log is truncated at the first frame that is not accepted. */
   readonly accept: (payload: Uint8Array, location: FrameLocation) => boolean;
 }
 
@@ -69,7 +69,7 @@ export function createSegment(options: LogOptions, start: SegmentStart): { reado
   return { file, chain: checksumIn(header) };
 }
 
-/** What the header of a segment must say of the one before it. */
+/** What a segment's header must say about the previous segment. */
 interface Before {
   readonly chain: Uint8Array<ArrayBuffer> | undefined;
   readonly previousLength: number | undefined;
@@ -79,12 +79,12 @@ export function findBefore(options: LogOptions, opening: LogOpening): Before {
   return opening.verifiesAll ? readFinished(options, opening) : lastFinished(options, opening);
 }
 
-/** Before the first segment that is there. */
+/** The expected predecessor of the first stored segment. */
 function beforeStart({ segment, previous }: LogStart): Before {
   return { chain: previous, previousLength: segment === 1 ? 0 : undefined };
 }
 
-/** The length of the last finished segment, for the header of the one that follows; nothing else of the history is opened. */
+/** The length of the last finished segment, to check the next segment's header. No other history is opened. */
 function lastFinished(options: LogOptions, { start, committed }: LogOpening): Before {
   if (committed.segment === start.segment) return beforeStart(start);
   const last = segmentName(options.log, committed.segment - 1);
@@ -111,7 +111,7 @@ function readFinished(options: LogOptions, { start, committed }: LogOpening): Be
   return { chain, previousLength };
 }
 
-/** Reads the header only: the length that it names for the segment before, or undefined when it is not the one that is expected here. */
+/** Reads only the header, and returns the length that it gives for the previous segment. Undefined if it is not the expected header. */
 export function previousLengthIn(
   options: LogOptions,
   file: OpenFile,
@@ -149,10 +149,10 @@ interface Tail {
   readonly file: OpenFile;
   readonly segment: number;
   readonly chain: Uint8Array;
-  readonly cutBytes: number;
+  readonly truncatedBytes: number;
 }
 
-/** Checks the end of what is committed, then follows the log as far as frames are accepted. */
+/** Verifies the end of the committed data, then follows the log as far as frames are accepted. */
 export function openTail(options: LogOptions, start: Before & { readonly opening: LogOpening }): Tail {
   const { committed, earlier, verifiesAll, accept } = start.opening;
   let segment = committed.segment;
@@ -184,10 +184,10 @@ export function openTail(options: LogOptions, start: Before & { readonly opening
     chain = next.chain;
     keptLength = next.length;
   }
-  const cutBytes = file.size - keptLength;
-  if (cutBytes > 0) file.truncate(keptLength);
+  const truncatedBytes = file.size - keptLength;
+  if (truncatedBytes > 0) file.truncate(keptLength);
   file.sync();
-  return { file, segment, chain, cutBytes };
+  return { file, segment, chain, truncatedBytes };
 }
 
 function follow(

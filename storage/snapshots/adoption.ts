@@ -1,6 +1,6 @@
-/** E30: a store begins anew with a state and blocks that were loaded from others. They go behind what there is, in segments of their own. One journal file,
- *  which appears whole, then says that the history begins there: before it, all that was written is cut off again by the next opening; after it, all that
- *  was there before is. What this key has signed stays in the journal. */
+/** E30: restarts a store's history from a state and blocks that state sync has loaded. They are appended in new segments. One atomically
+ *  created journal file then makes them the beginning of the history. After a crash before that, the next opening drops the new data;
+ *  after it, the old data. The record of what this key has signed stays in the journal. */
 
 import { type Block, blockCodec } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
@@ -30,7 +30,7 @@ export function beginAnew(parts: StoreParts, history: AdoptedHistory, snapshots:
     finality.append([last]);
   }
   if (last === undefined) throw invalidCall("A history begins with its last block at least.");
-  // What was voted for above the new head stays, behind the others.
+  // Blocks above the new head that we voted for are kept, and appended after the loaded ones.
   const voted = [...journal.live.pending.values()].filter((block) => block.height > height);
   const { locations } = blocks.save(voted.map(({ blockHash, location }) => ({ blockHash, block: blocks.read(blockHash, location) })));
   const moved = voted.map((block, index) => ({ ...block, location: locations[index] ?? block.location }));

@@ -1,4 +1,4 @@
-/** Parts of snapshots as stores of formats 3 and 4 have them: a file each. They serve until no snapshot names them, and none is written. */
+/** Snapshot parts of store formats 3 and 4, with one file each. They are read until no snapshot names them, and never written. */
 
 import { createHash } from "node:crypto";
 import type { ChunkName } from "../../types/application.ts";
@@ -6,7 +6,7 @@ import { toHex } from "../../types/bytes.ts";
 import type { Files } from "../files/files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES } from "../logs/frame.ts";
 
-/** Format 3: bare, and named by its SHA-256. Format 4: `.part`, a frame. */
+/** Format 3 stores the bare bytes, named by their SHA-256. Format 4 stores a frame in a `.part` file. */
 export const LOOSE_NAME = /^[0-9a-f]{64}(\.part)?$/;
 
 export const nameOfBytes = (bytes: Uint8Array): ChunkName => createHash("sha256").update(bytes).digest("hex") as ChunkName;
@@ -22,7 +22,7 @@ export class LooseParts {
     this.#directory = directory;
   }
 
-  /** Takes note of what is in the directory now. */
+  /** Updates the known files from a directory listing. */
   notice(listed: readonly string[]): void {
     this.#present = new Set(listed.filter((file) => LOOSE_NAME.test(file)));
   }
@@ -42,7 +42,7 @@ export class LooseParts {
     const bytes = this.has(name) ? this.#files.readAll(`${this.#directory}/${file}`) : undefined;
     const part = bytes && payloadOf(bytes, name);
     if (part !== undefined) return part;
-    // Removed, so that it is written, or fetched, again.
+    // The damaged part is removed, so that it is written or fetched again.
     this.#present.delete(file);
     if (bytes !== undefined) this.#files.remove(`${this.#directory}/${file}`);
     return undefined;
@@ -59,7 +59,7 @@ export class LooseParts {
   }
 }
 
-/** Where other frames name the one before them, a part names itself: under another name it is damage. */
+/** A part's frame holds its own name in place of the previous checksum, so a part under the wrong name counts as damaged. */
 function payloadOf(framed: Uint8Array, name: string): Uint8Array | undefined {
   const frame = decodeFrame(framed);
   if (typeof frame === "string" || frame.type !== FRAME_TYPES.snapshot) return undefined;

@@ -2,7 +2,7 @@
  *
  *    table: version 1 | count 4 | for each part: name 32, length 4, CRC-32 4
  *
- *  The CRC finds damage. Against forgery there is the root of a page, by which whoever loads or restores it judges it. */
+ *  The CRC detects damage. Forgery is detected when a page is loaded or restored, by verifying it against its root. */
 
 import { crc32 } from "node:zlib";
 import { toHex } from "../../types/bytes.ts";
@@ -19,11 +19,11 @@ export interface PackEntry {
   readonly crc: number;
 }
 
-/** What a pack takes beside its parts, and each of them beside its bytes. */
+/** The fixed overhead of a pack, and the overhead of each part in it. */
 export const PACK_HEAD_BYTES = FRAME_HEADER_BYTES + 5;
 export const PACK_ENTRY_BYTES = 40;
 
-/** Packs are numbered as they are written. The rest of the name is of the table, so that no name ever stands for two contents. */
+/** Packs are numbered in the order of writing. The rest of the name is derived from the table, so one name never has two contents. */
 export const PACK_NAME = /^\d{16}-[0-9a-f]{8}\.(pack|damaged)$/;
 export const numberOfPack = (file: string): number => Number(file.slice(0, 16));
 export const isMarkedDamaged = (file: string): boolean => file.endsWith(".damaged");
@@ -42,7 +42,8 @@ export function encodePack(
   return { file, entries: decodeTable(table), pieces: [header, table, ...parts.map(({ bytes }) => bytes)] };
 }
 
-/** Reads the table alone. Empty: it is damaged, or the file is gone. Throws StoreError "unknownVersion" for another release's. */
+/** Reads only the table. The result is empty if the table is damaged or the file is gone. Throws StoreError "unknownVersion" for another
+ *  release's pack. */
 export function readEntries(files: Files, path: string): readonly PackEntry[] {
   const head = frameHead(files.readRange(path, { position: 0, length: FRAME_HEADER_BYTES }));
   if (head?.type !== FRAME_TYPES.pack) return [];
@@ -51,7 +52,7 @@ export function readEntries(files: Files, path: string): readonly PackEntry[] {
   return frame === "damaged" ? [] : decodeTable(frame.payload);
 }
 
-/** A view of `read`, which holds the file from `readFrom` on. Undefined: the part is damaged or cut short. */
+/** Returns the part as a view of `read`, which holds the file from `readFrom` on. Undefined if the part is damaged or truncated. */
 export function partIn(read: Uint8Array, readFrom: number, { position, length, crc }: PackEntry): Uint8Array | undefined {
   const bytes = read.subarray(position - readFrom, position - readFrom + length);
   return bytes.length === length && crc32(bytes) === crc ? bytes : undefined;

@@ -1,9 +1,9 @@
-/** E28: a snapshot is written a little at a time. All validators take theirs at the same height, and at full speed each would take processor and disk from
- *  its votes for seconds. */
+/** E28: paces the writing of a snapshot. All validators take theirs at the same height, and at full speed each would take CPU and disk
+ *  from its votes for seconds. */
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 
-/** Nothing is done more slowly than 4 MiB a second, so a small state is written at once. */
+/** The pace is at least 4 MiB per second, so a small state is written at once. */
 const BYTE_MS_MAX = 16 / 65_536;
 
 export interface Clock {
@@ -14,12 +14,12 @@ export interface Clock {
 export const REAL_CLOCK: Clock = { nowMs: () => performance.now(), sleep: (ms) => setTimeout(ms) };
 
 export interface Step {
-  /** That it writes or removes. */
+  /** The number of bytes that the step writes or removes. */
   readonly bytes: number;
   readonly run: () => Promise<void> | void;
 }
 
-/** Runs one step after the other, their bytes evenly over `withinMs` or less. The event loop has a turn between any two. */
+/** Runs the steps in order, spreading their bytes evenly over at most `withinMs`. It yields to the event loop between steps. */
 export async function spreadOver(
   steps: readonly Step[],
   pace: { readonly withinMs: number; readonly isHurried: () => boolean; readonly clock: Clock },
@@ -36,7 +36,7 @@ export async function spreadOver(
   }
 }
 
-/** Rejects with the first failure, when nothing is under way any more. */
+/** Waits until all work has settled, then rejects with the first failure, if any. */
 export async function allEnded(work: readonly Promise<void>[]): Promise<void> {
   await Promise.allSettled(work);
   await Promise.all(work);

@@ -1,6 +1,6 @@
-/** E28, E30: the packs of a store, and where in them each part lies. That is known from their tables and kept in memory. Of two copies of a part the later
- *  one serves, until it is found damaged. A pack in which damage was found says so in its name, so that no restart takes its parts on trust.
- *  What the device cannot read (EIO) is damage too, but may be readable after a restart, so it is remembered where that was. */
+/** E28, E30: a store's packs, with an in-memory index of their parts, built from their tables. Of two copies of a part the later one is
+ *  used, until it is found damaged. A damaged pack is renamed, so that no restart trusts its parts. A read error (EIO) counts as damage
+ *  too, but the data may be readable after a restart, so its location is remembered. */
 
 import type { FileRange, Files } from "../files/files.ts";
 import type { NamedPart } from "../interface.ts";
@@ -20,9 +20,9 @@ import {
 export interface Pack {
   readonly file: string;
   readonly bytes: number;
-  /** Those that are not known to be damaged. */
+  /** The entries that are not known to be damaged. */
   readonly entries: readonly PackEntry[];
-  /** What the device could not read: the names of parts, or the table, and then any part may be in it. */
+  /** The names of the parts that the device could not read. "table" means that the table was unreadable, so the pack may hold any part. */
   readonly unreadable: readonly string[] | "table";
 }
 
@@ -31,13 +31,13 @@ interface PackLocation {
   readonly entry: PackEntry;
 }
 
-/** Neighbours in a pack. */
+/** Adjacent parts in a pack. */
 interface Run extends FileRange {
   readonly pack: Pack;
   readonly entries: readonly PackEntry[];
 }
 
-/** How far one call has come. A copy that fails gives way to the next, which may be the same one under the new name of its pack. */
+/** The progress of one read. If a copy fails the next is tried, which may be the same copy under its pack's new name. */
 interface Reading {
   readonly whole: Map<string, Uint8Array>;
   readonly failed: Set<string>;
@@ -46,11 +46,11 @@ interface Reading {
 export class Packs {
   readonly #files: Files;
   readonly #directory: string;
-  /** By the name of the file. */
+  /** Keyed by file name. */
   readonly #packs = new Map<string, Pack>();
-  /** By the name of a part, the latest copy first. Never empty. */
-  readonly #places = new Map<string, readonly PackLocation[]>();
-  /** Files, which may be there a moment before their writer hears of it. */
+  /** The copies of each part, keyed by its name, latest first. No list is empty. */
+  readonly #locations = new Map<string, readonly PackLocation[]>();
+  /** Files being written, which may appear in the directory just before their write resolves. */
   readonly #unfinished = new Set<string>();
   #lastNumber = 0;
 
@@ -59,7 +59,7 @@ export class Packs {
     this.#directory = directory;
   }
 
-  /** Takes note of what is in the directory now, ascending. True: there are packs that were not known. */
+  /** Updates the known packs from an ascending directory listing. Returns true if it has new packs. */
   notice(listed: readonly string[]): boolean {
     const present = new Set(listed);
     for (const pack of this.#packs.values()) if (!present.has(pack.file)) this.#forget(pack);
@@ -74,25 +74,25 @@ export class Packs {
 
   /** Undefined: it is in no pack. */
   lengthOf(name: string): number | undefined {
-    return this.#placeOf(name)?.entry.length;
+    return this.#locationOf(name)?.entry.length;
   }
 
-  /** Those that are not known to be damaged, and of which there is no later copy. */
+  /** The pack's parts that are not known to be damaged and have no later copy. */
   partsOf(pack: Pack): readonly PackEntry[] {
-    return pack.entries.filter((entry) => this.#placeOf(entry.name)?.entry === entry);
+    return pack.entries.filter((entry) => this.#locationOf(entry.name)?.entry === entry);
   }
 
   /** The latest copies of parts that are in more than one pack. */
   get doubled(): readonly PackEntry[] {
-    return [...this.#places.values()].flatMap((places) => (places.length > 1 ? [(places[0] as PackLocation).entry] : []));
+    return [...this.#locations.values()].flatMap((locations) => (locations.length > 1 ? [(locations[0] as PackLocation).entry] : []));
   }
 
-  /** Of a part that a read has not given: may it be there all the same? */
+  /** Whether a part that a read did not return may exist anyway, in an unreadable region. */
   mayHave(name: string): boolean {
-    return this.#places.has(name) || this.all.some(({ unreadable }) => unreadable === "table" || unreadable.includes(name));
+    return this.#locations.has(name) || this.all.some(({ unreadable }) => unreadable === "table" || unreadable.includes(name));
   }
 
-  /** Those that are there and whole. */
+  /** Returns the parts that are present and intact. */
   readNow(names: readonly string[]): ReadonlyMap<string, Uint8Array> {
     const reading: Reading = { whole: new Map(), failed: new Set() };
     for (let runs = this.#runsOf(names, reading); runs.length > 0; runs = this.#runsOf(names, reading)) {
@@ -101,7 +101,7 @@ export class Packs {
     return reading.whole;
   }
 
-  /** The same off the main thread. What is there when this is called is read, even if its pack goes meanwhile. */
+  /** Like `readNow`, off the main thread. Parts present at the time of the call are read even if their pack is deleted meanwhile. */
   async read(names: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {
     const reading: Reading = { whole: new Map(), failed: new Set() };
     for (let runs = this.#runsOf(names, reading); runs.length > 0; runs = this.#runsOf(names, reading)) {
@@ -111,7 +111,7 @@ export class Packs {
     return reading.whole;
   }
 
-  /** As one pack. Its content is on the device when this resolves; the directory is synced by the caller. */
+  /** Writes the parts as one pack, which is synced when this resolves. The caller syncs the directory. */
   async write(parts: readonly NamedPart[]): Promise<void> {
     const { file, entries, pieces } = encodePack(++this.#lastNumber, parts);
     this.#unfinished.add(file);
@@ -123,7 +123,7 @@ export class Packs {
     this.#add({ file, entries, bytes: packBytesOf(entries), unreadable: [] });
   }
 
-  /** Judges the pack as it is now: it may have been found damaged, or be gone. */
+  /** Evaluates the pack's current state, since it may have been found damaged or deleted meanwhile. */
   async discardUnless({ file }: Pack, isNeeded: (pack: Pack) => boolean): Promise<void> {
     const pack = this.#packs.get(file) ?? this.#packs.get(markedDamaged(file));
     if (pack === undefined || isNeeded(pack)) return;
@@ -136,8 +136,8 @@ export class Packs {
     return `${this.#directory}/${file}`;
   }
 
-  #placeOf(name: string): PackLocation | undefined {
-    return this.#places.get(name)?.[0];
+  #locationOf(name: string): PackLocation | undefined {
+    return this.#locations.get(name)?.[0];
   }
 
   #isKnown(pack: Pack): boolean {
@@ -156,7 +156,7 @@ export class Packs {
     else this.#add({ file, bytes, ...(isMarkedDamaged(file) ? this.#sifted(file, entries) : { entries, unreadable: [] }) });
   }
 
-  /** Reads each part by itself, so that a bad sector costs only those that lie on it. */
+  /** Reads each part separately, so that a bad sector loses only the parts on it. */
   #sifted(file: string, listed: readonly PackEntry[]): Pick<Pack, "entries" | "unreadable"> {
     const entries: PackEntry[] = [];
     const unreadable: string[] = [];
@@ -172,26 +172,26 @@ export class Packs {
     this.#lastNumber = Math.max(this.#lastNumber, numberOfPack(pack.file));
     this.#packs.set(pack.file, pack);
     for (const entry of pack.entries) {
-      const places = [{ pack, entry }, ...(this.#places.get(entry.name) ?? [])];
-      places.sort((left, right) => numberOfPack(right.pack.file) - numberOfPack(left.pack.file));
-      this.#places.set(entry.name, places);
+      const locations = [{ pack, entry }, ...(this.#locations.get(entry.name) ?? [])];
+      locations.sort((left, right) => numberOfPack(right.pack.file) - numberOfPack(left.pack.file));
+      this.#locations.set(entry.name, locations);
     }
   }
 
   #forget(pack: Pack): void {
     for (const { name } of pack.entries) {
-      const others = this.#places.get(name)?.filter((place) => place.pack !== pack) ?? [];
-      if (others.length > 0) this.#places.set(name, others);
-      else this.#places.delete(name);
+      const others = this.#locations.get(name)?.filter((location) => location.pack !== pack) ?? [];
+      if (others.length > 0) this.#locations.set(name, others);
+      else this.#locations.delete(name);
     }
     this.#packs.delete(pack.file);
   }
 
-  /** What is left to try. */
+  /** Groups the copies that are still to be tried into runs. */
   #runsOf(names: readonly string[], { whole, failed }: Reading): readonly Run[] {
     const missing = [...new Set(names)].filter((name) => !whole.has(name));
-    const places = missing.flatMap((name) => this.#places.get(name)?.find((place) => !failed.has(copyNameOf(place))) ?? []);
-    return [...Map.groupBy(places, ({ pack }) => pack)].flatMap(([pack, inPack]) => {
+    const locations = missing.flatMap((name) => this.#locations.get(name)?.find((location) => !failed.has(copyNameOf(location))) ?? []);
+    return [...Map.groupBy(locations, ({ pack }) => pack)].flatMap(([pack, inPack]) => {
       const runs: { readonly pack: Pack; readonly position: number; length: number; readonly entries: PackEntry[] }[] = [];
       for (const { entry } of inPack.sort((left, right) => left.entry.position - right.entry.position)) {
         const last = runs.at(-1);
@@ -216,7 +216,7 @@ export class Packs {
     if (!isWhole && this.#isKnown(pack)) this.#distrust(pack);
   }
 
-  /** What is damaged in it is unknown from here on, so that it is written, or fetched, again. The rest still serves. */
+  /** Forgets the pack's damaged parts, so that they are written or fetched again. Its other parts stay in use. */
   #distrust(pack: Pack): void {
     this.#forget(pack);
     if (!this.#files.exists(this.#pathOf(pack.file))) return;
@@ -226,12 +226,12 @@ export class Packs {
   }
 }
 
-/** Of a pack that holds just these. */
+/** The size of a pack with exactly these parts. */
 export function packBytesOf(parts: readonly { readonly length: number }[]): number {
   return parts.reduce((sum, { length }) => sum + PACK_ENTRY_BYTES + length, PACK_HEAD_BYTES);
 }
 
-/** In their order, in groups that fill a pack each. */
+/** Groups the parts, in order, so that each group fills a pack. */
 export function inPacks<Part>(parts: readonly Part[], packBytes: number, lengthOf: (part: Part) => number): readonly (readonly Part[])[] {
   const groups: Part[][] = [];
   let bytes = 0;
@@ -246,12 +246,12 @@ export function inPacks<Part>(parts: readonly Part[], packBytes: number, lengthO
   return groups;
 }
 
-/** A pack is written with one call of the system, which takes 1,024 pieces at most. */
+/** A pack is written with one system call, which takes at most 1,024 buffers. */
 const PACK_PARTS_MAX = 256;
 
 const copyNameOf = ({ pack, entry }: PackLocation): string => `${pack.file} ${entry.name}`;
 
-/** Other errors, such as too many open files or a missing right, say nothing about the pack. */
+/** Other errors, such as too many open files or a denied permission, say nothing about the pack. */
 function unlessUnreadable(error: unknown): undefined {
   if (!(error instanceof Error && "code" in error && error.code === "EIO")) throw error;
 }

@@ -1,5 +1,6 @@
-/** E28: gives back the room of parts that nobody needs. A pack without a needed part goes. Of one that is less than half needed, or damaged, that rest is
- *  copied into a new pack first. So packs take at most twice the room of what is needed, and less is ever copied than was written. */
+/** E28: garbage collection of snapshot parts. A pack without a needed part is deleted. If a pack is less than half needed, or damaged,
+ *  its needed parts are first copied into a new one. So packs take at most twice the space of the needed parts, and less is ever copied
+ *  than was written. */
 
 import { PIECE_BYTES } from "../../types/sync/pieces.ts";
 import { type LooseParts, nameOfLoose } from "./loose_parts.ts";
@@ -13,14 +14,15 @@ export interface Sweep {
   readonly packBytes: number;
   /** Parts that kept snapshots name. */
   readonly named: ReadonlySet<string>;
-  /** The files of those among them that are loose. */
+  /** Whether a loose file holds one of the named parts. */
   readonly isNamedFile: (file: string) => boolean;
-  /** Asked again right before a file goes: the answer may change between two steps. */
+  /** Called again right before a file is deleted, since the result may change between steps. */
   readonly isHeld: (name: string) => boolean;
   readonly syncDirectory: () => void;
 }
 
-/** To be run before the sweep is planned. A crash or a backup may leave a part in two packs, and the earlier one must not go for a copy that is damaged. */
+/** Run these before planning the sweep. A crash or a backup may leave a part in two packs, and the earlier copy must not be deleted if
+ *  the later one is damaged. */
 export function checkSteps({ packs, packBytes, named, isHeld }: Sweep): readonly Step[] {
   const doubled = packs.doubled.filter(({ name }) => named.has(name) || isHeld(name));
   return inPacks(doubled, packBytes, ({ length }) => length).map((group) => ({
@@ -29,15 +31,15 @@ export function checkSteps({ packs, packBytes, named, isHeld }: Sweep): readonly
   }));
 }
 
-/** The disk may be nearly full: what only gives room comes first, and the packs that a copy has emptied go before the next copy. */
+/** The disk may be nearly full, so steps that only free space come first, and packs emptied by a copy are deleted before the next copy. */
 export function sweepSteps(sweep: Sweep): readonly Step[] {
   const { packs, named, isHeld } = sweep;
   const neededOf = (pack: Pack): readonly PackEntry[] => packs.partsOf(pack).filter(({ name }) => named.has(name) || isHeld(name));
   const isNeeded = (pack: Pack): boolean => neededOf(pack).length > 0 || mayHideOnlyCopy(sweep, pack);
   const removal = (pack: Pack): Step => ({ bytes: pack.bytes, run: () => packs.discardUnless(pack, isNeeded) });
-  const judged = packs.all.map((pack) => ({ pack, needed: neededOf(pack) }));
-  const dead = judged.filter(({ needed }) => needed.length === 0);
-  const sparse = judged.filter(
+  const usage = packs.all.map((pack) => ({ pack, needed: neededOf(pack) }));
+  const dead = usage.filter(({ needed }) => needed.length === 0);
+  const sparse = usage.filter(
     ({ pack, needed }) => needed.length > 0 && (2 * packBytesOf(needed) < pack.bytes || isMarkedDamaged(pack.file)),
   );
   const byLastPart = new Map(sparse.map(({ pack, needed }) => [needed.at(-1), pack]));
@@ -61,13 +63,14 @@ function copyOf({ packs, syncDirectory }: Sweep, parts: readonly PackEntry[]): S
   };
 }
 
-/** What the device could not read may be readable after a restart. Parts that are being loaded do not count: peers have them. */
+/** Unreadable data may be readable after a restart, so a pack that may hold the only copy of a part is kept. Parts being loaded do not
+ *  count, since peers have them. */
 function mayHideOnlyCopy({ packs, loose, named }: Sweep, pack: Pack): boolean {
   const suspected = pack.unreadable === "table" ? [...named] : pack.unreadable;
   return suspected.some((name) => named.has(name) && packs.lengthOf(name) === undefined && !loose.has(name));
 }
 
-/** Taking their names away holds up the event loop. */
+/** Unlinking files blocks the event loop, so it is done in small batches. */
 const LOOSE_REMOVED_AT_ONCE = 8;
 
 function looseRemovals({ loose, isNamedFile, isHeld }: Sweep): readonly Step[] {

@@ -1,8 +1,8 @@
-/** State snapshots: parts under their names, in packs, listed by a manifest. A part that two snapshots share is there once, and one that is there
- *  costs the next snapshot nothing (E28). Every file is written beside, synced and renamed; the manifest comes last, so that a manifest never names a part
- *  that is not there. The newest few are kept, and the newest few of common heights, which others load (E26).
- *  A snapshot only shortens a restart: a damaged one is set aside and reported, and the one before it, or genesis, serves.
- *  Where neither can, one that is merely unreadable stays, and the store does not open. */
+/** State snapshots: named parts in packs, listed by a manifest. A part that two snapshots share is stored once, so an unchanged part
+ *  costs the next snapshot nothing (E28). Every file is written under a temporary name, synced and renamed. The manifest comes last, so
+ *  it never names a missing part. The newest few snapshots are kept, and the newest few at common heights, which peers load (E26). A
+ *  snapshot only shortens a restart: a damaged one is set aside and reported, and the previous one, or genesis, is used. If neither is
+ *  possible and the snapshot is merely unreadable, it is kept, and the store does not open. */
 
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../../engine/replica/interface.ts";
@@ -31,14 +31,14 @@ interface SnapshotOptions {
   readonly directory: string;
   readonly limits: SnapshotLimits;
   readonly clock?: Clock;
-  /** Of the history when the store was opened. Undefined: it can be replayed from genesis. */
+  /** The beginning of the history when the store was opened. Undefined if it can be replayed from genesis. */
   readonly beginning?: Beginning | undefined;
 }
 
 /** Why a snapshot cannot be used. */
 interface Fault {
   readonly reason: string;
-  /** The device has failed to read, and may not fail the next time. */
+  /** The device failed to read, and may succeed the next time. */
   readonly mayPass?: boolean;
 }
 
@@ -46,12 +46,12 @@ export class Snapshots implements StoredSnapshots {
   readonly #files: Files;
   readonly #directory: string;
   readonly #limits: SnapshotLimits;
-  /** By the name of a part: two peers may send the same one, and a snapshot of our own may have it too. */
+  /** Writes in progress, by part name. Two peers may send the same part, and a snapshot of our own may have it too. */
   readonly #writing = new Map<string, Promise<void>>();
   readonly #pace: { readonly clock: Clock; readonly isHurried: () => boolean };
   readonly #packs: Packs;
   readonly #loose: LooseParts;
-  /** From an earlier state the history does not lead on. */
+  /** The stored blocks cannot be replayed from a snapshot below this height. */
   readonly #usefulHeightMin: number;
   #held: ReadonlySet<string> = new Set();
   #isHurried = false;
@@ -68,13 +68,13 @@ export class Snapshots implements StoredSnapshots {
     this.#notice();
   }
 
-  /** Durable when this resolves. The event loop has its turn in between. It may take `withinMs` where it could be done sooner. */
+  /** The snapshot is durable when this resolves. It yields to the event loop, and may stretch the work over `withinMs`. */
   async save(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
     const { chunks, names, keygen } = snapshot;
     const keygenName = nameOfBytes(keygen);
     const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Chunk })), { name: keygenName, bytes: keygen }];
     this.#notice();
-    // Fresh memory for each pack would outlive its write just long enough to need a collection of the whole heap.
+    // The buffer is reused. A fresh one for each pack would survive just long enough to need a full garbage collection.
     const readChunks = createChunkReader();
     const steps = this.#missingInPacks(parts).map((group) => ({
       bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
@@ -88,13 +88,13 @@ export class Snapshots implements StoredSnapshots {
     await this.#dropOld(SWEEPING_SHARE * withinMs);
   }
 
-  /** The store is about to close: from now on nothing takes longer than it must. Resolves when `saving` has ended, in whatever way. */
+  /** Ends all pacing, because the store is about to close. Resolves when `saving` has settled. */
   async hurry(saving: Promise<void> | undefined): Promise<void> {
     this.#isHurried = true;
     await Promise.allSettled([saving]);
   }
 
-  /** Of parts that are there already. Drops nothing: what was loaded beside them may still be needed. */
+  /** Writes the manifest of a snapshot whose parts are already stored. It deletes nothing, since other loaded parts may still be needed. */
   async list(listed: StoredSnapshot): Promise<void> {
     for (const name of [...listed.names, listed.keygenName])
       if (!this.#has(name)) throw invalidCall(`Part ${name} of the snapshot of height ${listed.height} is missing.`);
@@ -143,8 +143,8 @@ export class Snapshots implements StoredSnapshots {
     return parts;
   }
 
-  /** The newest snapshot that is whole and not above `upTo`. `isAcceptable` compares its height and root with what the store knows.
-   *  Throws StoreError "corrupt", and sets nothing aside, when the store cannot do without one that the device fails to read. */
+  /** Loads the newest intact snapshot not above `upTo`. `isAcceptable` compares its height and root with the store's records. Throws
+   *  StoreError "corrupt", and sets nothing aside, if the store depends on a snapshot that the device cannot read. */
   load(
     isAcceptable: (height: Height, root: StateRoot) => boolean,
     upTo: number = Number.POSITIVE_INFINITY,
@@ -192,7 +192,7 @@ export class Snapshots implements StoredSnapshots {
     return `${this.#directory}/${String(height).padStart(16, "0")}.manifest`;
   }
 
-  /** Looks at the directory again. True: there are packs that were not known. */
+  /** Lists the directory again. Returns true if it has new packs. */
   #notice(): boolean {
     const listed = this.#files.list(this.#parts);
     this.#loose.notice(listed);
@@ -203,7 +203,7 @@ export class Snapshots implements StoredSnapshots {
     return this.#packs.lengthOf(name) !== undefined || this.#loose.has(name);
   }
 
-  /** Each once: two pages may be equal. */
+  /** Returns each missing part once, since two pages may be equal. */
   #missingInPacks<Part extends { readonly name: string; readonly bytes: Chunk }>(parts: readonly Part[]): readonly (readonly Part[])[] {
     const missing = new Map(parts.filter(({ name }) => !this.#has(name)).map((part) => [part.name, part]));
     return inPacks([...missing.values()], this.#limits.packBytes, ({ bytes }) => bytes.length);
@@ -241,7 +241,7 @@ export class Snapshots implements StoredSnapshots {
     return { height, root: manifest.root, manifest: manifest.manifest, chunks, names, keygen };
   }
 
-  /** Where a store is looked into beside its node, that one may have moved the part to another pack. */
+  /** When a store is inspected while its node runs, the node may have moved the part to another pack. */
   #partAnywhere(name: string): Uint8Array | undefined {
     for (;;) {
       const part = this.part(name);
@@ -271,7 +271,7 @@ export class Snapshots implements StoredSnapshots {
     await spreadOver(sweepSteps(sweep), { ...this.#pace, withinMs });
   }
 
-  /** What a crash left half written has no final name. Loaded blocks of format 4 go too, and are fetched again. */
+  /** A file that a crash left half written has no final name. Loaded blocks of format 4 are removed too, and fetched again. */
   #removeUnfinished(): void {
     for (const name of this.#files.list(this.#directory)) {
       if (name !== "chunks" && !MANIFEST_NAME.test(name)) this.#files.remove(`${this.#directory}/${name}`);
@@ -282,12 +282,12 @@ export class Snapshots implements StoredSnapshots {
   }
 }
 
-/** Of the time that a snapshot may take. */
+/** The share of a snapshot's time budget that is spent on sweeping. */
 const SWEEPING_SHARE = 1 / 4;
-/** They are read and hashed on the main thread. */
+/** Loose parts are read and hashed on the main thread, so they are read in small batches. */
 const LOOSE_READ_AT_ONCE = 16;
 
-/** Of the names in the directory of parts: is it a finished file? */
+/** Whether a name in the directory of parts is a finished file. */
 export const isPartFile = (name: string): boolean => PACK_NAME.test(name) || LOOSE_NAME.test(name);
 
 export const MANIFEST_NAME = /^\d{16}\.manifest$/;

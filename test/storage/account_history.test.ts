@@ -11,7 +11,7 @@ import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
 const accountOf = (number: number): AccountId => ((number * 37) % 256).toString(16).padStart(2, "0").repeat(32) as AccountId;
 const blockHashAt = (height: number): BlockHash => height.toString(16).padStart(64, "0") as BlockHash;
 
-const limits = { runPlaces: 100, runHeights: 40 };
+const limits = { runPositions: 100, runHeights: 40 };
 
 function fileOf(t: Test): string {
   const folder = mkdtempSync(join(tmpdir(), "sealstone-history-"));

@@ -87,7 +87,7 @@ t.test("E24, E32: restoreStore: each restored store has an id of its own for goo
   t.equal(new Set(ids).size, 4);
 });
 
-t.test("inspectStore: tells what a store in use holds and changes none of its files", async (t) => {
+t.test("inspectStore: reports what a store in use holds and changes none of its files", async (t) => {
   const directory = path.join(temporary(t), "data");
   const store = await openFileStore({ directory, identity: IDENTITY, limits: LIMITS });
   for (const save of SAVES) await store.save(save);

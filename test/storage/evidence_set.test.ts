@@ -15,7 +15,7 @@ function evidenceIn(epoch: number, view: number): Evidence {
   return { type: "doubleVote", first: voteFor("aa"), second: voteFor("bb") };
 }
 
-t.test("R12, E12, EvidenceSet: what a seat did in one epoch takes no room from whoever has it in the next", async (t) => {
+t.test("R12, E12, EvidenceSet: evidence against a validator index does not count against that index in the next epoch", async (t) => {
   const kept = new EvidenceSet(1);
   t.same(
     [evidenceIn(0, 1), evidenceIn(0, 2), evidenceIn(1, 2)].map((evidence) => kept.add(evidence)),

@@ -60,7 +60,7 @@ async function filesWith(heights: readonly number[]): Promise<Files> {
   return files;
 }
 
-t.test("E28: save: the disk has room for little more than one pack, all sparse packs go all the same", async (t) => {
+t.test("E28: save: the disk has space for little more than one pack, all sparse packs go all the same", async (t) => {
   const disk = new FaultyDisk();
   const files = disk.files();
   const pages = 64;

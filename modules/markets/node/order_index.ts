@@ -33,7 +33,7 @@ export interface OrderIndex {
 export const EVENTS_MAX = 2 ** 20;
 
 export function startOrderIndex(options: {
-  /** Opened with `placesMax: EVENTS_MAX`. */
+  /** Opened with `positionsMax: EVENTS_MAX`. */
   readonly places: HistoryRanges;
   readonly recorder: Pick<MarketRecorder, "first" | "height" | "blockAt" | "nameOf">;
   readonly blockHashAt: (height: Height) => BlockHash | undefined;

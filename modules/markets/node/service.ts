@@ -125,7 +125,7 @@ function openHistory({ dataDirectory: directory, store, log }: ServiceContext, c
     // The index of orders points into the events, so it starts anew when they do.
     const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
     const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };
-    const places = HistoryRanges.open({ name: "orders", placesMax: EVENTS_MAX, ...shared });
+    const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
     const recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: WAITING_BYTES_MAX });
     const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
     return { recorder, index, history: createMarketHistory({ events, recorder, index }), bytes: () => events.bytes + places.bytes };

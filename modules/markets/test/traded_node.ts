@@ -41,10 +41,10 @@ export class TradedNode {
     const blockHashAt = (height: Height) => height.toString(16).padStart(64, "0") as BlockHash;
     const events = MarketEvents.open({ file: `${folder}/markets.sqlite`, chainId });
     this.#events = events;
-    const limits = { runPlaces: 8, runHeights: 4, rangeBytes: 1e9 };
+    const limits = { runPositions: 8, runHeights: 4, rangeBytes: 1e9 };
     const oldestHeight = () => Height.of(1);
     const shared = { directory: folder, blockHashAt, oldestHeight: oldestHeight(), limits };
-    const places = HistoryRanges.open({ name: "orders", placesMax: EVENTS_MAX, ...shared });
+    const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
     this.#recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: 2 ** 26 });
     this.#index = startOrderIndex({ places, recorder: this.#recorder, blockHashAt, oldestHeight, log });
     this.history = createMarketHistory({ events, recorder: this.#recorder, index: this.#index });

@@ -67,7 +67,7 @@ async function untilFull(rpc: string): Promise<unknown> {
   }
 }
 
-t.test("validator: its disk fills up, it says so over RPC, and goes on by itself when there is room", async (t) => {
+t.test("validator: its disk fills up, it says so over RPC, and goes on by itself when there is space", async (t) => {
   await makeChain();
   const disk = file("disk");
   const validator = startValidator(disk);
@@ -90,14 +90,14 @@ t.test("validator: it is stopped while its disk is full, exit code 2", async (t)
   t.equal(await validator.ended, 2);
 });
 
-t.test("openFailure: a start without room, an environment error that names the disk and what to do", async (t) => {
+t.test("openFailure: a start on a full disk, an environment error that names the disk and what to do", async (t) => {
   const cause = Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC", path: `${base}/data/journal` });
   const failure = openFailure(cause, `${base}/data`);
   t.equal(exitCodeOf(failure), 2);
   t.match(failure, { message: /free space on the disk mounted at \/.* \(\d+ MiB of \d+ MiB free\), then start again/ });
 });
 
-t.test("fullDiskOf: every word for no room, however deep; a limit on files is not waited for", async (t) => {
+t.test("fullDiskOf: every out-of-space error, however deep; a limit on files is not waited for", async (t) => {
   const wrapped = (fields: object): Error =>
     new Error("outer", { cause: new Error("middle", { cause: Object.assign(new Error("x"), fields) }) });
   t.same(fullDiskOf(wrapped({ code: "ENOSPC", path: "/a/b" })), { path: "/a/b", isWorthWaiting: true });

@@ -17,7 +17,7 @@ t.test("createLatestMessages: keeps the newest, oldest first", async (t) => {
   );
 });
 
-t.test("onValidatorLink: a link that comes up is told, one that goes down is not", async (t) => {
+t.test("onValidatorLink: a link that comes up is reported, one that goes down is not", async (t) => {
   const reported: ValidatorIndex[] = [];
   const handlers = createNetworkHandlers({
     submit: () => t.fail("a link is no input of the machine"),

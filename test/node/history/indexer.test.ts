@@ -44,7 +44,7 @@ t.test("I4: startHistory: each block fills a run, the next one is read when that
 
 t.test("E34: removeBelow: runs of a pruned range that were not written yet, never are", async (t) => {
   const directory = t.testdir();
-  const limits = { runPlaces: 1, runHeights: 1, rangeBytes: 1 };
+  const limits = { runPositions: 1, runHeights: 1, rangeBytes: 1 };
   const history = HistoryRanges.open({ name: "history", directory, blockHashAt: blockHashOf, oldestHeight: Height.of(1), limits });
   history.note({ height: Height.of(1), index: 0 }, [SENDER]);
   history.finish(Height.of(1), blockHashOf(1));

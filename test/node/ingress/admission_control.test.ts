@@ -44,7 +44,7 @@ function bench(change: Partial<AdmissionControlOptions> = {}) {
   };
 }
 
-t.test("W1: the door closes when what is ahead takes longer than the bound, and opens when some of it is gone", async (t) => {
+t.test("W1: admission control rejects above the backlog bound, and admits again below it", async (t) => {
   const { state, codeFor, admissionControl } = bench();
   state.count = FULL - 1;
   t.equal(codeFor("a"), undefined);

@@ -1,11 +1,11 @@
-/** Who passes the door, and what it hears of them. */
+/** Which transactions go through admission control, and what it is notified of. */
 
 import t from "tap";
 import type { TransactionIngressOptions } from "../../../node/ingress/transaction_ingress.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { bench, bytesOf, hashOf, peer, settle } from "./ingress_bench.ts";
 
-t.test("W1: fromClient passes the door, and says what became of each; peers, requests and what has no entrant never meet it", async (t) => {
+t.test("W1: fromClient applies admission control and reports each result; peers, requests and exempt transactions bypass it", async (t) => {
   const entered: string[] = [];
   const left: (string | undefined)[] = [];
   const closed: Refusal = { code: "busy", canRetry: true, advice: "later", retryAfterMs: 50 };

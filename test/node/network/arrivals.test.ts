@@ -56,7 +56,7 @@ t.test("createArrivals: what comes before there is a receiver, reaches it in ord
   t.same(await answer, { type: "transactions", transactions: [] });
 });
 
-t.test("createArrivals: more messages than may wait, the first are kept and no other news is lost", async (t) => {
+t.test("createArrivals: more messages than may wait, the first are kept and no other event is lost", async (t) => {
   const { told, handlers: to } = receiver();
   const { handlers, deliverTo } = createArrivals();
   for (let count = 0; count < 2_000; count++) handlers.onMessage(from, numbered(count % 256));

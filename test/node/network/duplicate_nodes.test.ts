@@ -13,7 +13,7 @@ const by = (type: DuplicateNode["type"], validator: number, address = ADDRESS): 
 });
 
 /** One of four validators, with what it has said. */
-function createRivals(options: { weights?: readonly number[]; linked?: readonly number[]; mayHaveSigned?: boolean } = {}) {
+function createDuplicates(options: { weights?: readonly number[]; linked?: readonly number[]; mayHaveSigned?: boolean } = {}) {
   const given = { weights: [1, 1, 1, 1], linked: [], mayHaveSigned: false, ...options };
   const [taken, warnings]: string[][] = [[], []];
   const state = { linked: given.linked as readonly number[], nowMs: 0 };
@@ -29,7 +29,7 @@ function createRivals(options: { weights?: readonly number[]; linked?: readonly 
 }
 
 t.test("createDuplicateNodes: refused by more than a third and more than are linked, the process ends, once", async (t) => {
-  const cases: [name: string, options: Parameters<typeof createRivals>[0], refusedBy: number[], isTaken: boolean][] = [
+  const cases: [name: string, options: Parameters<typeof createDuplicates>[0], refusedBy: number[], isTaken: boolean][] = [
     ["one liar of four", {}, [1], false],
     ["the same one again and again", {}, [1, 1, 1], false],
     ["two of four", {}, [1, 2], true],
@@ -39,7 +39,7 @@ t.test("createDuplicateNodes: refused by more than a third and more than are lin
     ["one that weighs more than a third", { weights: [2, 3, 1, 1] }, [1], true],
   ];
   for (const [name, options, refusedBy, isTaken] of cases) {
-    const { rivals, taken } = createRivals(options);
+    const { rivals, taken } = createDuplicates(options);
     for (const validator of refusedBy) rivals.onDuplicate(by("refused", validator));
     t.equal(taken.length, isTaken ? 1 : 0, name);
     for (const validator of refusedBy) rivals.onDuplicate(by("refused", validator));
@@ -48,7 +48,7 @@ t.test("createDuplicateNodes: refused by more than a third and more than are lin
 });
 
 t.test("createDuplicateNodes: a validator that takes us after all counts no more among those that refused", async (t) => {
-  const { rivals, taken } = createRivals();
+  const { rivals, taken } = createDuplicates();
   rivals.onDuplicate(by("refused", 1));
   rivals.onLinkUp(ValidatorIndex.of(1));
   rivals.onDuplicate(by("refused", 2));
@@ -58,22 +58,22 @@ t.test("createDuplicateNodes: a validator that takes us after all counts no more
 t.test(
   "createDuplicateNodes: the reason names the place, the validators and the operator's move; what was signed is not denied",
   async (t) => {
-    const newcomer = createRivals();
+    const newcomer = createDuplicates();
     newcomer.rivals.onDuplicate(by("refused", 2));
     newcomer.rivals.onDuplicate({ ...by("refused", 0), address: undefined });
     t.match(newcomer.taken, [
       /from 10\.0\.0\.5 and an unknown address, and v0, v2 were linked with it first; .*has signed nothing.*stop the other/,
     ]);
     // Its links broke, and the other process took its place.
-    const displaced = createRivals({ mayHaveSigned: true });
+    const displaced = createDuplicates({ mayHaveSigned: true });
     for (const validator of [0, 2]) displaced.rivals.onDuplicate(by("refused", validator));
     t.notMatch(displaced.taken[0], /signed nothing/);
     t.match(displaced.taken[0], /keep its data directory/);
   },
 );
 
-t.test("createDuplicateNodes: a rival is named once a minute, whoever tells, and one liar cannot fill the log", async (t) => {
-  const { rivals, state, warnings } = createRivals({ linked: [0, 1, 2] });
+t.test("createDuplicateNodes: a duplicate is logged once a minute, whoever reports it, and one liar cannot fill the log", async (t) => {
+  const { rivals, state, warnings } = createDuplicates({ linked: [0, 1, 2] });
   for (const validator of [0, 1, 2]) rivals.onDuplicate(by("rival", validator, `/ip4/10.0.0.5/tcp/${40_000 + validator}`));
   t.match(warnings, [/from 10\.0\.0\.5; it was refused and signs nothing: stop it there/]);
   state.nowMs = 60_000;

@@ -43,7 +43,7 @@ function machineOf(name: string, next?: ValidatorSet) {
   };
 }
 
-t.test("E12: currentValidators, weightsOfLinks: who is linked counts by the seat that it has now", async (t) => {
+t.test("E12: currentValidators, weightsOfLinks: a linked peer counts by its current validator index", async (t) => {
   const { machine } = machineOf("c");
   const peers = [0, 1, 4, undefined].map((validator) => ({ validator }) as PeerInfo);
   const present = currentValidators(machine, peers);
@@ -52,7 +52,7 @@ t.test("E12: currentValidators, weightsOfLinks: who is linked counts by the seat
   t.same(weightsOfLinks(machine), [0, 2, 3, 4, 1]);
 });
 
-t.test("E12: unreachableValidators: by seat and key, not by the number of the link", async (t) => {
+t.test("E12: unreachableValidators: by validator index and key, not by the number of the link", async (t) => {
   const { epochs } = machineOf("c", setOf(2, "ebcdf")).machine;
   const peers = [4, 5].map((link) => ({ validator: ValidatorIndex.of(link), forMs: 7, reason: "refused" }));
   t.strictSame(unreachableValidators(epochs, peers), [
@@ -62,7 +62,7 @@ t.test("E12: unreachableValidators: by seat and key, not by the number of the li
   t.strictSame(unreachableValidators(undefined, peers), peers);
 });
 
-t.test("E12: nameOfLink: the log names seat and member, not the number of the link", async (t) => {
+t.test("E12: nameOfLink: the log names validator index and member, not the number of the link", async (t) => {
   const epochs = machineOf("c", setOf(2, "ebcdf")).machine.epochs as NodeEpochs;
   t.same(
     [4, 5, 0, 9].map((link) => nameOfLink(epochs, ValidatorIndex.of(link))),

@@ -18,7 +18,7 @@ const setOf = (epoch: number, names: string): ValidatorSet => ({
 });
 const contextOf = (set: ValidatorSet): ValidatorSetContext => ({ set }) as ValidatorSetContext;
 
-t.test("E12: numbers stay while a key has a seat and one epoch longer, and are then given to others", async (t) => {
+t.test("E12: numbers stay while a key is active and one epoch longer, and are then given to others", async (t) => {
   const sets = [setOf(0, "abcd"), setOf(1, "bcde"), setOf(2, "cdef"), setOf(3, "adfg")];
   const machine = { validators: contextOf(sets[0] as ValidatorSet), next: undefined as ValidatorSetContext | undefined };
   const boundaryOf = (epoch: Epoch): BoundaryProof | undefined => {

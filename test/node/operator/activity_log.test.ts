@@ -108,7 +108,7 @@ t.test("E17: standingOf: a handover long after the key became live, the next set
   t.match(update(), [/named a BLS key that the key file lacks.*rotate/]);
 });
 
-t.test("E22: createActivityLog: a conviction is a warning when its block is executed, and not after a start that finds it", async (t) => {
+t.test("E22: createActivityLog: a slashing is a warning when its block is executed, and not after a start that finds it", async (t) => {
   const offence = { member: "ab".repeat(32), ed25519PublicKey: "cd".repeat(32), epoch: 2, view: 40 };
   const slashRecords = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as SlashRecord);
   const { activity, shown } = fixture(undefined, slashRecords);

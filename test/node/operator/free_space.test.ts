@@ -21,7 +21,7 @@ t.test("waitForFreeSpace: given a file or the data directory itself, it probes t
   }
 });
 
-t.test("waitForFreeSpace: it asks for room to write the journal and the ends of epochs anew", async (t) => {
+t.test("waitForFreeSpace: it asks for space to write the journal and the ends of epochs anew", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-room-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   mkdirSync(join(directory, "room.tmp"));

@@ -70,7 +70,7 @@ t.test("W2: large requests are refused by their headers, small ones are read, on
   t.match(await post("/v1/transactions", one.subarray(0, 200), length(one.subarray(0, 200))), { status: 202 });
 });
 
-t.test("W2: an open door, and a request that does not say its length, which is read up to its bound", async (t) => {
+t.test("W2: no backlog, and a request that does not say its length, which is read up to its bound", async (t) => {
   const open = await serve(t, {});
   const large = batchOf(100, 5_000);
   t.match(await open.post("/v1/transactions/batch", large, length(large)), { status: 200 });

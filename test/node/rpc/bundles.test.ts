@@ -137,7 +137,7 @@ const REASONS: readonly NotIncludedReason[] = [
   { type: "evicted" },
 ];
 
-t.test("GET /v1/bundles/:id: every state, each reason with a sentence; unknown ids and bad ones", async (t) => {
+t.test("GET /v1/bundles/:id: every state, each reason with a message; unknown ids and bad ones", async (t) => {
   const shown = async (status: BundleStatus) =>
     (await call(appOf({ builder: builderCore({ bundle: () => status }) }), `/v1/bundles/${ID}`)).body;
   t.same(await shown({ type: "pending", last: undefined }), { id: ID, status: "pending" });

@@ -43,7 +43,7 @@ t.test("E38: inactiveMessage: before a chain has its members, nobody is told to 
   t.equal(inactiveMessage({ machine, members: [], own: { ...keys, store: OURS } }, status), undefined);
 });
 
-t.test("E24: inactiveMessage: a seat with our Ed25519 key and another BLS key is not ours", async (t) => {
+t.test("E24: inactiveMessage: a validator with our Ed25519 key and another BLS key is not ours", async (t) => {
   const member = { ...(members[0] as Member), ...FIRST_STANDING };
   const keys = { ...member.keys, blsPublicKey: new Uint8Array(48) };
   const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as EpochsCore["machine"];

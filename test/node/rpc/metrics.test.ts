@@ -67,7 +67,7 @@ t.test("X8: GET /metrics and /v1/status: name a validator with other markets", a
   t.match(await (await appOf({ peers }).request("/v1/status")).json(), { markets: null, otherMarkets: [{ validator: 2, markets }] });
 });
 
-t.test("alerts and board: ask only for what a node tells", async (t) => {
+t.test("alerts and board: query only metrics that a node exports", async (t) => {
   const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+/gm));
   // On chains with sealed transactions.
   reported.add("sealstone_unopened_blocks");

@@ -83,7 +83,7 @@ t.test("createSealingResponse: the newest header that names the key and has a ce
   t.equal(node.reads.length, length);
 });
 
-t.test("describeKeygen: every phase, one sentence", async (t) => {
+t.test("describeKeygen: every phase, one message", async (t) => {
   t.match(describeKeygen({ ...dealing, round: 1 }), /^making the sealing key \(round 2\): /);
   t.match(
     describeKeygen({ ...dealing, phase: "answering", answers: 1, missing: [ValidatorIndex.of(0)] }),

@@ -64,7 +64,7 @@ const observed = (kind: VoteKind, ...indices: number[]): ReplicaStatus["awaitedV
   from: indices.map((index) => ValidatorIndex.of(index)),
 });
 
-t.test("whyNotFinal: each state of a node, one plain sentence that names whose move it is", async (t) => {
+t.test("whyNotFinal: each state of a node, one message that says who has to act", async (t) => {
   const cases: [name: string, state: FinalityView, expected: RegExp | null][] = [
     [
       "lists",
