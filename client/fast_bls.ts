@@ -1,4 +1,4 @@
-/** BLS in WebAssembly, for programs that verify many certificates: four times as fast as the SDK's default, and 190 kB more to load. Use
+/** BLS in WebAssembly, for programs that verify many certificates: about twice as fast as the SDK's default, and 190 kB more to load. Use
  *  it as `createLightClient({ rpc, chainId, bls: await loadFastBls() })`. Like the default, it rejects points that do not parse, are
  *  infinity or lie outside the subgroup. */
 

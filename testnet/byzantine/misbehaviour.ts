@@ -1,7 +1,8 @@
-/** The strategies of one real validator, which come and go while it runs. They are those of the simulator, unchanged, and their code is loaded with
- *  the first of them. What they use is the validator's own: its keys, its links, and what its machine knows.
+/** Runs the simulator's Byzantine strategies, unchanged, inside one real validator. They can be switched while it runs, and their code is
+ *  loaded on first use.
  *
- *  Strategies of several validators know who else is in it, and what they share goes from one process to the other. */
+ *  They use the validator's own keys, links and machine state. Colluding strategies know the other colluding validators, and their shared
+ *  memory is replicated between the processes. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Machine } from "../../node/machine/machine.ts";

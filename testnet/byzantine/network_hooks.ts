@@ -1,7 +1,7 @@
-/** The hooks around a validator's network: before sending, for each recipient, and on receiving. Without strategies all passes unchanged.
+/** The hooks around a validator's network: before sending, for each recipient, and on receiving. Without strategies they change nothing.
  *
- *  Strategies know only validators: what full nodes and builders say to it, and hear from it by gossip, passes unchanged. An answer that nobody asked
- *  for has no way here: between real nodes each answer belongs to a request. */
+ *  Strategies know only validators, so messages from full nodes and builders, and gossip to them, pass unchanged. Unsolicited responses
+ *  cannot be sent, since between real nodes each response belongs to a request. */
 
 import { messageOf } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";

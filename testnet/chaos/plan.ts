@@ -1,7 +1,7 @@
-/** What a scenario comes to on real processes: who starts, how far apart they are, and what is done to them when. TN10 What cannot be brought about
- *  here is named, by its place in the scenario, before anything starts; nothing is left out or replaced.
+/** Translates a scenario into a plan for real processes: which start, the delays between them, and the schedule of faults.
  *
- *  Each kind of fault is a module of `kinds/`, and everything else that a scenario says is one of `parts/`. */
+ *  TN10: whatever cannot be done on real processes is reported by its path in the scenario before anything starts; nothing is left out or
+ *  replaced. Each kind of fault has a file in `kinds/`, and each other part of a scenario one in `parts/`. */
 
 import { stallGraceMs } from "../../simulator/checks/stall.ts";
 import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../../simulator/modules/declared.ts";

@@ -1,7 +1,7 @@
-/** Where live testnets are: one directory for each name, in the user's own part of the temporary directory. From there any terminal finds the
- *  control socket, and `down` what a testnet left that ended without its own end.
+/** The directories of live testnets, one per name, in the user's own part of the temporary directory. There any terminal finds the
+ *  control socket, and `down` finds the remains of a testnet that crashed.
  *
- *  TN9 Only processes are ended whose command line names the testnet's own directory: a number alone may belong to somebody else by now. */
+ *  TN9: a process is ended only if its command line names the testnet's directory, since its pid may have been reused. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -31,7 +31,7 @@ export interface LiveModulesOptions {
   readonly onProgress: (text: string) => void;
 }
 
-/** `loadMax` is the highest rate of transfers that the testnet may be told to send. They come from accounts of their own. */
+/** `loadMax` is the highest rate of transfers that the testnet may be asked to send. They come from accounts of their own. */
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
   const { validators, receipts, modules = [], modulePlans = [], onProgress } = options;
   const { count, guests } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });

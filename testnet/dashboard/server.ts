@@ -1,8 +1,8 @@
-/** The dashboard of a testnet: the page, the nodes' answers passed on to it, and for whoever has the token the testnet's own commands. All of it at one
- *  address of this machine, so that the page asks nobody else.
- *  The same address serves the RPC (TN16).
+/** The dashboard server of a testnet: the page, the proxied responses of the nodes, and the testnet's commands for holders of the token.
+ *  All are at one local address, so that the page needs no other origin. The same address serves the RPC (TN16).
  *
- *  TN14 Commands are taken from the page itself alone: with the token that the printed address carries, from the same origin, at a name of this machine. */
+ *  TN14: commands are accepted only from the page itself: with the token from the printed address, from the same origin, and under a name
+ *  of this machine. */
 
 import { timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";

@@ -1,7 +1,7 @@
-/** A validator's disk that is slow, or has no room: around the writes of its own store, which meets it as it would meet such a disk.
+/** Makes a validator's disk slow or full, by wrapping the writes of its store.
  *
- *  A validator with a small disk of its own has it filled. Elsewhere each write is told ENOSPC. The node then waits until it can write beside the file that found no room, so that file is said to be in a
- *  directory which only exists while there is room. */
+ *  A validator with a small disk of its own has that disk filled. Otherwise each write fails with ENOSPC. The node then waits until it
+ *  can write beside the failed file, so the error names a directory that exists only while the disk is not full. */
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,8 +1,8 @@
-/** A validator's network with a fault port in it: whatever its peers send passes the port on its way from `p2p/` to the node. A message is judged
- *  by its receiver, so each one once; a request and its answer by who asks.
+/** A validator's network with a fault port: everything that its peers send passes the port between `p2p/` and the node. Faults are
+ *  applied to a message once, by its receiver, and to a request and its response by the requester. The connections stay open: nothing
+ *  arrives over a cut link, and no node is notified.
  *
- *  The connections below stay as they are: a cut link is one over which nothing arrives, and no node knows of it. TN8 The port is for a cluster on
- *  one machine: with any other configuration the node does not start. */
+ *  TN8: the port is only for a cluster on one machine. With any other configuration the node does not start. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";

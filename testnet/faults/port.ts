@@ -1,7 +1,7 @@
-/** Faults at a node's message port: after which time, how often and whether at all a message between this node and another one arrives. What
- *  each fault means is decided by the simulator's own network, so that a scenario means the same to simulated and to real validators.
+/** Faults at a node's message port: whether, when and how often a message between this node and another arrives. The simulator's network
+ *  model decides, so that a scenario means the same on simulated and on real validators.
  *
- *  Bound: beyond `DELAYED_MAX` messages under way, further ones are lost, as a full buffer loses them; a stalled link has its own bound. */
+ *  Beyond `DELAYED_MAX` messages in flight, further ones are dropped, as by a full buffer. A stalled link has its own bound. */
 
 import { createSimulatedNetwork, type NetworkAction } from "../../simulator/cluster/network.ts";
 import { kindOf, sizeOf, viewOf } from "../../simulator/cluster/wire.ts";
