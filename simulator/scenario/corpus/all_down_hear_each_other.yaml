@@ -1,5 +1,5 @@
-# R16: three of four fail at the same time while the fourth is away for long, and answers are lost at first. Each waits for the others, who wait
-# themselves; all answer, and the chain goes on with three.
+# R16: three of four validators crash together while the fourth is down for long, and responses are lost at first. Each responds during its
+# own startup double-sign check, so nobody deadlocks and the chain continues with three.
 version: 1
 name: all_down_hear_each_other
 seed: 1603

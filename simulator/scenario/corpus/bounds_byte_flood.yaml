@@ -1,5 +1,5 @@
-# One validator sends more than the others' input queues hold, in every view, while their disks write slowly: what waits behind a write must not lose the
-# votes of the honest.
+# In every view one validator sends more than the others' input queues hold, while their disks are slow. Honest votes that queue behind a
+# write must not be dropped.
 version: 1
 name: bounds_byte_flood
 seed: 61

@@ -1,5 +1,5 @@
-# Networks that are whole for nobody and still suffice: first a bridge (only validator 2 hears all), then a ring in which every
-# neighbourhood of four of five is a quorum. Votes of the one who is not heard must be made up for by certificates (R3, R6).
+# Partial connectivity that still suffices: first a bridge (only validator 2 reaches all), then a ring in which every neighbourhood of four
+# of five is a quorum. Forwarded certificates must make up for the missing votes (R3, R6).
 version: 1
 name: bridge_and_ring
 seed: 5

@@ -1,5 +1,5 @@
-# A builder seals bundles that do not pass their check: leaders leave them alone, and nobody would vote for them (B3). In between it is careless: its groups share
-# transactions with the tail behind them, so it matters that a bundle runs whole, and before the tail (L21).
+# A builder seals bundles that fail their check: leaders ignore them, and nobody would vote for them (B3). Its other bundles share
+# transactions with the tail, so it matters that a bundle executes whole and before the tail (L21).
 version: 1
 name: builders_broken_bundles
 seed: 1011

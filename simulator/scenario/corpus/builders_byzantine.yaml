@@ -1,5 +1,5 @@
-# One builder seals what opens to nothing, the other bids beyond its bond, again and again: bundles that fail put their builder into the penalty box (B8), and
-# no block ever stands on a bid that its bond does not cover (B2). Views are not lost for either.
+# One builder seals bundles that decrypt to nothing, and the other keeps bidding beyond its bond. Failed bundles get their builder
+# suspended (B8), no block uses a bid that its bond does not cover (B2), and neither costs a view.
 version: 1
 name: builders_byzantine
 seed: 803

@@ -1,5 +1,5 @@
-# Two honest builders with searchers, and one of them dies for good in the middle: no validator gives a view up, blocks keep coming, and every payment is
-# what the bids say (B7). Its Δ is long enough for the checker of calm, which knows no excuse by builders.
+# Two honest builders with searchers, one of which dies permanently halfway: no view times out, blocks keep coming, and every payment
+# matches its bid (B7). Δ is long enough for the calm-run checker, which accepts no builder fault as an excuse.
 version: 1
 name: builders_calm
 seed: 811

@@ -1,5 +1,5 @@
-# A proposer works with a builder: it takes bundles of others into bids of theirs, changes the sealed lane for it, and brings bundles on blocks without bids.
-# Labels, signatures and the order of the lane leave it nothing but lost views of its own (B1, B3, B6, SL2).
+# A proposer colludes with a builder: it copies other bundles into that builder's bids, changes the sealed lane for it, and adds bundles to
+# blocks without bids. Labels, signatures and the lane's order leave it nothing but failed views of its own (B1, B3, B6, SL2).
 version: 1
 name: builders_colluding_proposer
 seed: 804

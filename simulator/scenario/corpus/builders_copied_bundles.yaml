@@ -1,5 +1,5 @@
-# A proposer takes the bundle of the bid that it holds into a bid of the builder that works with it, and replays bids for other blocks: a bundle opens under the
-# label of one bid, and a bid is for one block (B1, B3).
+# A proposer copies a received bundle into a colluding builder's bid, and replays bids for other blocks. A bundle decrypts only under its
+# own bid's label, and a bid is valid for one block (B1, B3).
 version: 1
 name: builders_copied_bundles
 seed: 1019

@@ -1,5 +1,6 @@
-# Builders crash with torn writes, are cut off with a minority, and lose bids on their way, while a validator crashes and validators are cut in two. A builder
-# that comes back must neither repeat a group that has run nor stop a view; what it promised in blocks that are not executed still binds its bond (B2).
+# Builders crash with torn writes, are cut off with a minority, and lose bids in transit, while a validator crashes and the validators are
+# partitioned. A returning builder must neither repeat an executed group nor stall a view, and its promises in unexecuted blocks still bind
+# its bond (B2).
 version: 1
 name: builders_crash_partition
 seed: 802

@@ -1,4 +1,5 @@
-# A builder promises half of its bond as a share of what will never come in, beside one that pays as it says: what does not come in is not owed (L26).
+# One builder promises half its bond as a share of revenue that never arrives, beside one that pays as promised. A share of revenue that
+# does not arrive is not owed (L26).
 version: 1
 name: builders_empty_promises
 seed: 817

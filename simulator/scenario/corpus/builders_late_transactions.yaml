@@ -1,4 +1,5 @@
-# Transactions reach a node that follows the chain long after the blocks that order them, as where signatures wait for a busy worker: it waits too.
+# Transactions reach a following node long after the blocks that order them, as when signature checks wait for a busy worker. The node
+# waits for them.
 version: 1
 name: builders_late_transactions
 seed: 842

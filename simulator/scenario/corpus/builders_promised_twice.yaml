@@ -1,4 +1,5 @@
-# Commit votes come late, so that several blocks wait for execution, and a builder bids its whole bond for each: one bond covers one of them (B2).
+# Commit votes come late, so several blocks await execution, and a builder bids its whole bond for each. The bond covers only one of them
+# (B2).
 version: 1
 name: builders_promised_twice
 seed: 815

@@ -1,4 +1,4 @@
-# A builder seals single transactions out of the groups that searchers gave it. Most are signed for their group alone: what is parted from it runs nowhere (B10).
+# A builder seals single transactions out of searchers' groups. Most are signed for their group only, and never execute outside it (B10).
 version: 1
 name: builders_split_groups
 seed: 816

@@ -1,4 +1,4 @@
-# Full tails and a proposer that orders them differently from what the builder signed (B4), or leaves bids unheard: what the builder pays for is what it gets.
+# A proposer reorders full tails against what the builder signed (B4), or ignores bids. A builder gets exactly what it pays for.
 version: 1
 name: builders_swapped_tails
 seed: 813

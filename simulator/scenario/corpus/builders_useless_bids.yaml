@@ -1,5 +1,5 @@
-# Bids that come too late, name tails that nobody holds or others than they carry, or are for other blocks: leaders build themselves at once (B9), and the
-# checker of calm sees that no view is lost for it.
+# Bids come too late, name tails that nobody holds or that they do not carry, or are for other blocks. Leaders build their own blocks at
+# once (B9), and the calm-run checker sees that no view fails.
 version: 1
 name: builders_useless_bids
 seed: 814

@@ -1,4 +1,5 @@
-# A node that follows the chain gets no shares, as a full node without a link: it asks for the openings of many blocks at a time, and keeps up.
+# A following node gets no decryption shares, like a full node without a direct link. It requests the openings of many blocks at a time,
+# and keeps up.
 version: 1
 name: builders_without_shares
 seed: 841

@@ -1,4 +1,4 @@
-# Nothing goes wrong. Whatever fires here is a mistake of the simulator, of a checker, or of the product on its best day.
+# No faults. Any violation here is a bug in the simulator, a checker, or the product's happy path.
 version: 1
 name: calm
 seed: 2100

@@ -1,4 +1,4 @@
-# Nothing goes wrong and clients only pay each other, often: no view has a reason to be lost, least of all a timer of an earlier one.
+# No faults, and clients send many plain transfers. No view may time out, least of all by the timer of an earlier view.
 version: 1
 name: calm_busy
 seed: 77

@@ -1,4 +1,5 @@
-# One clock is ten minutes ahead for a second: nobody votes for its validator's blocks meanwhile, and soon after they are dated like all others.
+# One clock is ten minutes ahead for a second. Nobody votes for that validator's blocks meanwhile, and soon afterwards their timestamps are
+# normal again.
 version: 1
 name: clock_jumps_back
 seed: 15

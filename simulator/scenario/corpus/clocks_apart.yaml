@@ -1,5 +1,5 @@
-# Clocks at the edge of R14: two within what is tolerated, in opposite directions, one that runs fast, and one far ahead, whose blocks
-# nobody votes for until its lead is gone.
+# Clocks at the edge of R14: two within the tolerance in opposite directions, one that runs fast, and one far ahead, whose blocks get no
+# votes until its lead is gone.
 version: 1
 name: clocks_apart
 seed: 8

@@ -1,5 +1,5 @@
-# One bad answer of a time server: all clocks are ten minutes ahead for two seconds, then right again. The chain's time stays ahead, grows by 1 ms
-# a block, and the chain goes on at once; nobody waits for ten minutes.
+# One bad response from a time server puts all clocks ten minutes ahead for two seconds. Block time stays ahead and grows by 1 ms a block,
+# and the chain continues at once, without waiting ten minutes.
 version: 1
 name: clocks_jump_ahead
 seed: 14

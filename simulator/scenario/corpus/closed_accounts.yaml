@@ -1,4 +1,4 @@
-# Accounts are opened for a deposit, closed, and opened again, while transactions of their former life come back: none runs twice (L23, L24).
+# Accounts are opened for a deposit, closed and reopened, while their earlier transactions are replayed. None executes twice (L23, L24).
 version: 1
 name: closed_accounts
 seed: 818

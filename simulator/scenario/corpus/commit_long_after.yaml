@@ -1,5 +1,5 @@
-# Validator 3 gets bodies late and no commit vote arrives anywhere: it sees views certified and even lost before it may sign its commit votes
-# for the ones before (R4: however late). Proposals are lost in between, so that a view is left by TC meanwhile.
+# Validator 3 gets bodies late, and no commit vote arrives anywhere. It sees later views certified and even timed out before it may sign
+# its commit votes for earlier ones (R4: however late). Proposals are lost in between, so one view ends by TC.
 version: 1
 name: commit_long_after
 seed: 56

@@ -1,5 +1,5 @@
-# E26: commit votes get lost, so several blocks become final at once. The next header could name the last of them, and must name the common height
-# that lies before it.
+# E26: commit votes are lost, so several blocks are finalized at once. The next header could name the last of them as executed, but must
+# name the common height before it.
 version: 1
 name: common_heights_passed
 seed: 2603

@@ -1,4 +1,5 @@
-# Of seven, one store rots, one is cut off in the middle: both refuse to start. A third of the weight is not reached, so the rest go on.
+# Of seven stores, one has a flipped bit and one is truncated, and both validators refuse to start. They are less than a third of the
+# weight, so the rest continue.
 version: 1
 name: damaged_stores
 seed: 9

@@ -1,4 +1,4 @@
-# Pools are full of transactions that offer no more than the fee, few of each sender; those that offer far more get in all the same (M5).
+# Mempools are full of minimum-fee transactions, a few from each sender. High-fee transactions are still admitted (M5).
 version: 1
 name: dear_in_full_pool
 seed: 64

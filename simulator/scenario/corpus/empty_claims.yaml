@@ -1,4 +1,4 @@
-# Three of ten claim a huge height and answer nothing, while validator 0 returns with much to fetch: it has to ask the others (R7).
+# Three of ten validators claim a huge height and serve nothing, while validator 0 returns with much to fetch. It must ask the others (R7).
 version: 1
 name: empty_claims
 seed: 72

@@ -1,4 +1,5 @@
-# R16: the store of validator 2 is emptied, with its counter, while the chain moves on. It begins at genesis, hears that it has signed, and signs nothing.
+# R16: validator 2's store and counter are emptied while the chain advances. It starts at genesis, learns from its peers that it has signed
+# before, and signs nothing.
 version: 1
 name: empty_store_hears_others
 seed: 1602

@@ -1,5 +1,5 @@
-# Transactions with little time: what validator 3 accepts while nobody hears it expires in its pool, and whoever submitted it is told so. One
-# that was accepted elsewhere is in a block at the last height that it allows.
+# Transactions with short expiry. What validator 3 accepts while it is cut off expires in its mempool, and the submitter is notified. One
+# that was accepted elsewhere is included at its last valid height.
 version: 1
 name: expired_in_pool
 seed: 59

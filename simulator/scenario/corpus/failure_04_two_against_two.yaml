@@ -1,5 +1,5 @@
-# Failure 4 at its sharpest: all four vote in a view and all give it up. The votes then reach 0 and 1 alone, the timeouts 2 and 3 alone: two leave by
-# QC, two by TC, and neither pair hears of the other's certificate until later. Any leader afterwards must be followed by both pairs (R6, R8).
+# The hardest case of failure 4: all four vote in a view and all time out. The votes reach only 0 and 1, the timeouts only 2 and 3, so two
+# leave by QC and two by TC, and each pair sees the other's certificate only later. Both pairs must follow any later leader (R6, R8).
 version: 1
 name: failure_04_two_against_two
 seed: 52

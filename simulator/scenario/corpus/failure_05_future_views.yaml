@@ -1,4 +1,4 @@
-# Failure 5: votes for views far ahead must not fill memory, nor move anybody.
+# Failure 5: votes for far-future views must neither fill memory nor advance any validator's view.
 version: 1
 name: failure_05_future_views
 seed: 45

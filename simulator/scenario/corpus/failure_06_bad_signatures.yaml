@@ -1,4 +1,5 @@
-# Failure 6: a well-formed bad signature, votes in others' names, certificates that do not verify. Aggregates are made anew without them.
+# Failure 6: a well-formed invalid signature, votes in others' names, and certificates that do not verify. Aggregates are rebuilt without
+# them.
 version: 1
 name: failure_06_bad_signatures
 seed: 46

@@ -1,4 +1,4 @@
-# Failure 7: answers that nobody asked for, that do not fit or do not verify, while validator 0 has much to fetch.
+# Failure 7: unsolicited, mismatched and invalid responses, while validator 0 has much to fetch.
 version: 1
 name: failure_07_sync_lies
 seed: 47

@@ -1,5 +1,5 @@
-# Failure 10 at a leader: its store and its counter are old copies, which lack its last proposal and nothing else. The others tell it of that proposal before the
-# block is final (R16), and a proposal with its signature that no record knows stops it: else it would propose once more in that view.
+# Failure 10 at a leader: its store and counter are old copies that lack only its last proposal. Its peers report that proposal before the
+# block is final (R16), and the unrecorded signature stops it. Otherwise it would propose again in that view.
 version: 1
 name: failure_10_own_proposal_comes_back
 seed: 68

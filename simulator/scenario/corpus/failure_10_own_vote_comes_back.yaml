@@ -1,5 +1,5 @@
-# Failure 10: the store and its counter are old copies, so nothing shows at the start. Nothing becomes final meanwhile, so the certificates that
-# come back bear votes of validator 1 that its records do not know: it must stop signing before it contradicts itself.
+# Failure 10: store and counter are old copies, so the start detects nothing. Nothing is finalized meanwhile, so incoming certificates
+# carry votes of validator 1 that its records lack. It must stop signing before it equivocates.
 version: 1
 name: failure_10_own_vote_comes_back
 seed: 60

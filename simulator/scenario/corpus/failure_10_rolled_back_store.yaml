@@ -1,4 +1,5 @@
-# Failure 10: an old copy of the store is put back. Its counter shows it, the validator refuses to start, and the others go on without it.
+# Failure 10: an old copy of the store is restored. The counter reveals it, the validator refuses to start, and the others continue without
+# it.
 version: 1
 name: failure_10_rolled_back_store
 seed: 50

@@ -1,5 +1,5 @@
-# D6: the Byzantine validator puts a forged transaction behind the good ones of each batch. The others take nothing of such a batch, blame its author, and get the
-# good transactions with its blocks.
+# D6: the Byzantine validator appends a forged transaction to each batch. The others reject the whole batch, penalize its author, and get
+# the valid transactions with its blocks.
 version: 1
 name: forged_batches
 seed: 1702

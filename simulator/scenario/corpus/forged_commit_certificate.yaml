@@ -1,5 +1,5 @@
-# Votes reach the Byzantine validator alone, so it alone holds quorum certificates, of views that the others give up. It shows them under other names, as
-# commit certificates too: the signature of a vote must be none of a commit vote.
+# Votes reach only the Byzantine validator, so it alone holds QCs of views that the others time out. It presents them as other kinds,
+# including commit certificates. A vote's signature must not verify as a commit vote.
 version: 1
 name: forged_commit_certificate
 seed: 78

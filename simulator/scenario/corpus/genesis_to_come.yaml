@@ -1,4 +1,5 @@
-# Genesis is dated half a minute after the validators' clocks, which are set right after five seconds: nothing is lost by then, and the chain begins.
+# Genesis time is half a minute ahead of the validators' clocks, which are corrected after five seconds. Nothing is lost by then, and the
+# chain starts.
 version: 1
 name: genesis_to_come
 seed: 16

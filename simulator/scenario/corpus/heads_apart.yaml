@@ -1,4 +1,4 @@
-# Leaders that fail are paused, while commit votes come late and final heads differ: all must still agree who leads (R2).
+# Failing leaders are suspended while commit votes come late and final heads differ. All must still agree on the leader (R2).
 version: 1
 name: heads_apart
 seed: 12

@@ -1,4 +1,4 @@
-# R16: validator 0 comes back while it is linked with validator 1 alone. Two of four are no quorum: it waits for a third before it signs.
+# R16: validator 0 restarts with a link to validator 1 only. Two of four are no quorum, so it waits for a third before it signs.
 version: 1
 name: heard_by_too_few
 seed: 1604

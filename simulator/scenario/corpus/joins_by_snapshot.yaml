@@ -1,4 +1,4 @@
-# E26 to E30: validator 3 starts late, loads a snapshot of the others instead of their blocks, and goes on from it in step with them.
+# E26 to E30: validator 3 starts late, uses state sync instead of fetching blocks, and then keeps up with the others.
 version: 1
 name: joins_by_snapshot
 seed: 2601

@@ -1,5 +1,5 @@
-# R9: all are killed right after one of them saved finality alone, when they have voted or proposed in the view after the final one. What they wrote is
-# kept, and nobody is left who could tell them what they signed there.
+# R9: all validators are killed right after one of them saved only finality, when they have voted or proposed in the next view. Their
+# writes are kept, and no peer is left to report what they signed there.
 version: 1
 name: killed_after_finality
 seed: 1709

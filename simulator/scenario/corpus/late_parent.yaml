@@ -1,4 +1,4 @@
-# Validator 1 leads view 5 without its parent's block, which it gets only after it has given the view up, while it still is in it: it must not
+# Validator 1 leads view 5 without its parent block, which arrives after it has timed out but while it is still in that view. It must not
 # propose then (R1).
 version: 1
 name: late_parent

@@ -1,4 +1,5 @@
-# A peer lies about final blocks to one whose disk was wiped and to one whose disk lost its end. Shrunk from seed 539 with range-certificate-not-verified.
+# A peer lies about final blocks to a node whose disk was wiped and to one whose disk lost its last writes. Shrunk from seed 539 with
+# range-certificate-not-verified.
 version: 1
 name: lied_range
 seed: 539

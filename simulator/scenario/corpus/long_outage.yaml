@@ -1,5 +1,5 @@
-# Validator 1 is away while the others make many blocks and several snapshots: it catches up by ranges of final blocks (R7), restarts once
-# more while doing so, and then must vote with the rest, since validator 3 goes away.
+# Validator 1 is down for many blocks and several snapshots. It catches up by ranges of final blocks (R7), restarts once more meanwhile,
+# and must then vote, since validator 3 goes down.
 version: 1
 name: long_outage
 seed: 7

@@ -1,5 +1,5 @@
-# E27: validator 3 comes late and loads a snapshot, while one of the three that it can ask gives the blocks before it other bodies.
-# The honest ones are heard later and answer more slowly, so the liar is the one who is free when blocks are wanted.
+# E27: validator 3 starts late and loads a snapshot, while one of its three peers serves the preceding blocks with wrong bodies. The honest
+# peers appear later and respond more slowly, so the Byzantine one is free when blocks are requested.
 version: 1
 name: lying_bodies
 seed: 2607

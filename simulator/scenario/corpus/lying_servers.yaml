@@ -1,5 +1,5 @@
-# E30: validators 0 and 3 are away by turns and load a snapshot each time, while one of the three that they can ask answers with lies. It costs time.
-# The honest ones are heard later, so the liar is the first who is asked for pages.
+# E30: validators 0 and 3 are down in turn and load a snapshot each time, while one of their three peers serves invalid data, which only
+# costs time. The honest peers appear later, so the Byzantine one is asked for pages first.
 version: 1
 name: lying_servers
 seed: 2602

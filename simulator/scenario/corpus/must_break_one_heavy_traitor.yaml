@@ -1,5 +1,5 @@
-# One Byzantine validator with two fifths of the weight needs no accomplice: together with either honest validator it is a quorum. More than a third is
-# needed where the honest are split evenly, and the accusation must fall on it alone.
+# One Byzantine validator with two fifths of the weight forms a quorum with either honest validator. It needs more than a third when the
+# honest weight is split evenly, and it alone must be blamed.
 version: 1
 name: must_break_one_heavy_traitor
 seed: 32

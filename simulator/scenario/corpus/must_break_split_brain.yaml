@@ -1,5 +1,5 @@
-# Two of four conspire and keep two chains alive, one for each honest validator, who do not hear each other. Both finalize; the checkers
-# must see it and name at least a third of the weight.
+# Two of four validators collude and keep two chains alive, one for each of the two honest validators, which cannot reach each other. Both
+# finalize; the checkers must detect that and name at least a third of the weight.
 version: 1
 name: must_break_split_brain
 seed: 30

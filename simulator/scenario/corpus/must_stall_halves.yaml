@@ -1,4 +1,4 @@
-# Two against two: neither half hears a quorum, so nothing may become final, however long it lasts.
+# Two against two: neither half has a quorum, so nothing may be finalized, however long the partition lasts.
 version: 1
 name: must_stall_halves
 seed: 20

@@ -1,5 +1,5 @@
-# 0 and 1 hear everybody; 2 and 3 hear only each other. A QC may come about at 0 and 1, but a CC needs the commit vote of somebody
-# who never sees that QC.
+# Validators 0 and 1 receive from everybody, 2 and 3 only from each other. A QC can form at 0 and 1, but a CC needs the commit vote of a
+# validator that never sees that QC.
 version: 1
 name: must_stall_one_way
 seed: 24

@@ -1,5 +1,5 @@
-# One validator of four is down, but it has a third of the weight: the rest have exactly two thirds, and a quorum is strictly more. A quorum
-# counted by heads, or with "at least", goes on here.
+# One of four validators is down, but it has a third of the weight. The rest have exactly two thirds, and a quorum is strictly more. A
+# quorum counted by heads, or with "at least", would make progress here.
 version: 1
 name: must_stall_third_of_weight_down
 seed: 22

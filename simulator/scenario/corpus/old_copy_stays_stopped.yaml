@@ -1,5 +1,5 @@
-# R17: the store of validator 1 and its counter are old copies. The others hold what it has signed since, so it stops before its first signature, and stays
-# stopped through a restart at which nobody can show it anything any more, since the chain is final beyond all of it.
+# R17: validator 1's store and counter are old copies. Its peers hold what it has signed since, so it stops before its first signature. It
+# stays stopped across a restart at which they have nothing left to show, since the chain is final beyond all of it.
 version: 1
 name: old_copy_stays_stopped
 seed: 1601

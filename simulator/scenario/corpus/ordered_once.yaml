@@ -1,5 +1,5 @@
-# What is final is never taken for new or for wrong. Validator 3 learns of final blocks by ranges alone and has a slow disk; while it is still writing
-# that they are final, clients and late gossip bring it their transactions once more.
+# A final transaction is never treated as new or invalid. Validator 3 learns of final blocks only by range sync and has a slow disk. While
+# it is still writing their finality, clients and late gossip bring it their transactions again.
 version: 1
 name: ordered_once
 seed: 58

@@ -1,5 +1,5 @@
-# More transactions than blocks and pools have room for: blocks stay within their limit, a full pool evicts from the heaviest sender or refuses, and
-# clients that come again are served in the end.
+# More transactions than blocks and mempools can hold. Blocks stay within their limit, a full mempool evicts from the heaviest sender or
+# refuses, and clients that retry are served in the end.
 version: 1
 name: overload
 seed: 57

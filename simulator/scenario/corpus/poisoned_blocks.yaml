@@ -1,5 +1,6 @@
-# Failure 7: validator 0 returns, and the Byzantine validator alone tells it a height and gives it the blocks, under signatures and certificates that nobody made. Then
-# validator 1 returns, below those heights, and asks validator 0 for one of them, which must neither pass the forgeries on to it nor be blamed.
+# Failure 7: validator 0 returns, and only the Byzantine validator announces a height and serves it the blocks, with fabricated signatures
+# and certificates. Then validator 1 returns and requests one of those blocks from validator 0, which must neither pass on the forgeries
+# nor be blamed.
 version: 1
 name: poisoned_blocks
 seed: 1

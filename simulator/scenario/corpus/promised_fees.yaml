@@ -1,5 +1,5 @@
-# Money for one transaction is promised to many: spent first by what stands in front of them, in one block and over several that are not executed yet, since
-# commit votes come late. No honest leader's block carries what cannot pay (M6).
+# A balance that covers one transaction is promised to many, and earlier transactions spend it, within one block and across several
+# unexecuted ones, since commit votes come late. No honest leader includes a transaction that cannot pay (M6).
 version: 1
 name: promised_fees
 seed: 1606

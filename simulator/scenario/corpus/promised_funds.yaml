@@ -1,4 +1,5 @@
-# What is promised cannot be spent: pending transfers of all fates, among them some that promise most of what their payer owns while it spends on (L7, L8).
+# Reserved funds cannot be spent. Pending transfers have every outcome, and some reserve most of the payer's balance while it keeps
+# spending (L7, L8).
 version: 1
 name: promised_funds
 seed: 62

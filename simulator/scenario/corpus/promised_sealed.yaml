@@ -1,5 +1,5 @@
-# Senders pay their money away under a seal, in front of many others of theirs. Nobody can read it when the next block is built, so that block takes one
-# of each such sender (M6).
+# Senders spend their balance in a sealed transaction, ahead of many others of theirs. Nobody can read it when the next block is built, so
+# that block takes one transaction from each such sender (M6).
 version: 1
 name: promised_sealed
 seed: 4

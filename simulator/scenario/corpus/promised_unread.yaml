@@ -1,5 +1,5 @@
-# After a partition a leader proposes while the body of an earlier block is still on its way. In that one a sender pays its money away, so the new block takes one
-# transaction of each sender and no more (M6).
+# After a partition a leader proposes while the body of an earlier block, in which a sender spends its balance, is still in transit. So the
+# new block takes only one transaction from each sender (M6).
 version: 1
 name: promised_unread
 seed: 40964

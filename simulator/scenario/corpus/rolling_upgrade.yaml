@@ -1,4 +1,4 @@
-# One after the other stops in order and starts again, as in an upgrade; then all at once, which costs time and nothing else.
+# The validators restart cleanly one after the other, as in an upgrade, and then all at once, which only costs time.
 version: 1
 name: rolling_upgrade
 seed: 11

@@ -1,4 +1,4 @@
-# R15: a chain of the first rules changes to the latest at height 60, while a leader tries it earlier and takes it back later.
+# R15: a chain under the first rules switches to the latest at height 60, while a leader tries to switch early and to switch back later.
 version: 1
 name: rules_change
 seed: 43

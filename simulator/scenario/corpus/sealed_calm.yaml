@@ -1,4 +1,4 @@
-# Sealed transactions of every kind on a healthy cluster: key generation, lists, lanes, openings.
+# Sealed transactions of every kind on a healthy cluster: distributed key generation (DKG), inclusion lists, lanes and decryption.
 version: 1
 name: sealed_calm
 seed: 301

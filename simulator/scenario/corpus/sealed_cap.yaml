@@ -1,4 +1,4 @@
-# Nothing can be opened for long: ordering goes on, without sealed lanes once 16 blocks wait, until opening catches up.
+# Decryption is blocked for long. Ordering continues, without sealed lanes once 16 blocks wait, until decryption catches up.
 version: 1
 name: sealed_cap
 seed: 308

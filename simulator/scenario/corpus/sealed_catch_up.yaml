@@ -1,4 +1,5 @@
-# One is away while many sealed blocks become final, and catches up by ranges with their openings; another joins from its snapshot.
+# One validator is down while many sealed blocks are finalized, and catches up by ranges with their openings. Another starts from its
+# snapshot.
 version: 1
 name: sealed_catch_up
 seed: 307

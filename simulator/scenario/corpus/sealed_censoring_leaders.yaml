@@ -1,4 +1,4 @@
-# A leader that proposes other lanes than its lists give, in every way in turn.
+# A leader proposes sealed lanes that do not follow from its inclusion lists, in every way in turn.
 version: 1
 name: sealed_censoring_leaders
 seed: 1008

@@ -1,4 +1,4 @@
-# A leader that proposes other lanes than its lists give, and a lister that hides what it holds.
+# A leader proposes sealed lanes that do not follow from its inclusion lists, and another validator omits transactions from its lists.
 version: 1
 name: sealed_censors
 seed: 310

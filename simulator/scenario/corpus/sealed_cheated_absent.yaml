@@ -1,4 +1,5 @@
-# A dealer cheats the validator that is away while the key is made, and later keeps its shares to itself: the others open everything with the one that came back.
+# A dealer cheats the validator that is offline during the DKG, and later withholds its decryption shares. The others decrypt everything
+# together with the returned validator.
 version: 1
 name: sealed_cheated_absent
 seed: 365

@@ -1,4 +1,5 @@
-# Two of seven dealers cheat the two that are away while the key is made, one in the open when all are asked to show what they dealt, and keep their shares to themselves.
+# Two of seven dealers cheat the two validators that are offline during the DKG, one of them openly when asked to reveal its deal, and both
+# withhold their decryption shares.
 version: 1
 name: sealed_cheated_absent_seven
 seed: 363

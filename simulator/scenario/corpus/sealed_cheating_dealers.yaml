@@ -1,4 +1,4 @@
-# f of seven dealers cheat: a proven complaint bars them, and the others make the key.
+# f of seven dealers cheat. A proven complaint excludes them, and the others generate the key.
 version: 1
 name: sealed_cheating_dealers
 seed: 344

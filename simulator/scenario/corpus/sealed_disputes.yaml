@@ -1,4 +1,4 @@
-# Wrong shares, wrong seeds and false failures among seven, and ciphertexts that nobody can open: disputes settle what is true.
+# Wrong shares, wrong seeds, false failure claims and undecryptable ciphertexts among seven validators. Disputes settle each case.
 version: 1
 name: sealed_disputes
 seed: 309

@@ -1,4 +1,5 @@
-# Many sealed transactions of equal fee, in large lanes, whose outcome depends on who comes first: all run them in the order that their seeds draw.
+# Large lanes of sealed transactions with equal fees, whose outcome depends on their order. All validators execute them in the order drawn
+# from their seeds.
 version: 1
 name: sealed_equals
 seed: 362

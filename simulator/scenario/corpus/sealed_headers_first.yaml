@@ -1,5 +1,5 @@
-# Validator 6 comes back while openings are held up, and gets headers before their blocks; validator 5 does not hear what is ordered and goes on listing it.
-# Whoever judges a lane without the blocks below it blames an honest leader (SL2).
+# Validator 6 returns while openings are delayed, and gets headers before their blocks. Validator 5 does not learn what is ordered and
+# keeps listing it. A node that validated a lane without its ancestors would blame an honest leader (SL2).
 version: 1
 name: sealed_headers_first
 seed: 321

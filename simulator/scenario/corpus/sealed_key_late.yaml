@@ -1,4 +1,4 @@
-# Two of four are cut off while the key is made, and validators restart in between: the key generation goes on where the chain says.
+# Two of four validators are cut off during the DKG, and validators restart in between. The DKG resumes from its on-chain state.
 version: 1
 name: sealed_key_late
 seed: 311

@@ -1,5 +1,5 @@
-# SL5: a peer serves final blocks with other openings than the chain's to one that was away. What comes with a block is judged like what comes from an opener.
-# The answers of the honest ones are lost for a while, so the liar is asked whoever comes first.
+# SL5: a peer serves final blocks with wrong openings to a node that was down. Served openings are validated like those from an opener. The
+# honest responses are lost for a while, so the Byzantine peer is asked in any case.
 version: 1
 name: sealed_lied_catch_up
 seed: 1013

@@ -1,4 +1,5 @@
-# A chain of the first rules, whose key was made while a cheated validator was away, goes over to the latest rules: the victim complains, and a new key is made.
+# A chain under the first rules, whose key was generated while a cheated validator was offline, switches to the latest rules. The victim
+# complains, and a new key is generated.
 version: 1
 name: sealed_new_rules
 seed: 364

@@ -1,5 +1,5 @@
-# LN1, KG8: the rules change and put the sealing key out of use; the next one becomes live between a view's beginning and its proposal. The leader has
-# to get lists for that view all the same, or it would be lost.
+# LN1, KG8: a rules change retires the sealing key, and the next key becomes live between a view's start and its proposal. The leader must
+# still get inclusion lists for that view, or the view would fail.
 version: 1
 name: sealed_next_key
 seed: 1699

@@ -1,4 +1,4 @@
-# A validator is down, and with it every fourth opener: shares of everybody to everybody stand in for it.
+# A validator is down, and with it every fourth opener. The all-to-all exchange of shares replaces it.
 version: 1
 name: sealed_opener_dead
 seed: 305

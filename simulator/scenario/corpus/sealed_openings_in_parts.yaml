@@ -1,4 +1,5 @@
-# One is away while blocks with many sealed transactions become final. Answers hold a block and a few of its openings: it has to ask for the rest.
+# One validator is down while blocks with many sealed transactions are finalized. Responses hold a block and only some of its openings, so
+# it must request the rest.
 version: 1
 name: sealed_openings_in_parts
 seed: 331

@@ -1,4 +1,4 @@
-# SL5: whoever comes back is served blocks that nobody has opened yet, opens them with the shares of all, and executes them in order.
+# SL5: a returning node is served blocks that nobody has decrypted yet, decrypts them with everybody's shares, and executes them in order.
 version: 1
 name: sealed_served_unopened
 seed: 13

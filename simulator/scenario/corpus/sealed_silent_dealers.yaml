@@ -1,4 +1,4 @@
-# f of seven dealers are not there while the key is made, and come later: they hold a share all the same.
+# f of seven dealers are offline during the DKG and start later. They still get their key shares.
 version: 1
 name: sealed_silent_dealers
 seed: 303

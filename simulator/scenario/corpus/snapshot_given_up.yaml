@@ -1,4 +1,4 @@
-# E30: a newcomer gives a snapshot up and turns to another one. Answers about the first that come late are no lies of their senders.
+# E30: a new node abandons one snapshot for another. Late responses about the first are not held against their senders.
 version: 1
 name: snapshot_given_up
 seed: 2719

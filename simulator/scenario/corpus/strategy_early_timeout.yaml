@@ -1,4 +1,5 @@
-# R5: a validator times out in every view at once, and proposes nothing in its own. That is no reason for the others, or nothing would become final.
+# R5: a validator times out at once in every view, and proposes nothing in its own. The others must not follow it, or nothing would be
+# finalized.
 version: 1
 name: strategy_early_timeout
 seed: 705

@@ -1,4 +1,4 @@
-# R3, R10, R11: certificates that claim a quorum which never was.
+# R3, R10, R11: certificates that claim a quorum that never existed.
 version: 1
 name: strategy_invalid_certificates
 seed: 709

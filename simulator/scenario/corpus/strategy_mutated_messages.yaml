@@ -1,4 +1,4 @@
-# R10, R13: honest messages, changed in one field, also in the name of nobody.
+# R10, R13: honest messages with one field changed, including signers that do not exist.
 version: 1
 name: strategy_mutated_messages
 seed: 710

@@ -1,5 +1,5 @@
-# R4, R7: validator 1 gets no proposal and no transactions, learns of each block by its QC and asks for it; in a third of the cases the Byzantine validator,
-# who answers with another block, or with another body under the header.
+# R4, R7: validator 1 gets no proposals and no transactions, so it learns of each block by its QC and requests it. A third of the requests
+# go to the Byzantine validator, which responds with another block or another body.
 version: 1
 name: strategy_nearly_true_blocks
 seed: 711

@@ -1,5 +1,5 @@
-# R7, failure 7: validator 0 hears of no block but by asking for headers and then for blocks, and only the Byzantine validator tells it a height, who answers with the
-# truth but for one thing. Who was caught is asked last, so validator 0 restarts again and again and has to trust afresh.
+# R7, failure 7: validator 0 gets blocks only by requesting headers and then blocks, and only the Byzantine validator announces a height.
+# Its responses have exactly one defect. A peer that was caught is asked last, so validator 0 keeps restarting, which resets that.
 version: 1
 name: strategy_nearly_true_ranges
 seed: 1607

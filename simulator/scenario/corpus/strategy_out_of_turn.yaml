@@ -1,4 +1,4 @@
-# R2: a validator that does not lead the view proposes a block with which nothing else is wrong.
+# R2: a validator that does not lead the view proposes an otherwise valid block.
 version: 1
 name: strategy_out_of_turn
 seed: 704

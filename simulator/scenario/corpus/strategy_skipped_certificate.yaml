@@ -1,5 +1,5 @@
-# R8: the leader takes back a certified block. Commit votes come late, so that the block is not final yet where it proposes, and becomes
-# final all the same.
+# R8: the leader tries to revert a certified block. Commit votes come late, so the block is not yet final when it proposes, and is
+# finalized anyway.
 version: 1
 name: strategy_skipped_certificate
 seed: 701

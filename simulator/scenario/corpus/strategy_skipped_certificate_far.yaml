@@ -1,5 +1,5 @@
-# R1, R8: no honest leader is heard until more than 16 views are lost; then the Byzantine validator builds below the last certified block, which is
-# final at validator 2 alone. The TC that is missing is not among the inline ones, so it must be asked for, and nobody can have it.
+# R1, R8: no honest proposal arrives until more than 16 views have failed. Then the Byzantine validator builds below the last certified
+# block, which is final only at validator 2. The missing TC is not among the inline ones, so it must be requested, and it does not exist.
 version: 1
 name: strategy_skipped_certificate_far
 seed: 702

@@ -1,5 +1,5 @@
-# E30: validator 0 is away for a while, and then validator 3 sends nothing but claims of a huge height, which it takes back in between.
-# The chain needs the vote of validator 0, so its blocks must not wait for a snapshot that is only claimed. The distances are those of a node.
+# E30: validator 0 is down for a while, and then validator 3 sends only claims of a huge height, which it keeps retracting. The chain needs
+# validator 0's vote, so its block sync must not wait for a snapshot that is only claimed. The distances are those of real nodes.
 version: 1
 name: toggled_claims
 seed: 2801

@@ -1,4 +1,4 @@
-# E30: validator 3 begins with a snapshot twice within a few views. What it signed before the first stays on its disk.
+# E30: validator 3 uses state sync twice within a few views. What it signed before the first stays on its disk.
 version: 1
 name: two_beginnings
 seed: 2702

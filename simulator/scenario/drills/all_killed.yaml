@@ -1,4 +1,4 @@
-# Everybody is killed at once: each comes back from its own disk, and the chain goes on where it was.
+# All validators are killed at once: each recovers from its own disk, and the chain resumes where it was.
 version: 1
 name: all_killed
 seed: 905

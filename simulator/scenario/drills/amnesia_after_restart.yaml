@@ -1,4 +1,4 @@
-# Validator 3 writes nothing down of what it signs, is killed, and signs past views anew: what is final stays final.
+# Validator 3 records nothing that it signs, is killed, and signs past views again: final blocks stay final.
 version: 1
 name: amnesia_after_restart
 seed: 916

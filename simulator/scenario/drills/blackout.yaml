@@ -1,4 +1,4 @@
-# For a minute nobody hears anybody, while clients go on submitting: afterwards the backlog is gone within ten seconds.
+# For a minute no validator reaches any other, while clients keep submitting: afterwards the backlog clears within ten seconds.
 version: 1
 name: blackout
 seed: 941

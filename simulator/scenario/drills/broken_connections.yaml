@@ -1,4 +1,4 @@
-# All connections break at once, twice within a second: validators dial each other again, and hardly a view is lost.
+# All connections break at once, twice within a second: validators reconnect, and hardly a view is lost.
 version: 1
 name: broken_connections
 seed: 930

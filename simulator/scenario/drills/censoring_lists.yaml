@@ -1,4 +1,4 @@
-# A validator that hides sealed transactions from the lists of what is to be ordered keeps none of them out of the chain.
+# A validator that omits sealed transactions from its inclusion lists keeps none of them out of the chain.
 version: 1
 name: censoring_lists
 seed: 918

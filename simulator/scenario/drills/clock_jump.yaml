@@ -1,4 +1,4 @@
-# A clock that jumps a minute ahead, and one that falls a minute behind, cost their own validators' turns and nobody else's.
+# One clock jumps a minute ahead and one falls a minute behind: only those two validators lose turns as leader.
 version: 1
 name: clock_jump
 seed: 925

@@ -1,4 +1,4 @@
-# Connections that one end has lost, or over which nothing flows, are noticed and replaced.
+# Half-open and frozen connections are detected and replaced.
 version: 1
 name: dead_connections
 seed: 931

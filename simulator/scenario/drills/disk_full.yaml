@@ -1,4 +1,4 @@
-# Validator 1 finds no room on its disk for five seconds: it signs nothing meanwhile, and goes on by itself when there is room.
+# Validator 1's disk is full for five seconds: it signs nothing meanwhile, and resumes by itself when space is free.
 version: 1
 name: disk_full
 seed: 921

@@ -1,4 +1,4 @@
-# A flood of votes, certificates and proposals of views far ahead is not kept, and holds nobody up.
+# A flood of votes, certificates and proposals for far-future views is not stored, and delays nobody.
 version: 1
 name: future_view_flood
 seed: 912

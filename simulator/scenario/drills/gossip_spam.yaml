@@ -1,4 +1,4 @@
-# A validator that repeats everything, sends rubbish and floods all queues does not drown the others.
+# A validator that replays messages, sends garbage and floods all queues does not crowd out the others.
 version: 1
 name: gossip_spam
 seed: 931

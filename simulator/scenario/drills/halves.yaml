@@ -1,4 +1,4 @@
-# Two against two: neither half decides anything alone, and together they go on as if nothing had been.
+# Two against two: neither half finalizes anything alone, and the chain resumes when the partition heals.
 version: 1
 name: halves
 seed: 901

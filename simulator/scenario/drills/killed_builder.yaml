@@ -1,4 +1,4 @@
-# The only builder is killed while blocks stand on its bids: leaders build themselves at once, and no view is lost for it.
+# The only builder is killed while blocks use its bids: leaders build their own blocks at once, and no view is lost.
 version: 1
 name: killed_builder
 seed: 930

@@ -1,4 +1,4 @@
-# For two seconds clients send twenty times as much: nothing is lost, and soon after it is as quiet as before.
+# For two seconds clients send twenty times their usual load: nothing is lost, and the cluster soon returns to normal.
 version: 1
 name: load_burst
 seed: 934

@@ -1,4 +1,4 @@
-# Who catches up checks what it is told: a peer with wrong heights and blocks is found out, and others are asked.
+# A node that catches up verifies what it receives: it detects a peer with wrong heights and blocks, and asks others.
 version: 1
 name: lying_sync_server
 seed: 914

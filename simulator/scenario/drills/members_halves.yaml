@@ -1,4 +1,4 @@
-# The nodes fall into halves when an epoch is about to close: neither half decides, and afterwards all agree on the next set.
+# The nodes split into halves just before an epoch closes: neither half decides, and afterwards all agree on the next set.
 version: 1
 name: members_halves
 seed: 942

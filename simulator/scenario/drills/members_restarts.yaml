@@ -1,4 +1,4 @@
-# A newcomer is killed as it saves the end of an epoch, and a validator names its own store: both sign in the next set.
+# A newcomer is killed as it saves the end of an epoch, and a validator registers its own store: both sign in the next set.
 version: 1
 name: members_restarts
 seed: 943

@@ -1,4 +1,4 @@
-# Validator 0 hears everybody and is heard by nobody: its turns as leader cost a view each, and the others go on.
+# Validator 0 receives from everybody and reaches nobody: each of its turns as leader costs a view, and the others continue.
 version: 1
 name: one_way_leader
 seed: 903

@@ -1,4 +1,4 @@
-# One of those who open sealed transactions is killed: the shares of the others are enough, and everything opens.
+# One of the validators that decrypt sealed transactions is killed: the others' shares suffice, and everything is decrypted.
 version: 1
 name: opener_down
 seed: 932

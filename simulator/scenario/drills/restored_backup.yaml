@@ -1,4 +1,4 @@
-# A validator restored from a backup hears from the others what it has signed since, and signs nothing more.
+# A validator restored from a backup learns from its peers what it has signed since, and signs nothing more.
 version: 1
 name: restored_backup
 seed: 924

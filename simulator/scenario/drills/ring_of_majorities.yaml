@@ -1,4 +1,4 @@
-# Each hears only its two neighbours, which are a quorum with itself: blocks become final all the same.
+# Each validator reaches only its two neighbours, which form a quorum with it: blocks are still finalized.
 version: 1
 name: ring_of_majorities
 seed: 902

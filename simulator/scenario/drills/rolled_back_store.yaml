@@ -1,4 +1,4 @@
-# Validator 1 comes back with an old journal, and its counter shows it: it refuses to start, since it could contradict itself.
+# Validator 1 returns with an old journal, which its counter reveals: it refuses to start, since it could double-sign.
 version: 1
 name: rolled_back_store
 seed: 923

@@ -1,4 +1,4 @@
-# One after the other stops in order and starts again, as in an upgrade: three are a quorum, and the chain goes on.
+# The validators restart cleanly one after the other, as in an upgrade: three are a quorum, and the chain continues.
 version: 1
 name: rolling_restart
 seed: 908

@@ -1,4 +1,4 @@
-# All that validator 0 sends is half a second late: the others do not wait for it, and it keeps up with them.
+# Everything that validator 0 sends is half a second late: the others do not wait for it, and it keeps up with them.
 version: 1
 name: slow_leader
 seed: 904

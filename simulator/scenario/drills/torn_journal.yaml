@@ -1,4 +1,4 @@
-# Validator 1 dies in the middle of a write: it cuts the torn end off, and has forgotten nothing that it signed.
+# Validator 1 dies in the middle of a write: it truncates the torn end, and has forgotten nothing that it signed.
 version: 1
 name: torn_journal
 seed: 922

@@ -1,4 +1,4 @@
-# A validator that keeps its shares of the sealing key to itself delays no sealed transaction: the shares of the others open it.
+# A validator that withholds its decryption shares delays no sealed transaction: the others' shares decrypt it.
 version: 1
 name: withheld_shares
 seed: 917
