@@ -1,4 +1,4 @@
-# For a minute no validator reaches any other, while clients keep submitting: afterwards the backlog clears within ten seconds.
+# All links are down for a minute while clients keep submitting: afterwards the backlog clears within ten seconds.
 version: 1
 name: blackout
 seed: 941

@@ -1,4 +1,4 @@
-# Two of four validators collude and break agreement: no protocol tolerates that, but it is detected, and their signatures prove it.
+# Two of four validators collude and break agreement: no protocol tolerates that, but their signatures prove it.
 version: 1
 name: too_many_traitors
 seed: 919
