@@ -33,7 +33,7 @@ export const SIMULATE_OPTIONS = {
   seed: { type: "string", value: "N", about: "one seed, with all that it draws on one line" },
   seeds: { type: "string", value: "N[..M]", about: `seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
   scenario: { type: "string", value: "FILE", about: "a scenario file instead, YAML or JSON (simulator/scenario/README.md)" },
-  story: { type: "string", value: "NAME", about: "a story of changing validator sets instead, or all (simulator/epochs/README.md)" },
+  story: { type: "string", value: "NAME", about: "a scenario with changing validator sets instead, or all (simulator/epochs/README.md)" },
   epochs: { type: "boolean", about: "seeds of another family: validators join, leave and rotate while the faults last" },
   ...MODULE_OPTIONS,
   bls: { type: "boolean", about: "real signatures, sealing and codecs instead of the fast doubles" },

@@ -74,9 +74,9 @@ export function createAttributionChecker(
     const innocent = offences.filter(({ validator }) => honest.has(validator)).map(({ validator }) => validator);
     const weight = quorum.weightOf(offences.map(({ validator }) => validator));
     const broken = describeConflict(conflict);
-    if (innocent.length > 0) return accuse(atUs, innocent, `${broken} The signatures convict honest validators: ${said}.`);
+    if (innocent.length > 0) return accuse(atUs, innocent, `${broken} The signatures implicate honest validators: ${said}.`);
     if (quorum.isThird(weight)) return undefined;
-    const detail = `${broken} The signatures convict only a weight of ${weight} of ${quorum.total}: ${said}.`;
+    const detail = `${broken} The signatures implicate only a weight of ${weight} of ${quorum.total}: ${said}.`;
     return accuse(atUs, [conflict.first.validator, conflict.second.validator], detail);
   }
 

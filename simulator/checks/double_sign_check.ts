@@ -30,7 +30,7 @@ export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCl
     return accuse(
       atUs,
       [validator],
-      `Validator ${validator} signs after its start although ${observed} told what they hold of its signatures.`,
+      `Validator ${validator} signs after its start although ${observed} responded to its double-sign check.`,
     );
   }
 

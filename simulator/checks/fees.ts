@@ -69,7 +69,7 @@ export function createFeesChecker(
     if (hash === undefined || refusal?.code !== "poolFull" || !honest.has(validator)) return undefined;
     const takenMax = highFee.size + (keyed.has(validator) ? 0 : keygenMax);
     if (!highFee.has(hash) || takenMax > protocol.poolTransactionsMax) return undefined;
-    const detail = `Validator ${validator} had no room for transaction ${brief(hash)}, although no more than ${takenMax} of ${protocol.poolTransactionsMax} places can be as dear.`;
+    const detail = `Validator ${validator} refused high-fee transaction ${brief(hash)}, although no more than ${takenMax} of ${protocol.poolTransactionsMax} mempool slots can hold as high a fee.`;
     return accuse(atUs, [validator], detail);
   }
 

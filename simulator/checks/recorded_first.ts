@@ -52,7 +52,7 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
   ): Violation | undefined {
     const by = `Validator ${validator} signed a ${signed.what} in view ${signed.view}`;
     if (!diskOf(validator).isSigning)
-      return accuse(atUs, [validator], `${by} although its store was wiped or it has no seat, so that it is an observer.`);
+      return accuse(atUs, [validator], `${by} although its store was wiped or it is not in the validator set, so that it is an observer.`);
     return signed.isRecorded ? undefined : accuse(atUs, [validator], `${by} before its record of that was on disk.`);
   }
 

@@ -63,7 +63,7 @@ export function createSecrecyChecker(
     }
     if (!honest.has(from) || message.type !== "seeds") return undefined;
     if (irrevocable.has(message.blockHash) || isPlacedElsewhere(message.blockHash)) return undefined;
-    return accuse(atUs, [from], `Validator ${from} tells seeds of block ${brief(message.blockHash)}, which can still be lost.`);
+    return accuse(atUs, [from], `Validator ${from} sends seeds of block ${brief(message.blockHash)}, which can still be lost.`);
   }
 
   const isPlaced = (places: Iterable<string>): boolean => [...places].some((hash) => irrevocable.has(hash));

@@ -16,14 +16,14 @@ export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<
   function findError(before: readonly number[], after: readonly number[], asked: readonly MemberChange[]): string | undefined {
     const mayCome = asked.flatMap((change) => (change.type === "rotate" ? [change.to] : change.type === "join" ? [change.validator] : []));
     const stranger = after.find((validator) => !before.includes(validator) && !mayCome.includes(validator));
-    if (stranger !== undefined) return `gives validator ${stranger} a seat that nobody has asked for`;
+    if (stranger !== undefined) return `includes validator ${stranger}, which nobody has requested`;
     // A validator that rotated its keys is still liable for its former ones.
     const mayGo = asked.flatMap((change) => {
       if (change.type !== "rotate") return change.type === "join" ? [] : [change.validator];
       return [...(after.includes(change.to) ? [change.validator] : []), ...(cluster.honest.has(change.validator) ? [] : [change.to])];
     });
     const lost = before.find((validator) => !after.includes(validator) && cluster.honest.has(validator) && !mayGo.includes(validator));
-    return lost === undefined ? undefined : `takes the seat of validator ${lost}, which is honest and was not to go`;
+    return lost === undefined ? undefined : `removes validator ${lost}, which is honest and was not meant to leave`;
   }
 
   return {

@@ -156,7 +156,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "has-to-be-told",
-    about: "A member misses the end of its epoch and hears nothing of the next one, but for answers to what it says.",
+    about: "A member misses the end of its epoch, and receives nothing of the next one except replies to its own messages.",
     ...ONE_REPLACED,
     play(stage) {
       replaceFirst(stage);
@@ -168,7 +168,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "has-to-ask",
-    about: "A newcomer misses the end of the epoch, and hears only votes of the next one and answers.",
+    about: "A newcomer misses the end of the epoch, and receives only votes of the next one and responses.",
     ...ONE_REPLACED,
     play(stage) {
       replaceFirst(stage);
@@ -177,7 +177,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "leaver-gone",
-    about: "(a) The member that goes has the only proof, another one fails, and the first stops for good as early as it may.",
+    about: "(a) The leaving member has the only proof, another one fails, and the first stops permanently as early as it may.",
     ...{ ...ONE_REPLACED, lost: 2 },
     play(stage) {
       replaceFirst(stage);
@@ -194,7 +194,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "three-become-four",
-    about: "A set that can lose nobody gets a fourth seat.",
+    about: "A set of three, which tolerates no failure, gets a fourth validator.",
     ...{ ...ONE_REPLACED, seats: 3, nodes: 4 },
     play: ({ after, join }) => after(300, () => join(3)),
   },

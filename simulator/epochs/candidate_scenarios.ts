@@ -33,7 +33,7 @@ const shieldConvict: Script = function* (stage, seen) {
   yield* convict(stage, seen);
   // The selection that was under way has to run out first.
   yield 2 * ANSWER_MS;
-  demand(stage, "silent candidates delay the removal of a convicted validator by one selection.", stage.epochOf(0) === 1);
+  demand(stage, "silent candidates delay the removal of a slashed validator by one selection.", stage.epochOf(0) === 1);
 };
 
 const crowdOutSuccessor: Script = function* (stage, seen) {
@@ -43,7 +43,7 @@ const crowdOutSuccessor: Script = function* (stage, seen) {
   yield* convict(stage, seen);
   yield* enqueue(stage, [7]);
   yield signsIn(seen, 7, 1);
-  demand(stage, "the successor has replaced the convicted validator.", memberOf(stage, BYZANTINE)?.isSeated === false);
+  demand(stage, "the successor has replaced the slashed validator.", memberOf(stage, BYZANTINE)?.isSeated === false);
 };
 
 /** Seven validators take two newcomers at a time, so each selection with the honest one has a silent one too. */
@@ -71,13 +71,13 @@ const withholdDeal: Script = function* (stage, seen) {
 export const CANDIDATE_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "silent-candidates",
-    about: "Three bonded candidates never prove readiness, and a convicted validator is removed all the same.",
+    about: "Three bonded candidates never prove readiness, and a slashed validator is removed all the same.",
     ...{ seats: 5, nodes: 8, epochs: 1, lost: 3, transferMs: 200, withinMs: 10_000, parameters: { ...TIMES, bondMin: BOND } },
     play: scripted(shieldConvict, [BYZANTINE]),
   },
   {
     name: "successor-behind-silent-candidates",
-    about: "One of four is convicted, and its only possible successor has asked after three silent candidates.",
+    about: "One of four is slashed, and its only possible successor is queued behind three silent candidates.",
     ...{ seats: 4, nodes: 8, epochs: 1, lost: 3, transferMs: 200, withinMs: 10_000, parameters: { ...TIMES, bondMin: BOND } },
     play: scripted(crowdOutSuccessor, [BYZANTINE]),
   },

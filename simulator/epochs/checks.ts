@@ -76,7 +76,7 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
       unsafe(
         "validity",
         [node],
-        `Of ${present.length} seats ${gone} go and ${newcomers} of ${next.length} are new: more than either set can do without.`,
+        `Of ${present.length} validators ${gone} leave and ${newcomers} of ${next.length} are new: more than either set tolerates.`,
       );
   }
 

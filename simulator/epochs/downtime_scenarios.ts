@@ -17,7 +17,7 @@ const sleepThrough = (last: (stage: Stage) => void): Script =>
     last(stage);
     yield () => stage.epochOf(0) === 3;
     const keys = seen.sets.map(({ validators }) => validators.some((seat) => seat.ed25519PublicKey === stage.accountOf(SLEEPER)));
-    demand(stage, "the sleeper's key has a seat until the third boundary.", keys.join() === "true,true,true,false");
+    demand(stage, "the sleeper's key is active until the third boundary.", keys.join() === "true,true,true,false");
     stage.start(SLEEPER);
     stage.expect("the sleeper votes in none of the epochs that it has missed.", signsIn(seen, SLEEPER, 0));
   };
@@ -29,7 +29,7 @@ const haltOnLeave: Script = function* (stage) {
   yield () => stage.epochOf(0) === 1;
   const { finalHeight } = nodeOf(stage, 0).status;
   yield 3_000;
-  demand(stage, "four of six seats make nothing final.", nodeOf(stage, 0).status.finalHeight === finalHeight);
+  demand(stage, "four of six validators make nothing final.", nodeOf(stage, 0).status.finalHeight === finalHeight);
   stage.start(5);
 };
 
@@ -78,13 +78,13 @@ const RULES_1 = { ...QUICK.parameters, epochRules2FromHeight: undefined } as con
 export const DOWNTIME_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "sleeper-unseated",
-    about: "(i) A member sleeps over three boundaries, the last of which takes its seat.",
+    about: "(i) A member is down across three boundaries, the last of which removes it from the set.",
     ...{ seats: 5, nodes: 5, epochs: 3, transferMs: 200, parameters: { epochMsMin: 1 } },
     play: scripted(sleepThrough((stage) => stage.expel(SLEEPER))),
   },
   {
     name: "sleeper-rotated",
-    about: "(i) A member sleeps over three boundaries, the last of which gives its seat to other keys.",
+    about: "(i) A member is down across three boundaries, the last of which rotates its keys.",
     ...{ seats: 4, nodes: 5, epochs: 3, transferMs: 200, parameters: { epochMsMin: 1 } },
     play: scripted(sleepThrough((stage) => rotate(stage, { member: SLEEPER, node: 4 }))),
   },

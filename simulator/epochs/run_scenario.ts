@@ -137,7 +137,7 @@ function stuck(story: EpochScenario, stage: Stage, heights: readonly number[], a
 }
 
 function beganWithGenesis(validators: readonly number[], atUs: number): Violation {
-  const detail = `Of a snapshot of others nothing came at nodes ${validators.join(", ")}.`;
+  const detail = `State sync did not happen at nodes ${validators.join(", ")}.`;
   return { invariant: "progress", kind: "liveness", atUs, validators, detail };
 }
 

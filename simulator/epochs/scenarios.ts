@@ -121,7 +121,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   { name: "replace-one", about: "A fifth member takes the place of the first.", seats: 4, nodes: 5, epochs: 1, play: replaceFirst },
   {
     name: "third-at-once",
-    about: "Of seven seats two change hands in one boundary.",
+    about: "Two of seven validators are replaced in one boundary.",
     ...{ seats: 7, nodes: 9, epochs: 1 },
     play({ after, join, leave }) {
       after(200, () => [7, 8].forEach(join));
@@ -130,7 +130,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "one-after-the-other",
-    about: "(j) Three boundaries within ten seconds, the last of which gives the first member its seat back.",
+    about: "(j) Three boundaries within ten seconds, the last of which makes the first member active again.",
     ...{ seats: 4, nodes: 6, epochs: 3 },
     play(stage) {
       replaceFirst(stage);
@@ -151,7 +151,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "only-the-leaver-knows",
-    about: "(a) The certificate of the closing block reaches the member that goes, and nobody else; then it is down for long.",
+    about: "(a) The certificate of the closing block reaches only the leaving member, which is then down for long.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
     play(stage) {
       replaceFirst(stage);
@@ -180,7 +180,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "two-proofs",
-    about: "(c) One node has the certificate of the closing block, the others one of a tail block, and both tell the newcomer.",
+    about: "(c) One node has the certificate of the closing block, the others one of a tail block, and the newcomer gets both.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
     play(stage) {
       replaceFirst(stage);
@@ -193,7 +193,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "only-the-leaver-can-tell",
-    about: "The member that goes has the only proof, and the others are too few to end the epoch without it.",
+    about: "The leaving member has the only proof, and the others are too few to end the epoch without it.",
     ...{ seats: 4, nodes: 5, epochs: 1, lost: 1 },
     play(stage) {
       replaceFirst(stage);
@@ -217,7 +217,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "hidden-proof",
-    about: "(d) The new set knows how the epoch ended, and half of the old one is kept from hearing of it for seconds.",
+    about: "(d) The new set knows how the epoch ended, and half of the old one does not get the proof for seconds.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
     play(stage) {
       replaceFirst(stage);
@@ -244,7 +244,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "sleeper",
-    about: "(i) A node without a seat sleeps over three boundaries.",
+    about: "(i) A node outside the validator set is down across three boundaries.",
     ...{ seats: 4, nodes: 7, epochs: 3 },
     play(stage) {
       const { after, join, leave, crash, start } = stage;
@@ -259,7 +259,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "joins-by-snapshot",
-    about: "A node is down while the validators change twice, begins with a snapshot of others, and gets a seat.",
+    about: "A node is down while the validators change twice, catches up by state sync, and becomes a validator.",
     ...{ seats: 4, nodes: 6, epochs: 3, snapshotBlocks: 16, joiningLead: 32, joiners: [5] },
     play(stage) {
       const { after, join, leave, crash, start } = stage;
@@ -274,7 +274,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "tail-shown-as-next",
-    about: "A member hears how the epoch ended while it lacks the closing block, and is then shown the tail block as what comes next.",
+    about: "A member gets the boundary proof while it lacks the closing block, and is then served the tail block as its successor.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
     play(stage) {
       replaceFirst(stage);
@@ -284,7 +284,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "loud-liar",
     about:
-      "A newcomer hears nothing while a tail block ends the epoch; then one member speaks up first whenever it could ask, and never answers.",
+      "A newcomer is cut off while a tail block ends the epoch; then one member is always first to announce itself, and never responds.",
     ...{ seats: 4, nodes: 5, epochs: 1, withinMs: 12_000 },
     play(stage) {
       replaceFirst(stage);
@@ -321,7 +321,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "silent-newcomer",
-    about: "Who is admitted and does not answer is passed over, and another one gets the seat.",
+    about: "An admitted candidate that does not prove readiness is passed over, and another one becomes a validator.",
     ...{ seats: 4, nodes: 6, epochs: 1 },
     play({ after, join, crash, start }) {
       after(200, () => join(4));
@@ -344,7 +344,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "two-join",
-    about: "Two members get seats beside four others: one in each boundary, so that each set can do without its newcomers.",
+    about: "Two members join four validators, one in each boundary, so that each set tolerates the failure of its newcomers.",
     ...{ seats: 4, nodes: 6, epochs: 2 },
     play: ({ after, join }) => after(300, () => [4, 5].forEach(join)),
   },
@@ -356,7 +356,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "expelled",
-    about: "The others take a member's seat away, and the set does not shrink below four before another one has come.",
+    about: "The others expel a member, and the set does not shrink below four before another one has joined.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
     play({ after, join, expel }) {
       after(300, () => expel(3));

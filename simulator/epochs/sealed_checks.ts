@@ -23,7 +23,7 @@ export function checkSealing(stage: Stage, { isKeyReplaced = false }: { readonly
   expect("E3: a closing block names an executed height above which nothing of its epoch is sealed.", () =>
     proofs.every(({ closing }) => ![...sealedHeights].some((height) => height > closing.executedHeight && height <= closing.height)),
   );
-  expect("E18: whoever has a seat has the share that the key names for it.", () => !isShareMissing);
+  expect("E18: every active validator has the share that the key names for it.", () => !isShareMissing);
   if (isKeyReplaced) expect("E19: one fresh key takes the place of the first.", () => keys.size === 2);
   else expect("E17: the public key and its id stay.", () => keys.size === 1);
 }

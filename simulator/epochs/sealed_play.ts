@@ -156,6 +156,6 @@ function startBuilder(stage: Stage, story: EpochScenario): SealedPlay {
   return {
     onBuildable: desk.onBuildable,
     owed: () =>
-      hasBundle && unpaid?.size === 0 ? undefined : "The builder has not paid all seats of the last epoch, or brought no bundle.",
+      hasBundle && unpaid?.size === 0 ? undefined : "The builder has not paid all validators of the last epoch, or brought no bundle.",
   };
 }

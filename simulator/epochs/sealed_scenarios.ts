@@ -70,7 +70,7 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "sealed-grow-and-shrink",
-    about: "Six seats become seven and then five, so shares and lists count by other thresholds in each epoch.",
+    about: "Six validators become seven and then five, so shares and lists have other thresholds in each epoch.",
     ...{ seats: 6, nodes: 7, epochs: 2, sealing: { isKeyReplaced: true }, play: growAndShrink },
   },
   {
@@ -95,7 +95,7 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "shares-withheld",
-    about: "(h) The new shares are settled, and for a second nobody helps to open what the old ones still have to.",
+    about: "(h) The new shares are settled, and for a second all decryption shares of the old set are withheld.",
     ...{ ...ONE_FOR_ONE, sealing: { everyMs: 8 } },
     play(stage) {
       replaceFirst(stage);
@@ -134,7 +134,7 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "unusable-sealing-keys",
-    about: "One member names a sealing key that is none, one that of another; both are passed over, and a third change goes through.",
+    about: "One member names an invalid sealing key and one names another's; both are passed over, and a third change goes through.",
     ...{ ...ONE_FOR_ONE, parameters: { answerMs: 500 }, sealing: {} },
     play(stage) {
       const { world } = stage.cluster;

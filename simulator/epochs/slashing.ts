@@ -46,8 +46,8 @@ export const scripted =
       ledgerOf(stage)
         .query("candidates")
         .convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
-    stage.expect("each traitor is convicted once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
-    stage.expect("the story came to its end.", () => isOver);
+    stage.expect("each offender is slashed once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
+    stage.expect("the scenario came to its end.", () => isOver);
   };
 
 function watchSigners(stage: Stage): Seen {
@@ -58,7 +58,7 @@ function watchSigners(stage: Stage): Seen {
     const { validator: node, vote } = fact;
     if (vote.ballot.kind === "vote") seen.votes[node]?.push(vote);
     const named = seen.sets[vote.ballot.epoch]?.validators[vote.validator]?.seat?.store ?? ANY_STORE;
-    demand(stage, "only the store signs that the seat names.", named === ANY_STORE || named === nodeOf(stage, node).disk.storeId);
+    demand(stage, "only the registered store of a validator signs.", named === ANY_STORE || named === nodeOf(stage, node).disk.storeId);
   });
   return seen;
 }
@@ -83,7 +83,7 @@ export const signsIn =
 /** Double-vote evidence: the node's latest vote, which is of the first epoch, and a vote for another block. */
 export function treasonOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
   const first = votes[node]?.at(-1);
-  assert(first?.ballot.epoch === 0, "the traitor has voted, in the first epoch");
+  assert(first?.ballot.epoch === 0, "the offender has voted, in the first epoch");
   return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };
 }
 

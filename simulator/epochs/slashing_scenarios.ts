@@ -39,7 +39,7 @@ const convictReturns: Script = function* (stage, seen) {
     stage.after(500, () => stage.start(node));
   });
   yield () => stage.epochOf(0) === 1;
-  demand(stage, "a conviction does not wait for the epoch to be old.", stage.cluster.scheduler.nowUs < 3_000_000);
+  demand(stage, "slashing does not wait for the epoch to be old.", stage.cluster.scheduler.nowUs < 3_000_000);
   rotate(stage, { member: 1, node: 5 });
   yield 1_500;
   demand(stage, "no keys are taken from jail.", memberOf(stage, 1)?.keys.ed25519PublicKey === stage.accountOf(1));
@@ -55,7 +55,7 @@ const convictRotates: Script = function* (stage, seen) {
   yield 50;
   accuse(stage, { ...shown, by: 4, to: 0 });
   yield 400;
-  demand(stage, "evidence of strangers and liars is not looked at.", memberOf(stage, 1)?.convictedMs === 0);
+  demand(stage, "evidence from non-members and false accusers is ignored.", memberOf(stage, 1)?.convictedMs === 0);
   stage.ask(1, { type: "unbond", amount: BOND / 2n });
   rotate(stage, { member: 1, node: 5 });
   yield signsIn(seen, 5, 1);
@@ -152,7 +152,7 @@ const bonded: Script = function* (stage, seen) {
   const before = balanceOf(stage, stage.accountOf(2));
   stage.ask(2, { type: "unbond", amount: BOND });
   yield () => stage.epochOf(0) === 2;
-  demand(stage, "a bond stays while a seat rests on it.", balanceOf(stage, stage.accountOf(2)) <= before);
+  demand(stage, "a bond stays while its validator is active.", balanceOf(stage, stage.accountOf(2)) <= before);
   yield () => balanceOf(stage, stage.accountOf(2)) > before;
   stage.ask(2, { type: "bond", amount: BOND });
 };
@@ -168,7 +168,7 @@ const absentReturns: Script = function* (stage, seen) {
   stage.hooks.filter = undefined;
   yield () => stage.epochOf(0) === 1;
   demand(stage, "a halt makes nobody absent.", nodeOf(stage, 0).status.finalHeight >= finalHeight + ABSENCE_HEIGHTS);
-  demand(stage, "the absent member has lost its seat.", memberOf(stage, 3)?.isSeated === false);
+  demand(stage, "the absent member is no longer active.", memberOf(stage, 3)?.isSeated === false);
   stage.start(3);
   yield signsIn(seen, 3, 2);
 };
@@ -185,7 +185,7 @@ const strangeBlsKey: Script = function* (stage) {
   stage.ask(2, { ...own, keys, proof: { ...own.proof, bls: world.bls.sign(secretKey, message) } });
   yield () => memberOf(stage, 2)?.store === own.store;
   yield 1_500;
-  demand(stage, "no seat has a BLS key that its node lacks.", stage.epochOf(0) === 0);
+  demand(stage, "no active validator has a BLS key that its node lacks.", stage.epochOf(0) === 0);
   rotate(stage, { member: 2, node: 2 });
   yield () => stage.epochOf(0) === 1;
   stage.crash(3);
@@ -194,13 +194,13 @@ const strangeBlsKey: Script = function* (stage) {
 export const SLASHING_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "traitor-returns",
-    about: "The only witness of a double vote crashes; the traitor is convicted all the same, and comes back with new keys.",
+    about: "The only witness of a double vote crashes; the offender is slashed all the same, and comes back with new keys.",
     ...{ seats: 5, nodes: 6, epochs: 2, liars: [1], transferMs: 200, parameters: { epochMsMin: 3_000, jailMs: 1_500 } },
     play: scripted(convictReturns, [1]),
   },
   {
     name: "traitor-rotates",
-    about: "A traitor unbonds and changes its keys before three validators bring the evidence.",
+    about: "A Byzantine validator unbonds and changes its keys before three validators submit the evidence.",
     ...{ seats: 5, nodes: 6, epochs: 2, parameters: { bondMin: BOND } },
     play: scripted(convictRotates, [1]),
   },
@@ -221,18 +221,18 @@ export const SLASHING_SCENARIOS: readonly EpochScenario[] = [
   },
   {
     name: "strange-bls-key",
-    about: "An owner names a BLS key that its node lacks, and nothing else that is new; the node does not answer for it.",
+    about: "An owner names a BLS key that its node lacks, and nothing else that is new; the node does not prove readiness for it.",
     ...{ seats: 4, nodes: 4, epochs: 1, lost: 1, transferMs: 200, parameters: { answerMs: 500, absentMs: 500 } },
     play: scripted(strangeBlsKey),
   },
   {
     name: "bonded",
-    about: "A member buys a seat, another bonds a hundredfold, and a third takes its money out and brings it back.",
+    about: "A member bonds to become a validator, another bonds a hundredfold, and a third unbonds and bonds again.",
     ...{ seats: 4, nodes: 5, epochs: 3, parameters: { bondMin: BOND, evidenceMs: 300 }, play: scripted(bonded) },
   },
   {
     name: "absent-returns",
-    about: "A validator is down through a halt and long after it, loses its seat, and reports back by itself.",
+    about: "A validator is down through a halt and long after it, is removed from the set, and reports back by itself.",
     ...{ seats: 5, nodes: 5, epochs: 2, transferMs: 200, parameters: { absenceHeights: ABSENCE_HEIGHTS, absentMs: 1_000 } },
     play: scripted(absentReturns),
   },

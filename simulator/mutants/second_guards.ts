@@ -29,7 +29,7 @@ export const SECOND_GUARDS: readonly SecondGuard[] = [
     file: RULES,
     function: "validateCommit",
     reason: "alreadyCommitted",
-    why: "a QC is considered once in a life; after a restart the same ballot is signed again, which is a repetition",
+    why: "a QC is considered once per start; after a restart the same ballot is signed again, which is a repetition",
   },
   { file: RULES, function: "validateTimeout", reason: "viewIsFinal", why: OWN_VIEW },
   { file: RULES, function: "validateTimeout", reason: "notCurrentView", why: OWN_VIEW },

@@ -14,7 +14,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: END,
     find: "machine.nextSetHashAt(executedHeight)",
     replace: "machine.nextSetHashAt(Number.MAX_SAFE_INTEGER)",
-    what: "Whether a block closes the epoch is judged by the newest state, not by the one that its header names.",
+    what: "The newest state decides whether a block closes the epoch, instead of the state that its header names.",
     scenario: "epochs/leader-names-less",
   },
   {
@@ -34,7 +34,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: "node/driver/signer.ts",
     find: "        views.clear();\n",
     replace: "",
-    what: "The signer holds what it signed for a tail block against the same view of the next epoch.",
+    what: "The signer treats a tail block's signature as conflicting with the same view of the next epoch.",
     scenario: "epochs/views-come-again",
   },
   {
@@ -44,7 +44,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: FLOW,
     find: TELL,
     replace: 'else if (from.type === "relay") notifyBoundary(',
-    what: "A validator that speaks of an ended epoch is not told how it ended.",
+    what: "A validator that sends messages of an ended epoch is not sent the boundary proof.",
     scenario: "epochs/has-to-be-told",
   },
   {
@@ -74,7 +74,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/create_context.ts",
     find: "context.epochContext.isCertificateValid(certificate)",
     replace: "epochContext.isCertificateValid(certificate)",
-    what: "Whoever catches up checks certificates with the set that it started in.",
+    what: "A node that catches up verifies certificates with the set that it started in.",
     scenario: "epochs/sleeper",
   },
   {
@@ -124,7 +124,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: "storage/file_store.ts",
     find: "    if (beginning === undefined) return undefined;\n",
     replace: "    if (beginning === undefined) return undefined;\n    await removePruned(parts, beginning);\n",
-    what: "Pruned files go before the journal says where the history begins.",
+    what: "Pruned files are removed before the journal records the new oldest height.",
     scenario: "epochs/prune-and-crash",
   },
   {
@@ -134,7 +134,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: "storage/file_store.ts",
     find: "...prepare() }, { isLazy: false,",
     replace: "...prepare() }, { isLazy: true,",
-    what: "The frame that says where the history begins is written and not synced before files go.",
+    what: "The frame with the new oldest height is written but not synced before files are removed.",
     scenario: "epochs/prune-and-crash",
   },
   {
@@ -154,7 +154,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     file: "storage/recovery.ts",
     find: "isCopy ? renewIdentity(files, directory, identity) : identity",
     replace: "identity",
-    what: "A restored store has the id of the one that it was copied from, which a seat may name.",
+    what: "A restored store keeps the id of its source, which may be a validator's registered store.",
     test: "test/storage/copying.test.ts",
   },
 ];

@@ -71,7 +71,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/blocks/sync_peers.ts",
     find: "holders.sort(([, left], [, right]) => left.failures - right.failures || left.turn - right.turn);",
     replace: "holders.sort(([, left], [, right]) => right.status.finalHeight - left.status.finalHeight);",
-    what: "Whoever is behind asks those first who claim the greatest height, each time again.",
+    what: "A lagging node always asks the peers that claim the greatest height first.",
     needs: "As many Byzantine validators as one request asks, which claim a huge height and never answer.",
     scenario: "empty_claims",
   },
@@ -83,7 +83,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     find: "    noteContent(context, blockHash, proposal);\n",
     replace: "",
     what: "The lanes do not know of a block that came without its openings.",
-    needs: "Somebody who is served what nobody has opened yet.",
+    needs: "A node that is served blocks that nobody has decrypted yet.",
     scenario: "sealed_served_unopened",
   },
   {
@@ -94,7 +94,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     find: "if (!isTipHeld && isFar(machine, highestQuorum.ballot.height)) emit",
     replace: "if (!isTipHeld && isFar(machine, highestQuorum.ballot.height) && machine.nowMs < 0) emit",
     what: "A certified chain that is longer than a few blocks and has no commit certificate is never asked for.",
-    needs: "A Byzantine validator that withholds its commit votes while somebody is away, who is needed then.",
+    needs: "A Byzantine validator that withholds its commit votes while another is down, whose vote is then needed.",
     scenario: "withheld_commits",
   },
   {
@@ -126,7 +126,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     file: RESPONSES,
     find: "hashHeader(block.header) === wanted && isBodyUnderRoot(block) ?",
     replace: "hashHeader(block.header) === wanted && isBodyUnderRoot(block) && context.isJustified(block) ?",
-    what: "Who serves a block that it caught up with is blamed for what its hash does not cover.",
+    what: "A node that serves a block from its own catch-up is blamed for what the block's hash does not cover.",
     needs: "A Byzantine validator that serves blocks under made-up signatures, and somebody who passes them on.",
     also: [
       {
@@ -145,7 +145,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     find: "openings.length > 0 && openings.length < openingCountOf(block.header);",
     replace: "openings.length < 0 && openings.length < openingCountOf(block.header);",
     what: "Openings of a block that do not fit one answer are never completed.",
-    needs: "Answers that are smaller than a block's openings, to somebody who was away long enough.",
+    needs: "Responses smaller than a block's openings, to a node that was down long enough.",
     scenario: "sealed_openings_in_parts",
   },
   {
@@ -177,8 +177,8 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/blocks/body_flow.ts",
     find: " && !isBranchKnown(context, header.parentHash);",
     replace: " && header.height < 0;",
-    what: "A lane is judged over blocks of which only the headers have come, as if they had ordered nothing.",
-    needs: "Somebody who comes back while openings are held up, and a list that names what is ordered.",
+    what: "A lane is validated over ancestors of which only the headers have arrived, as if they had ordered nothing.",
+    needs: "A node that returns while openings are delayed, and an inclusion list that names what is already ordered.",
     scenario: "sealed_headers_first",
     also: [
       {

@@ -10,7 +10,7 @@ export const DOUBLE_SIGN_CHECK_MUTANTS: readonly Mutant[] = [
     file: "consensus/double_sign_check.ts",
     find: "    if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses.keys()]), options.validators.totalWeight)) return;\n",
     replace: "",
-    what: "A validator signs as soon as it has started, whether anybody has told what he holds of its signatures or not.",
+    what: "A validator signs as soon as it has started, without waiting for its startup double-sign check.",
     scenario: "heard_by_too_few",
   },
   {
@@ -20,7 +20,7 @@ export const DOUBLE_SIGN_CHECK_MUTANTS: readonly Mutant[] = [
     file: "consensus/double_sign_check.ts",
     find: "weightOf(machine, [self, ...doubleSignCheck.responses.keys()])",
     replace: "weightOf(machine, [self, self, ...doubleSignCheck.responses.keys()])",
-    what: "A validator counts itself twice among those that it has heard.",
+    what: "A validator counts itself twice towards the quorum of its startup double-sign check.",
     scenario: "heard_by_too_few",
   },
   {

@@ -15,7 +15,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     file: MACHINE,
     find: "    if (rules2 === undefined) return;\n    const ready",
     replace: "    if (rules2 !== null) return;\n    const ready",
-    what: "The next silent candidate makes the next selection void too, and a convicted validator stays.",
+    what: "The next silent candidate makes the next selection void too, and a slashed validator stays.",
     scenario: "epochs/silent-candidates",
   },
   {
@@ -65,7 +65,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     file: MACHINE,
     find: "lostTurns > 0",
     replace: "lostTurns < 0",
-    what: "A convicted validator is removed without proofs although the others that lead are no quorum.",
+    what: "A slashed validator is removed without proofs although the others that lead are no quorum.",
     test: "test/engine/replica/epochs/epoch_rules.test.ts",
   },
   {
@@ -95,7 +95,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     file: HOLDERS,
     find: "return exposed > faults || ",
     replace: "return false && ",
-    what: "The key is dealt on however many of its holders have left.",
+    what: "The key is reshared however many of its holders have left.",
     scenario: "epochs/former-holders",
   },
   {
@@ -105,7 +105,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     file: MACHINE,
     find: "custody.nextSharing === undefined ? NO_KEY_HOLDERS : former",
     replace: "NO_KEY_HOLDERS",
-    what: "Only those count who leave in one boundary, so replacing one at a time never brings a fresh key.",
+    what: "Only holders that leave in one boundary are counted, so replacing one at a time never brings a fresh key.",
     scenario: "epochs/former-holders",
   },
   {

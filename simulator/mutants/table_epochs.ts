@@ -47,7 +47,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/blocks/header_flow.ts",
     find: " && !isTail(lowest.header)",
     replace: "",
-    what: "Who catches up takes a tail block under a valid certificate for the successor of the closing block.",
+    what: "A node that catches up takes a tail block under a valid certificate for the successor of the closing block.",
     scenario: "epochs/tail-shown-as-next",
   },
   {
@@ -58,7 +58,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     find: "  const commits = machine.certificates.commits();\n",
     replace:
       '  const commits = [...machine.certificates.commits(), ...machine.tree.all().flatMap(({ proposal: { header } }) => (isClosing(header) && machine.certificates.of("timeout", header.view) !== undefined ? (machine.certificates.of("vote", header.view) ?? []) : []))];\n',
-    what: "A closing block whose view was given up is final by its QC alone, though a rival may close the epoch.",
+    what: "A closing block whose view timed out is final by its QC alone, though a conflicting block may close the epoch.",
     test: TWINS,
   },
   {
@@ -88,7 +88,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     file: CHOICE,
     find: "canSpare(next, present) && ",
     replace: "",
-    what: "So many seats may be new that the set cannot do without them.",
+    what: "A set may have more new validators than it can tolerate failing.",
     scenario: "epochs/two-join",
   },
   {
@@ -108,7 +108,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     file: CHOICE,
     find: "export const ACTIVE_VALIDATORS_MIN = 4;",
     replace: "export const ACTIVE_VALIDATORS_MIN = 3;",
-    what: "A set shrinks below four, where no failure is borne any more.",
+    what: "A set shrinks below four, where it tolerates no failure.",
     scenario: "epochs/expelled",
   },
   {
@@ -118,7 +118,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/epoch_machine.ts",
     find: "startView: view, startMs: timeMs, ",
     replace: "startView: view, ",
-    what: "Only the first epoch lasts its least time.",
+    what: "Only the first epoch lasts its minimum duration.",
     test: SEEDS,
   },
 ];

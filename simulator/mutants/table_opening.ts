@@ -29,7 +29,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     find: OUR_LIST,
     replace: releasedWith("vote"),
     also: [OPENING_IMPORT],
-    what: "Shares leave with the vote, before the block's place is certain.",
+    what: "Shares are sent with the vote, before the block is irrevocable.",
     scenario: "sealed_calm",
   },
   {
@@ -40,7 +40,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     find: OUR_LIST,
     replace: releasedWith("commit"),
     also: [OPENING_IMPORT],
-    what: "Shares leave with the commit vote, whose block can be lost; what it ordered stands in the next one.",
+    what: "Shares are sent with the commit vote, whose block can still be abandoned; its transactions then go into the next one.",
     scenario: "sealed_calm",
   },
   {
@@ -51,7 +51,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     find: "  carryOut(context, sealing, { blockHash, height }, effects);\n",
     replace:
       "  carryOut(context, sealing, { blockHash, height }, effects);\n  carryOut(context, sealing, { blockHash, height }, sealing.openings.release({ blockHash, secretShare: sealing.keygen.secretShare }));\n",
-    what: "Shares leave as soon as a proposal is judged right.",
+    what: "Shares are sent as soon as a proposal is validated.",
     scenario: "sealed_calm",
   },
   {
@@ -71,7 +71,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     file: WORK,
     find: "if (isSeedRight({ ...subject, seed: opening.seed })) settle",
     replace: "if (opening.seed.length > 0) settle",
-    what: "Any seed that a peer tells is taken for the right one.",
+    what: "Any seed that a peer sends is accepted unverified.",
     scenario: "sealed_disputes",
   },
   {
@@ -112,7 +112,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     find: "  if (!validateOpenings({ suite, key, items, openings })) return undefined;\n",
     replace: "  if (openings.length !== items.length || validateOpenings === undefined) return undefined;\n",
     what: "Openings that come with final blocks are believed.",
-    needs: "Somebody who catches up from a liar.",
+    needs: "A node that catches up from a Byzantine peer.",
     scenario: "sealed_lied_catch_up",
   },
   {

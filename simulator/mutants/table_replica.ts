@@ -83,7 +83,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/admission.ts",
     find: "  if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;\n",
     replace: "",
-    what: "A transaction that is final is admitted to the pool again, and the null application has no word against it.",
+    what: "A final transaction is admitted to the mempool again, and the null application does not reject it.",
     also: [
       {
         file: "ledger/null_application.ts",
@@ -165,7 +165,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     find: "if (offer <= fee || ",
     replace: "if (offer >= 0n || ",
     what: "A full pool refuses newcomers whatever they offer.",
-    needs: "A pool full of cheap transactions, few of each sender, and a dear one.",
+    needs: "A mempool full of low-fee transactions, few of each sender, and a high-fee one.",
     scenario: "dear_in_full_pool",
   },
   {
@@ -175,7 +175,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     file: FINAL_FLOW,
     find: '    context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });\n',
     replace: "    void [expired, refusal];\n",
-    what: "A transaction that expired in the pool is dropped without a word.",
+    what: "A transaction that expired in the mempool is dropped silently.",
     needs: "Transactions that expire while they wait.",
     scenario: "failure_08_timers",
   },

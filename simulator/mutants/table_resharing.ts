@@ -53,7 +53,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     file: KEYGEN,
     find: "if (areForSilent && isGood) {",
     replace: "if (areForSilent) {",
-    what: "What a dealer shows for a silent member is not held against its deal.",
+    what: "The share that a dealer reveals for a silent member is not checked against its deal.",
     scenario: "epochs/false-reveal",
   },
   {
@@ -63,7 +63,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     file: KEYGEN,
     find: "const silent = block.rules === 1 ?",
     replace: "const silent = block.rules === 1 || this.#session.previousKey !== undefined ?",
-    what: "A member that does not answer takes its seat with whatever it was dealt.",
+    what: "A member that does not respond becomes active with whatever share it was dealt.",
     scenario: "epochs/silent-reshare",
   },
   {
@@ -73,7 +73,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     file: CUSTODY,
     find: "handover: { newcomers },",
     replace: "handover: { newcomers: [] },",
-    what: "A newcomer gets its seat though it cannot read what is dealt to it.",
+    what: "A newcomer becomes active although it cannot decrypt the share that is dealt to it.",
     scenario: "epochs/unusable-sealing-keys",
   },
   {
@@ -93,7 +93,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/index_mapping.ts",
     find: "linkOfIndex(context, effect.opportunity.leader)",
     replace: "effect.opportunity.leader",
-    what: "A builder takes the leader's seat for the number of its link.",
+    what: "A builder mistakes the leader's validator index for its connection id.",
     scenario: "epochs/builder-over-boundary",
   },
   {

@@ -119,7 +119,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     file: LANE,
     find: "right.entry.feeClass - left.entry.feeClass || left.firstListed",
     replace: "left.entry.feeClass - right.entry.feeClass || left.firstListed",
-    what: "Cheap sealed transactions go before dear ones.",
+    what: "Low-fee sealed transactions go before high-fee ones.",
     scenario: "sealed_calm",
   },
   {
@@ -140,7 +140,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     file: KEYGEN,
     find: "const session = createKeygenSession(options);",
     replace: "const session = createKeygenSession({ ...options, threshold: Math.max(1, options.threshold - 1) });",
-    what: "One share less than n − f opens.",
+    what: "One share less than n − f is enough to decrypt.",
     scenario: "sealed_cheated_absent",
   },
   {

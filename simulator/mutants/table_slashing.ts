@@ -30,7 +30,7 @@ export const SLASHING_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/choose_set.ts",
     find: "convicted.length === 0 ?",
     replace: "convicted.length >= 0 ?",
-    what: "A traitor keeps its seat until the epoch is old enough.",
+    what: "A slashed validator stays active until the epoch is old enough.",
     scenario: "epochs/traitor-returns",
   },
   {
@@ -40,7 +40,7 @@ export const SLASHING_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/epochs.ts",
     find: " && (store === ANY_STORE || store === own.store)",
     replace: "",
-    what: "Any store signs that has the key of a seat.",
+    what: "Any store that has a validator's key may sign.",
     scenario: "epochs/two-homes",
   },
   {
@@ -50,7 +50,7 @@ export const SLASHING_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/epochs.ts",
     find: " && bytesEqual(validator.blsPublicKey, own.blsPublicKey)",
     replace: "",
-    what: "A node answers for a seat whose BLS key it lacks, and all its votes are wrong from then on.",
+    what: "A node proves readiness for a BLS key that it lacks, and all its votes are invalid from then on.",
     scenario: "epochs/strange-bls-key",
   },
   {
@@ -80,7 +80,7 @@ export const SLASHING_MUTANTS: readonly Mutant[] = [
     file: "engine/replica/epochs/choose_set.ts",
     find: "3 * cap >= totalUnder(cap)",
     replace: "3 * cap > totalUnder(cap)",
-    what: "One seat may have a third of the weight, and can halt the chain.",
+    what: "One validator may have a third of the weight, and can halt the chain.",
     scenario: "epochs/bonded",
   },
 ];

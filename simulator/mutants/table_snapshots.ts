@@ -7,7 +7,7 @@ const JOINER = "engine/replica/state_sync/state_sync.ts";
 const SETS = "engine/replica/state_sync/followed_sets.ts";
 const KNOWN = "engine/replica/state_sync/known_blocks.ts";
 const RETIRED = "A Byzantine validator that holds a quorum of retired keys.";
-const LIAR = "A server that answers with lies, and somebody who loads a snapshot.";
+const LIAR = "A peer that serves invalid data, and a node that loads a snapshot.";
 
 export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   {

@@ -79,9 +79,9 @@ function describeAct(fact: Act): string {
     case "evidence":
       return `has evidence: ${describeEvidence(fact.evidence)}`;
     case "epochBegan":
-      return `is in epoch ${fact.domain.epoch}, whose seats have ${joined(fact.seats.map((node) => `V${node}`))}`;
+      return `is in epoch ${fact.domain.epoch}, whose validators are ${joined(fact.seats.map((node) => `V${node}`))}`;
     case "inputDropped":
-      return `has no room for all inputs that wait, and drops one of V${fact.from} (${fact.input})`;
+      return `has a full input queue, and drops an input of V${fact.from} (${fact.input})`;
     case "penalized":
       return `blames ${describeSender(fact.sender)} for: ${fact.reason}`;
     case "diverged":

@@ -121,8 +121,8 @@ function memberMistakes({ members, application, weights, phases, expect }: Scena
   function name(path: string, { validator, isSeated }: { readonly validator: number; readonly isSeated: boolean }): void {
     const [min, max] = isSeated ? [0, seats - 1] : [seats, weights.length - 1];
     const who = isSeated
-      ? `has a seat at genesis: 0 to ${max}`
-      : `runs and has no seat at genesis: from ${min} on, below ${weights.length}`;
+      ? `is active at genesis: 0 to ${max}`
+      : `runs and is not active at genesis: from ${min} on, below ${weights.length}`;
     if (validator < min || validator > max) mistakes.push({ path, message: `must be a validator that ${who}` });
     else if (named.has(validator)) mistakes.push({ path, message: `validator ${validator} is in another change: must be named once` });
     named.add(validator);

@@ -70,7 +70,7 @@ const DESCRIPTIONS = {
   groupFailed: "a group of a bundle failed and left no trace",
   groupUnfit: "a group of a bundle held what is no well-signed open transaction",
   bundleUnreadable: "an opened bundle held no groups",
-  builderBoxed: "a builder came into the penalty box",
+  builderBoxed: "a builder was suspended",
   tailFromBuilder: "a block took its open transactions from a builder's bid",
   bidIgnored: "a final block was built by its proposer although a bid for it had reached it in time",
   severalBids: "two builders bid for one block",

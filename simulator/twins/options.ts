@@ -101,7 +101,7 @@ function shapeOf(values: Values): SpaceShape {
   if (values.boundary === undefined) return { validators, twins, rounds, phases };
   const boundary = integerOf(values.boundary, { name: "--boundary", min: 1, max: ROUNDS_MAX, fallback: 1 });
   if (twins === validators)
-    throw new CommandFailure("usage", "--boundary needs a validator that runs once, to give up its seat; lower --twins");
+    throw new CommandFailure("usage", "--boundary needs a validator that runs once, to leave the set; lower --twins");
   if (validators + twins === INSTANCES_MAX)
     throw new CommandFailure(
       "usage",

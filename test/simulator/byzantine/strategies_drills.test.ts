@@ -33,7 +33,7 @@ const ACTS: Readonly<Record<string, readonly RegExp[]>> = {
   wrong_header: [/with its true root/, /a wrong body root/, /a root of another height/, /a time before its parent's/],
 };
 
-t.test("strategy_*: every drill of the corpus is in the table", async (t) => {
+t.test("strategy_*: every such scenario of the corpus is in the table", async (t) => {
   const drills = listCorpus().filter((name) => name.startsWith("strategy_"));
   t.same(
     drills,

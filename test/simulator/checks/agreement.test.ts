@@ -229,16 +229,16 @@ t.test("attribution: agreement breaks and two of four signed commit and timeout,
   ]);
 });
 
-t.test("attribution: agreement breaks and too little weight, or an honest validator, is convicted, fires", async (t) => {
+t.test("attribution: agreement breaks and too little weight, or an honest validator, is implicated, fires", async (t) => {
   const attribution = ({ cluster }: World): Checker => {
     const shown = createShownCertificates(cluster);
     return createAttributionChecker(cluster, { shown, claims: createFinalClaims(cluster, shown) });
   };
   const nobody = worldOf({ byzantineValidators: [2, 3] });
   const withoutTimeouts = broken(nobody, [2, 3]).filter(({ type }) => type !== "certificate");
-  t.match(firstViolation(attribution(nobody), withoutTimeouts)?.detail, /convict only a weight of 0 of 4: nobody/);
+  t.match(firstViolation(attribution(nobody), withoutTimeouts)?.detail, /implicate only a weight of 0 of 4: nobody/);
   const world = worldOf({ byzantineValidators: [3] });
-  t.match(firstViolation(attribution(world), broken(world, [2, 3])), { validators: [2], detail: /convict honest validators/ });
+  t.match(firstViolation(attribution(world), broken(world, [2, 3])), { validators: [2], detail: /implicate honest validators/ });
   const heavy = worldOf({ weights: [4, 4, 1, 1], byzantineValidators: [2] });
   const [left, right] = fork(heavy);
   const two = [

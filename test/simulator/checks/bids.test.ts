@@ -104,7 +104,7 @@ const FLAWS: readonly (readonly [string, Change, RegExp])[] = [
   ],
 ];
 
-t.test("bids: each flaw by itself fires", async (t) => {
+t.test("bids: each error by itself fires", async (t) => {
   for (const [name, change, words] of FLAWS) t.match(findError(change), words, name);
   t.match(findError({}, { takesBuilders: false }), /on a chain that takes none/);
   t.match(findError({ hasBundle: true }, { hasKey: false }), /a key that nobody has/);

@@ -16,7 +16,7 @@ const FACTS: readonly Fact[] = [
   { type: "phase", atUs: 0, phase: "heal", core: [] },
 ];
 
-t.test("createDispatcher: an interest names all facts of a type, or those with one type of message; each is heard once", async (t) => {
+t.test("createDispatcher: an interest names all facts of a type, or those with one type of message; each is observed once", async (t) => {
   const cases: readonly (readonly [readonly Interest[], readonly number[]])[] = [
     [["delivered"], [2, 3]],
     [["delivered transactions"], [3]],

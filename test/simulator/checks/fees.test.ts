@@ -90,7 +90,7 @@ const refuses = (name: string, code = "poolFull"): Untimed => {
   return { type: "answered", validator: 0, client: 0, hash: hashOf(name), refusal: { code, canRetry: true, advice: "." } };
 };
 
-t.test("M5 fees: a dear transaction without a place while there are fewer such than places, fires", async (t) => {
+t.test("M5 fees: a high-fee transaction refused while there are fewer such than mempool slots, fires", async (t) => {
   const highFee = submits("a", HIGH_FEE_MULTIPLE);
   t.match(firstViolation(checker(), [highFee, refuses("a")]), { invariant: "bounds", validators: [0] });
   t.equal(firstViolation(checker(), [highFee, refuses("a", "senderLimit")]), undefined);

@@ -77,7 +77,7 @@ t.test("noProgressWhenCut: a group whose certificate is no quorum, fires even by
   t.match(firstViolation(createNoProgressWithoutQuorumChecker(cluster), facts)?.detail, /a weight of 2 of 4 can have reached it\.$/);
 });
 
-t.test("reach: what may have been heard over hops, one-way cuts, bridges, crashes, and Byzantine validators", async (t) => {
+t.test("reach: what may have arrived over hops, one-way cuts, bridges, crashes, and Byzantine validators", async (t) => {
   const observed = (facts: readonly Untimed[], world = worldOf()): ((to: number, from: number) => number) => {
     const reach = createReach(world.cluster);
     for (const fact of timed([...start, ...facts])) reach.observe(fact);
@@ -339,7 +339,7 @@ t.test("quorum: every split of small weights, as types/votes/validator_set.ts ha
   t.same([isQuorumOf([0, 1, 1], [1, 1, 1, 1]), isQuorumOf([0, 1, 2], [1, 1, 1, 1])], [false, true], "named twice counts once");
 });
 
-t.test("createDispatcher: every checker hears what it cares for, and the verdict is that of hearing everything", async (t) => {
+t.test("createDispatcher: every checker gets the facts it asks for, and the verdict is the same as with all facts", async (t) => {
   const facts = timed([...legalRun(WORLD, CHAIN), ...finalizes(0, FIRST), { type: "halted", validator: 2, error: "x" }]);
   const byDispatch: string[] = [];
   const byAll: string[] = [];

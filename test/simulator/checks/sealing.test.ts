@@ -91,8 +91,8 @@ t.test(
   },
 );
 
-t.test("secrecy: a seed told of a block that may still be lost, fires", async (t) => {
-  t.match(secrecyOf([seeds(0)]), /tells seeds/);
+t.test("secrecy: a seed sent for a block that may still be lost, fires", async (t) => {
+  t.match(secrecyOf([seeds(0)]), /sends seeds/);
   t.equal(secrecyOf([seeds(3)]), undefined, "a Byzantine validator's");
   t.equal(secrecyOf([commits(0), commits(1), seeds(0)]), undefined);
 });
@@ -128,7 +128,7 @@ function censorshipOf(facts: readonly Untimed[]): string | undefined {
   return firstViolation(checker, [proposed, ...facts, stores(0, SEALED), ...finalizes(0, SEALED)])?.detail;
 }
 
-t.test("noCensorship: named by every honest validator but the leader and left out of a final lane with room, fires", async (t) => {
+t.test("noCensorship: named by every honest validator but the leader and left out of a final lane with capacity, fires", async (t) => {
   const others = MEMBERS.filter((validator) => validator !== LEADER);
   const [ordered] = SEALED.proposal.transactionHashes as [TransactionHash];
   const all = (...entries: readonly ListEntry[]) => others.map((validator) => lists(validator, entries));

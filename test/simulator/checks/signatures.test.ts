@@ -307,14 +307,14 @@ t.test(
   },
 );
 
-t.test("R16, R17 heardFirst: a signature that nobody was heard before, or after a stop, each fires; otherwise silent", async (t) => {
+t.test("R16, R17 heardFirst: a signature before the double-sign check, or after a stop, each fires; otherwise silent", async (t) => {
   const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
   const observed = (facts: readonly Untimed[]): string | undefined => firstViolation(createDoubleSignCheckChecker(cluster), facts)?.detail;
   const enough = [started(1), tells(0, 1), tells(2, 1)];
   t.equal(observed([...enough, votes(1, LEFT)]), undefined);
-  t.match(observed([started(1), votes(1, LEFT)]), /signs after its start although nobody told/);
-  t.match(observed([started(1), tells(0, 1), tells(0, 1), timesOut(1, 1)]), /although only 0 told/);
-  t.match(observed([...enough, votes(1, LEFT), started(1, { life: 2 }), commits(1, LEFT)]), /although nobody told/, "in each life");
+  t.match(observed([started(1), votes(1, LEFT)]), /signs after its start although nobody responded/);
+  t.match(observed([started(1), tells(0, 1), tells(0, 1), timesOut(1, 1)]), /although only 0 responded/);
+  t.match(observed([...enough, votes(1, LEFT), started(1, { life: 2 }), commits(1, LEFT)]), /although nobody responded/, "in each life");
   t.match(observed([...enough, saved(1, { stop }), proposes(1, LEFT.proposal)]), /signs although it had stopped/);
   t.match(observed([saved(1, { stop }), ...enough, votes(1, LEFT)]), /signs although it had stopped/, "over a restart");
   t.equal(observed([...enough, saved(1, { stop }), saved(1, { stop: { type: "resumed" } }), votes(1, LEFT)]), undefined);

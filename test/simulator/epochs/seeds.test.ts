@@ -60,11 +60,11 @@ t.test("SC7: parseScenario: changes that cannot be, are named", async (t) => {
   const withChanges = (...changes: readonly object[]) => ({ ...FILE, members: { seats: 4, changes } });
   const silent = [1, 2].map((validator) => ({ validator, strategy: "silentLeader" }));
   const rows = [
-    [withChanges({ ...JOIN, validator: 3 }), "members.changes[0].validator", /no seat at genesis/],
-    [withChanges({ ...LEAVE, validator: 4 }), "members.changes[0].validator", /has a seat at genesis: 0 to 3/],
+    [withChanges({ ...JOIN, validator: 3 }), "members.changes[0].validator", /not active at genesis/],
+    [withChanges({ ...LEAVE, validator: 4 }), "members.changes[0].validator", /is active at genesis: 0 to 3/],
     [withChanges(JOIN, { ...LEAVE, type: "rotate", to: 4 }), "members.changes[1].to", /must be named once/],
     [withChanges({ ...JOIN, atMs: 1_500 }), "members.changes[0].atMs", /within the fault phase/],
-    [{ ...FILE, members: { seats: 4, silent: [4] } }, "members.silent[0]", /has a seat at genesis: 0 to 3/],
+    [{ ...FILE, members: { seats: 4, silent: [4] } }, "members.silent[0]", /is active at genesis: 0 to 3/],
     [{ ...FILE, members: { seats: 6 } }, "members.seats", /must not exceed the 5 validators/],
     [{ ...FILE, application: "null" }, "members", /asks for the ledger/],
     [{ ...FILE, validators: 7, members: { seats: 7, changes: [LEAVE] }, byzantine: silent }, "expect", /smallest set can do without 1/],
@@ -98,10 +98,10 @@ t.test(
     t.match(judge([{ ...vote, vote: { ...vote.vote, ballot: other } }]), /Node 4 signed two votes/);
     t.match(judge([{ ...vote, vote: { ...vote.vote, validator: ValidatorIndex.of(0) } }]), /^In epoch \d: .* in the name of validator 0/);
     t.match(judge([old]), /Node 0 signed a \w+ of epoch \d, and the present one is/);
-    t.match(judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [JOIN] } })), /takes the seat of validator 0, which is honest/);
+    t.match(judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [JOIN] } })), /removes validator 0, which is honest/);
     t.match(
       judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [LEAVE] } })),
-      /gives validator 4 a seat that nobody has asked for/,
+      /includes validator 4, which nobody has requested/,
     );
   },
 );

@@ -3,7 +3,7 @@
 import t from "tap";
 import { findScenario, listLibrary, runScenario } from "../../support/simulator.ts";
 
-t.test("listLibrary: every name once, with what it is for; a drill says it on one line and bears its own name", async (t) => {
+t.test("listLibrary: every name once, with what it is for; a chaos scenario says it on one line and bears its own name", async (t) => {
   const entries = listLibrary();
   t.equal(new Set(entries.map(({ name }) => name)).size, entries.length);
   t.ok(entries.every(({ purpose }) => purpose.length > 30));
@@ -22,7 +22,7 @@ t.test("findScenario: a name, a file, and neither", async (t) => {
   t.match(findScenario("nope.yaml"), { ok: false, mistakes: [/cannot be read/] });
 });
 
-t.test("drills: in the simulator, each comes to what it expects", async (t) => {
+t.test("chaos scenarios: in the simulator, each comes to what it expects", async (t) => {
   for (const { name, file } of listLibrary()) {
     if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
