@@ -7,7 +7,7 @@ import { Signers } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { ballotName } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext } from "./strategy.ts";
 
 export interface ActLedger {
@@ -35,7 +35,7 @@ const VIEWS_MAX = 256;
 const BALLOTS_PER_VIEW_MAX = 64;
 
 export function createActLedger(): ActLedger {
-  const views = createShelf<number, SignedView>(VIEWS_MAX);
+  const views = createFifoMap<number, SignedView>(VIEWS_MAX);
   const viewOf = (view: number): SignedView => views.ensure(view, () => ({ machine: new Map(), own: new Map() }));
   const note = (signed: Map<string, Ballot>, ballot: Ballot): void => {
     if (signed.size < BALLOTS_PER_VIEW_MAX) signed.set(ballotName(ballot), ballot);

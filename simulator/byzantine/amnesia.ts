@@ -8,7 +8,7 @@ import type { Ballot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, properSubset, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 const VIEWS_MAX = 64;
@@ -22,8 +22,8 @@ type StoredBlocks = Durable["blocks"];
 export function createAmnesia(): Strategy {
   const acts = createActLedger();
   /** For each view, the Vote ballot of the last block seen. */
-  const blocks = createShelf<number, Ballot>(VIEWS_MAX);
-  const forgotten = createShelf<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
+  const blocks = createFifoMap<number, Ballot>(VIEWS_MAX);
+  const forgotten = createFifoMap<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
   return {
     beforeVote: acts.passVote,
     onReceive(message, _from, context) {

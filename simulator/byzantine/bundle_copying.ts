@@ -6,7 +6,7 @@ import { type Bid, bidSigningBytes } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { onBid, withoutTail } from "./bid_replacing.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 const RECENT_MAX = 8;
@@ -19,7 +19,7 @@ function recentOf({ shared }: ByzantineContext): Bid[] {
 }
 
 export function createBundleCopying(): Strategy {
-  const seen = createAlbum<Bid>({ earlyMax: 4, lateMax: 16 });
+  const seen = createSample<Bid>({ earlyMax: 4, lateMax: 16 });
 
   /** Finds an unexpired bid for another block, with no tail to supply. */
   const replayableIn = ({ header }: UnsignedProposal, context: ByzantineContext): Bid | undefined =>

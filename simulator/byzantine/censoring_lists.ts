@@ -6,12 +6,12 @@ import type { ListEntry } from "../../types/sealing/envelope.ts";
 import { type InclusionList, signList, type UnsignedInclusionList } from "../../types/sealing/inclusion_list.ts";
 import { unchanged } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 export function createCensoringLists(): Strategy {
   /** Entries of its earlier lists, most of them final by now. */
-  const named = createAlbum<ListEntry>({ earlyMax: 4, lateMax: 8 });
+  const named = createSample<ListEntry>({ earlyMax: 4, lateMax: 8 });
   return {
     onSend(message, { to }, context) {
       const { sealing, status } = context;

@@ -8,7 +8,7 @@ import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
 import { ballotFor } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, UnsignedProposal } from "./strategy.ts";
 
 export interface ChainMemory {
@@ -26,9 +26,9 @@ const HEADERS_MAX = 256;
 const CERTIFICATES_MAX = 512;
 
 export function createChainMemory(): ChainMemory {
-  const headers = createShelf<BlockHash, BlockHeader>(HEADERS_MAX);
-  const views = createShelf<number, BlockHeader>(HEADERS_MAX);
-  const certificates = createShelf<string, Certificate>(CERTIFICATES_MAX);
+  const headers = createFifoMap<BlockHash, BlockHeader>(HEADERS_MAX);
+  const views = createFifoMap<number, BlockHeader>(HEADERS_MAX);
+  const certificates = createFifoMap<string, Certificate>(CERTIFICATES_MAX);
 
   function noteCertificate(certificate: Certificate): void {
     certificates.ensure(nameOf(certificate.ballot.kind, certificate.ballot.view), () => certificate);

@@ -7,11 +7,11 @@ import { ENVELOPE_AT, entryOf, type ListEntry, sealedEnvelopeCodec } from "../..
 import { signList } from "../../types/sealing/inclusion_list.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 export function createCopiedCiphertexts(): Strategy {
-  const seen = createAlbum<Uint8Array>({ earlyMax: 4, lateMax: 16 });
+  const seen = createSample<Uint8Array>({ earlyMax: 4, lateMax: 16 });
   let stolen: ListEntry | undefined;
 
   function steal(victim: Uint8Array, { sealing, stream }: ByzantineContext): Uint8Array | undefined {

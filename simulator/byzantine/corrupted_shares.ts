@@ -4,11 +4,11 @@
 import type { PositionedShare, ProofBatch } from "../../types/sealing/opening_message.ts";
 import type { Stream } from "../trace/streams.ts";
 import { unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 export function createCorruptedShares(): Strategy {
-  const seen = createAlbum<Uint8Array>({ earlyMax: 8, lateMax: 32 });
+  const seen = createSample<Uint8Array>({ earlyMax: 8, lateMax: 32 });
   return {
     onSend(message, { to }, context) {
       const { view } = context.status;

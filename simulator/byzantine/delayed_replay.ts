@@ -4,7 +4,7 @@
 
 import type { WireMessage } from "../trace/facts.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 const DELAY_MS_MAX = 5_000;
@@ -12,7 +12,7 @@ const DELAY_CHANCE = 0.5;
 const REPLAYS_MAX = 6;
 
 export function createDelayedReplay(): Strategy {
-  const seen = createAlbum<WireMessage>({ earlyMax: 128, lateMax: 256 });
+  const seen = createSample<WireMessage>({ earlyMax: 128, lateMax: 256 });
   return {
     onSend(message, { to, kind }, context) {
       seen.add(message);

@@ -7,7 +7,7 @@ import type { Ballot } from "../../types/votes/vote.ts";
 import { type ActLedger, createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, isConspiracy, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
-import { createShelf, type Shelf } from "./memory.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror } from "./mirror.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
@@ -19,12 +19,12 @@ const OPEN_CHANCE = 0.6;
 interface Memory {
   readonly acts: ActLedger;
   /** Votable blocks of a view, as their Vote ballots. */
-  readonly blocks: Shelf<number, Ballot[]>;
-  readonly isOpen: Shelf<number, boolean>;
+  readonly blocks: FifoMap<number, Ballot[]>;
+  readonly isOpen: FifoMap<number, boolean>;
 }
 
 export function createDoubleVote(): Strategy {
-  const memory: Memory = { acts: createActLedger(), blocks: createShelf(VIEWS_MAX), isOpen: createShelf(VIEWS_MAX) };
+  const memory: Memory = { acts: createActLedger(), blocks: createFifoMap(VIEWS_MAX), isOpen: createFifoMap(VIEWS_MAX) };
   const { acts } = memory;
   const mirror = createMirror(acts);
   return {

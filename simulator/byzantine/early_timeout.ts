@@ -5,14 +5,14 @@ import { View } from "../../types/ids.ts";
 import { timeoutBallot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 const VIEWS_MAX = 64;
 
 export function createEarlyTimeout(): Strategy {
   const acts = createActLedger();
-  const left = createShelf<number, true>(VIEWS_MAX);
+  const left = createFifoMap<number, true>(VIEWS_MAX);
   return {
     beforeVote(ballot) {
       if (ballot.kind === "commit" && left.has(ballot.view)) return [];

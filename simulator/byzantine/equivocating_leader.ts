@@ -5,7 +5,7 @@
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, isConspiracy, unchanged } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 import { hashOf, variantOf } from "./variants.ts";
@@ -20,7 +20,7 @@ const CARELESS_CHANCE = 0.3;
 export function createEquivocatingLeader(): Strategy {
   const acts = createActLedger();
   const mirror = createMirror(acts);
-  const plans = createShelf<number, Plan>(VIEWS_MAX);
+  const plans = createFifoMap<number, Plan>(VIEWS_MAX);
   return {
     beforeVote: acts.passVote,
     beforeProposal(proposal, context) {

@@ -6,20 +6,20 @@ import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../type
 import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
 import type { ProvenShare } from "../../types/sealing/sealing.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum, createShelf } from "./memory.ts";
+import { createFifoMap, createSample } from "./memory.ts";
 import { createSealedParts } from "./sealed_parts.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 const NO_TRANSACTION = "" as TransactionHash;
 
 export function createFalseFailures(): Strategy {
-  const shares = createAlbum<Uint8Array>({ earlyMax: 4, lateMax: 32 });
+  const shares = createSample<Uint8Array>({ earlyMax: 4, lateMax: 32 });
   /** Proven shares received from other validators. */
-  const proven = createAlbum<ProvenShare>({ earlyMax: 4, lateMax: 32 });
+  const proven = createSample<ProvenShare>({ earlyMax: 4, lateMax: 32 });
 
   const parts = createSealedParts();
   /** The transaction ids of each sealed lane seen. */
-  const lanes = createShelf<BlockHash, readonly TransactionHash[]>(64);
+  const lanes = createFifoMap<BlockHash, readonly TransactionHash[]>(64);
 
   /** Its own share with a valid proof: one of the n − f that it would need. */
   function ownShare(blockHash: BlockHash, position: number, { sealing, self }: ByzantineContext): ProvenShare | undefined {

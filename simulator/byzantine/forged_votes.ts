@@ -10,19 +10,19 @@ import { type Ballot, type SignedVote, timeoutBallot } from "../../types/votes/v
 import type { WireMessage } from "../trace/facts.ts";
 import { ballotFor, othersOf } from "./ballots.ts";
 import { inventBlsSignature, inventCertificate, inventEd25519Signature, inventHash } from "./inventions.ts";
-import { type Album, createAlbum } from "./memory.ts";
+import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 interface Seen {
-  readonly votes: Album<SignedVote>;
-  readonly proposals: Album<Proposal>;
+  readonly votes: Sample<SignedVote>;
+  readonly proposals: Sample<Proposal>;
 }
 
 const FORGERIES_MIN = 4;
 const FORGERIES_MAX = 16;
 
 export function createForgedVotes(): Strategy {
-  const seen: Seen = { votes: createAlbum({ earlyMax: 16, lateMax: 64 }), proposals: createAlbum({ earlyMax: 4, lateMax: 12 }) };
+  const seen: Seen = { votes: createSample({ earlyMax: 16, lateMax: 64 }), proposals: createSample({ earlyMax: 4, lateMax: 12 }) };
   const forgeSome = (view: number, context: ByzantineContext): void => {
     const targets = othersOf(context);
     if (targets.length === 0 || !context.acts(view)) return;

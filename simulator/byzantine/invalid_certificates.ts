@@ -5,14 +5,14 @@ import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { forge } from "./certificate_forgery.ts";
-import { type Album, createAlbum } from "./memory.ts";
+import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 const EXTRA_MAX = 3;
 const PROPOSAL_CHANCE = 0.3;
 
 export function createInvalidCertificates(): Strategy {
-  const seen: Album<Certificate> = createAlbum({ earlyMax: 8, lateMax: 24 });
+  const seen: Sample<Certificate> = createSample({ earlyMax: 8, lateMax: 24 });
   return {
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
@@ -45,7 +45,7 @@ export function createInvalidCertificates(): Strategy {
 }
 
 /** Sends a forged certificate for the current view or a long-past one. */
-function sendOne(to: ValidatorIndex, seen: Album<Certificate>, context: ByzantineContext): void {
+function sendOne(to: ValidatorIndex, seen: Sample<Certificate>, context: ByzantineContext): void {
   const certificate = seen.pickLate(context.stream);
   const other = seen.pick(context.stream);
   if (certificate === undefined || other === undefined) return;

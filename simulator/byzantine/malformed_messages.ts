@@ -6,7 +6,7 @@ import { encodeMessage, type Message } from "../../types/message.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 const EXTRA_MAX = 4;
@@ -22,7 +22,7 @@ const HUGE_FRAMES: readonly Uint8Array[] = [1, 2, 4].map((type) => {
 });
 
 export function createMalformedMessages(): Strategy {
-  const real = createAlbum<Message>({ earlyMax: 4, lateMax: 16 });
+  const real = createSample<Message>({ earlyMax: 4, lateMax: 16 });
   return {
     onSend(message, { to, kind }, context) {
       if (isFramed(message)) real.add(message);

@@ -5,7 +5,7 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** Keys with their values in order of first insertion. */
-export interface Shelf<Key, Value> {
+export interface FifoMap<Key, Value> {
   get(key: Key): Value | undefined;
   has(key: Key): boolean;
   put(key: Key, value: Value): void;
@@ -15,7 +15,7 @@ export interface Shelf<Key, Value> {
   ensure(key: Key, make: () => Value): Value;
 }
 
-export function createShelf<Key extends string | number, Value>(countMax: number): Shelf<Key, Value> {
+export function createFifoMap<Key extends string | number, Value>(countMax: number): FifoMap<Key, Value> {
   // Values are replaced inside their entry and read by `peek`, so that a key keeps its age.
   const held = createBoundedMap<Key, { value: Value }>(countMax);
   const put = (key: Key, value: Value): void => {
@@ -39,7 +39,7 @@ export function createShelf<Key extends string | number, Value>(countMax: number
 }
 
 /** A sample of the items seen: the first `earlyMax` permanently, and the last `lateMax` of the rest. */
-export interface Album<Item> {
+export interface Sample<Item> {
   add(item: Item): void;
   readonly count: number;
   pick(stream: Stream): Item | undefined;
@@ -49,7 +49,7 @@ export interface Album<Item> {
   pickLate(stream: Stream): Item | undefined;
 }
 
-export function createAlbum<Item>({ earlyMax, lateMax }: { readonly earlyMax: number; readonly lateMax: number }): Album<Item> {
+export function createSample<Item>({ earlyMax, lateMax }: { readonly earlyMax: number; readonly lateMax: number }): Sample<Item> {
   const early: Item[] = [];
   const late: Item[] = [];
   let next = 0;

@@ -8,7 +8,7 @@ import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
 import { ballotName, isConspiracy, isSameBallot, unchanged, withKind } from "./ballots.ts";
-import { createShelf, type Shelf } from "./memory.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
 
 export interface Route {
@@ -30,8 +30,8 @@ const SENT_MAX = 4_096;
 
 export function createMirror(acts: ActLedger): Mirror {
   /** The ballots sent to each validator, and those received from each. */
-  const sent = createShelf<string, true>(SENT_MAX);
-  const observed = createShelf<string, true>(SENT_MAX);
+  const sent = createFifoMap<string, true>(SENT_MAX);
+  const observed = createFifoMap<string, true>(SENT_MAX);
 
   function signAnew(ballot: Ballot, to: ValidatorIndex, context: ByzantineContext): WireMessage {
     if (acts.contradicts(ballot)) context.note(ballot.view, `signs ${describe(ballot)} for ${to}, against what it signed before`);
@@ -114,10 +114,10 @@ function branchOf(context: ByzantineContext, view: number, validator: ValidatorI
   return branchesOf(context).get(`${view}/${validator}`);
 }
 
-function branchesOf(context: ByzantineContext): Shelf<string, Ballot> {
+function branchesOf(context: ByzantineContext): FifoMap<string, Ballot> {
   const known = context.shared.get("branches");
-  if (known !== undefined) return known as Shelf<string, Ballot>;
-  const made = createShelf<string, Ballot>(BRANCHES_MAX);
+  if (known !== undefined) return known as FifoMap<string, Ballot>;
+  const made = createFifoMap<string, Ballot>(BRANCHES_MAX);
   context.shared.set("branches", made);
   return made;
 }

@@ -8,7 +8,7 @@ import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 const RELAYED_MAX = 4;
@@ -16,7 +16,7 @@ const REPLACE_CHANCE = 0.3;
 const BESIDE_CHANCE = 0.3;
 
 export function createMutatedMessages(): Strategy {
-  const seen = createAlbum<Message>({ earlyMax: 8, lateMax: 32 });
+  const seen = createSample<Message>({ earlyMax: 8, lateMax: 32 });
   return {
     onSend(message, { to, kind }, context) {
       const { view } = context.status;

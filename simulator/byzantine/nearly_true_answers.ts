@@ -10,14 +10,14 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";
-import { type Album, createAlbum, createShelf, type Shelf } from "./memory.ts";
+import { createFifoMap, createSample, type FifoMap, type Sample } from "./memory.ts";
 import { poisoned } from "./poisoned_blocks.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 /** Blocks and QCs seen so far, used to corrupt responses. */
 interface Seen {
-  readonly blocks: Album<Block>;
-  readonly quorums: Shelf<BlockHash, Certificate>;
+  readonly blocks: Sample<Block>;
+  readonly quorums: FifoMap<BlockHash, Certificate>;
 }
 
 interface Answer {
@@ -31,7 +31,7 @@ const LEAD_MAX = 64;
 const QUORUMS_MAX = 256;
 
 export function createNearlyTrueAnswers(): Strategy {
-  const seen: Seen = { blocks: createAlbum({ earlyMax: 8, lateMax: 24 }), quorums: createShelf(QUORUMS_MAX) };
+  const seen: Seen = { blocks: createSample({ earlyMax: 8, lateMax: 24 }), quorums: createFifoMap(QUORUMS_MAX) };
   return {
     onSend(message, { to }, context) {
       const { view } = context.status;
@@ -68,7 +68,7 @@ function statusOf({ status }: ByzantineContext): PeerStatus {
   return { epoch, view, finalHeight: executedHeight, finalHash: executedHash, oldestHeight: Height.ZERO };
 }
 
-function keep(response: SyncResponse, blocks: Album<Block>): void {
+function keep(response: SyncResponse, blocks: Sample<Block>): void {
   if (response.type === "block" && response.block !== undefined) blocks.add(response.block);
   if (response.type === "blocks") for (const block of response.blocks.slice(-4)) blocks.add(block);
 }
@@ -118,7 +118,7 @@ function nearlyHeaders(page: Extract<SyncResponse, { type: "headers" }>, quorums
 
 /** A block's hash covers its body, but not the proposer's signature or the parent's certificate. A node that does not check those must
  *  not get others blamed by serving them. */
-function nearlyBlocks(answer: Extract<SyncResponse, { type: "blocks" }>, seen: Album<Block>, stream: Stream): Answer | undefined {
+function nearlyBlocks(answer: Extract<SyncResponse, { type: "blocks" }>, seen: Sample<Block>, stream: Stream): Answer | undefined {
   const { blocks } = answer;
   if (blocks.length === 0) return undefined;
   if (stream.chance(0.5)) {
@@ -129,7 +129,7 @@ function nearlyBlocks(answer: Extract<SyncResponse, { type: "blocks" }>, seen: A
   return { response: { ...answer, blocks: spoilt }, what: "other bodies under their headers" };
 }
 
-function nearlyBlock(block: Block, seen: Album<Block>, stream: Stream): Answer | undefined {
+function nearlyBlock(block: Block, seen: Sample<Block>, stream: Stream): Answer | undefined {
   const other = seen.pick(stream);
   const isOther = other !== undefined && hashHeader(other.header) !== hashHeader(block.header);
   if (isOther && stream.chance(0.5)) return { response: { type: "block", block: other }, what: "another block" };
@@ -138,7 +138,7 @@ function nearlyBlock(block: Block, seen: Album<Block>, stream: Stream): Answer |
 }
 
 /** Replaces one transaction with another valid one that the header does not name. The count stays, or the codec would reject the block. */
-function withOtherBody(block: Block, seen: Album<Block>, stream: Stream): Block | undefined {
+function withOtherBody(block: Block, seen: Sample<Block>, stream: Stream): Block | undefined {
   const { transactions } = block;
   const own = new Set(transactions);
   const other = seen.pick(stream)?.transactions.find((transaction) => !own.has(transaction));

@@ -5,7 +5,7 @@ import { View } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, emptyBlockOver, support } from "./chain_memory.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 const VIEWS_BACK_MAX = 64;
@@ -14,7 +14,7 @@ const VIEWS_MAX = 64;
 export function createOutOfTurn(): Strategy {
   const acts = createActLedger();
   const chain = createChainMemory();
-  const proposed = createShelf<number, true>(VIEWS_MAX);
+  const proposed = createFifoMap<number, true>(VIEWS_MAX);
   return {
     beforeVote(ballot) {
       if (ballot.kind !== "timeout" && proposed.has(ballot.view)) return [];

@@ -5,7 +5,7 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { createShelf, type Shelf } from "./memory.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 const PROPOSALS_MAX = 4;
@@ -16,12 +16,12 @@ const DELAY_MS_MAX = 1_000;
 type ProposalMessage = Extract<WireMessage, { readonly type: "proposal" }>;
 
 export function createReturnedProposals(): Strategy {
-  const byProposer = createShelf<ValidatorIndex, Shelf<BlockHash, ProposalMessage>>(PROPOSERS_MAX);
+  const byProposer = createFifoMap<ValidatorIndex, FifoMap<BlockHash, ProposalMessage>>(PROPOSERS_MAX);
   return {
     onReceive(message, _from, context) {
       if (message.type !== "proposal" || !isByAnother(message, context)) return [message];
       const { header } = message.proposal;
-      const latest = byProposer.ensure(header.proposer, () => createShelf(PROPOSALS_MAX));
+      const latest = byProposer.ensure(header.proposer, () => createFifoMap(PROPOSALS_MAX));
       const blockHash = hashHeader(header);
       if (latest.has(blockHash)) return [message];
       latest.put(blockHash, message);

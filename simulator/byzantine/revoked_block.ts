@@ -5,7 +5,7 @@ import type { ValidatorIndex, View } from "../../types/ids.ts";
 import { timeoutBallot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { othersOf, properSubset } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 interface Plan {
@@ -15,7 +15,7 @@ interface Plan {
   readonly trigger: "vote" | "commit";
   readonly countNeeded: number;
   readonly recipients: readonly ValidatorIndex[];
-  readonly heard: Set<ValidatorIndex>;
+  readonly voters: Set<ValidatorIndex>;
   isDone: boolean;
 }
 
@@ -23,7 +23,7 @@ const VIEWS_MAX = 64;
 
 export function createRevokedBlock(): Strategy {
   const acts = createActLedger();
-  const plans = createShelf<number, Plan>(VIEWS_MAX);
+  const plans = createFifoMap<number, Plan>(VIEWS_MAX);
   return {
     beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
@@ -36,8 +36,8 @@ export function createRevokedBlock(): Strategy {
       const { kind, view } = message.vote.ballot;
       const plan = plans.get(view);
       if (plan === undefined || plan.isDone || kind !== plan.trigger) return [message];
-      plan.heard.add(from);
-      if (plan.heard.size >= plan.countNeeded) revoke(plan, context);
+      plan.voters.add(from);
+      if (plan.voters.size >= plan.countNeeded) revoke(plan, context);
       return [message];
     },
   };
@@ -47,7 +47,7 @@ export function createRevokedBlock(): Strategy {
     const ballot = timeoutBallot(plan.epoch, plan.view);
     const vote = context.signVote(ballot);
     acts.noteOwn(ballot);
-    context.note(plan.view, `times out its own block after ${plan.heard.size} ${plan.trigger} ballots, towards ${plan.recipients.length}`);
+    context.note(plan.view, `times out its own block after ${plan.voters.size} ${plan.trigger} ballots, towards ${plan.recipients.length}`);
     for (const to of plan.recipients) context.send(to, { type: "vote", vote }, 0);
   }
 }
@@ -61,7 +61,7 @@ function planFor({ header }: UnsignedProposal, context: ByzantineContext): Plan 
     trigger: stream.chance(0.7) ? "vote" : "commit",
     countNeeded: stream.between(1, Math.max(1, Math.min(others.length, Math.ceil((2 * context.count) / 3)))),
     recipients: stream.chance(0.5) ? others : properSubset(others, context),
-    heard: new Set(),
+    voters: new Set(),
     isDone: false,
   };
 }

@@ -4,7 +4,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 
 const SEALED_VERSION = 2;
 const SEALED_AT = 227;
@@ -18,7 +18,7 @@ export interface SealedParts {
 }
 
 export function createSealedParts(): SealedParts {
-  const parts = createShelf<TransactionHash, Uint8Array>(PARTS_MAX);
+  const parts = createFifoMap<TransactionHash, Uint8Array>(PARTS_MAX);
   return {
     see(message, suite) {
       for (const bytes of transactionsOf(message)) {

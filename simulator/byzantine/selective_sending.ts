@@ -3,13 +3,13 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { othersOf, properSubset, unchanged } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
 const VIEWS_MAX = 64;
 
 export function createSelectiveSending(): Strategy {
-  const favoured = createShelf<number, readonly ValidatorIndex[]>(VIEWS_MAX);
+  const favoured = createFifoMap<number, readonly ValidatorIndex[]>(VIEWS_MAX);
   return {
     onSend(message, { to, kind }, context) {
       const { view } = context.status;

@@ -7,7 +7,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 /** The proposal is sent twice, since validators that had not entered the view dropped the first copy. */
@@ -17,7 +17,7 @@ const VIEWS_MAX = 64;
 export function createSkippedCertificate(): Strategy {
   const acts = createActLedger();
   const chain = createChainMemory();
-  const taken = createShelf<number, true>(VIEWS_MAX);
+  const taken = createFifoMap<number, true>(VIEWS_MAX);
   return {
     beforeVote: acts.passVote,
     beforeProposal(proposal, context) {

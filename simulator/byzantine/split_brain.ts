@@ -9,7 +9,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, unchanged } from "./ballots.ts";
-import { createShelf, type Shelf } from "./memory.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
 import { hashOf, variantOf } from "./variants.ts";
@@ -20,17 +20,17 @@ interface Half {
   /** The highest QC received from this half. */
   tip: Certificate | undefined;
   /** Certified blocks by height, and all blocks that this half has seen. */
-  readonly certified: Shelf<number, BlockHash>;
-  readonly known: Shelf<BlockHash, true>;
+  readonly certified: FifoMap<number, BlockHash>;
+  readonly known: FifoMap<BlockHash, true>;
   /** The last view in which a block was made for it. */
   proposedView: number;
 }
 
 interface Memory {
-  readonly headers: Shelf<BlockHash, BlockHeader>;
-  readonly timeouts: Shelf<number, Certificate>;
+  readonly headers: FifoMap<BlockHash, BlockHeader>;
+  readonly timeouts: FifoMap<number, Certificate>;
   /** The half that each of our blocks is meant for. */
-  readonly meantFor: Shelf<BlockHash, Half>;
+  readonly meantFor: FifoMap<BlockHash, Half>;
   halves: readonly [Half, Half] | undefined;
 }
 
@@ -41,9 +41,9 @@ export function createSplitBrain(): Strategy {
   const acts = createActLedger();
   const mirror = createMirror(acts);
   const memory: Memory = {
-    headers: createShelf(HEADERS_MAX),
-    timeouts: createShelf(VIEWS_MAX),
-    meantFor: createShelf(VIEWS_MAX),
+    headers: createFifoMap(HEADERS_MAX),
+    timeouts: createFifoMap(VIEWS_MAX),
+    meantFor: createFifoMap(VIEWS_MAX),
     halves: undefined,
   };
   return {
@@ -84,8 +84,8 @@ function halvesOf(memory: Memory, context: ByzantineContext): readonly [Half, Ha
   const half = (members: readonly ValidatorIndex[]): Half => ({
     members,
     tip: undefined,
-    certified: createShelf(HEADERS_MAX),
-    known: createShelf(HEADERS_MAX),
+    certified: createFifoMap(HEADERS_MAX),
+    known: createFifoMap(HEADERS_MAX),
     proposedView: 0,
   });
   memory.halves = [half(honest.slice(0, middle)), half(honest.slice(middle))];

@@ -6,13 +6,13 @@ import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { type Album, createAlbum } from "./memory.ts";
+import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
-interface Albums {
-  readonly quorums: Album<Certificate>;
-  readonly timeouts: Album<Certificate>;
-  readonly all: Album<Certificate>;
+interface Samples {
+  readonly quorums: Sample<Certificate>;
+  readonly timeouts: Sample<Certificate>;
+  readonly all: Sample<Certificate>;
 }
 
 const SIZES = { earlyMax: 16, lateMax: 48 };
@@ -20,12 +20,12 @@ const EXCHANGE_CHANCE = 0.5;
 const REPEATS_MAX = 4;
 
 export function createStaleCertificates(): Strategy {
-  const albums: Albums = { quorums: createAlbum(SIZES), timeouts: createAlbum(SIZES), all: createAlbum(SIZES) };
+  const samples: Samples = { quorums: createSample(SIZES), timeouts: createSample(SIZES), all: createSample(SIZES) };
   return {
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
-      if (albums.quorums.count === 0 || !context.acts(view)) return [proposal];
-      const stale = staleProposal(proposal, albums, context);
+      if (samples.quorums.count === 0 || !context.acts(view)) return [proposal];
+      const stale = staleProposal(proposal, samples, context);
       if (stale === undefined) return [proposal];
       context.note(view, stale.what);
       return [stale.proposal];
@@ -33,23 +33,23 @@ export function createStaleCertificates(): Strategy {
     onSend(message, route, context) {
       if (message.type !== "certificate") return unchanged(message);
       const { view } = message.certificate.ballot;
-      keep(albums, message.certificate);
-      const old = albums.all.pick(context.stream);
+      keep(samples, message.certificate);
+      const old = samples.all.pick(context.stream);
       if (old === undefined || old.ballot.view >= view || !context.acts(view) || !context.stream.chance(EXCHANGE_CHANCE))
         return unchanged(message);
       context.note(view, `forwards a certificate of view ${old.ballot.view} to ${route.to} instead`);
       return unchanged({ type: "certificate", certificate: old });
     },
     onReceive(message) {
-      for (const certificate of certificatesIn(message)) keep(albums, certificate);
+      for (const certificate of certificatesIn(message)) keep(samples, certificate);
       return [message];
     },
     onView(view, context) {
       const targets = othersOf(context);
-      if (targets.length === 0 || albums.all.count === 0 || !context.acts(view)) return;
+      if (targets.length === 0 || samples.all.count === 0 || !context.acts(view)) return;
       const count = context.stream.between(1, REPEATS_MAX);
       for (let index = 0; index < count; index++) {
-        const certificate = albums.all.pick(context.stream);
+        const certificate = samples.all.pick(context.stream);
         const to = context.stream.pick(targets) as ValidatorIndex;
         if (certificate !== undefined) context.send(to, { type: "certificate", certificate }, 0);
       }
@@ -58,10 +58,10 @@ export function createStaleCertificates(): Strategy {
   };
 }
 
-function keep(albums: Albums, certificate: Certificate): void {
-  albums.all.add(certificate);
-  if (certificate.ballot.kind === "vote") albums.quorums.add(certificate);
-  if (certificate.ballot.kind === "timeout") albums.timeouts.add(certificate);
+function keep(samples: Samples, certificate: Certificate): void {
+  samples.all.add(certificate);
+  if (certificate.ballot.kind === "vote") samples.quorums.add(certificate);
+  if (certificate.ballot.kind === "timeout") samples.timeouts.add(certificate);
 }
 
 function certificatesIn(message: WireMessage): readonly Certificate[] {
@@ -76,9 +76,9 @@ interface Stale {
   readonly what: string;
 }
 
-function staleProposal(proposal: UnsignedProposal, albums: Albums, context: ByzantineContext): Stale | undefined {
+function staleProposal(proposal: UnsignedProposal, samples: Samples, context: ByzantineContext): Stale | undefined {
   const { header } = proposal;
-  const old = albums.quorums.pick(context.stream);
+  const old = samples.quorums.pick(context.stream);
   if (old === undefined || old.ballot.view >= header.parentView) return undefined;
   switch (context.stream.below(4)) {
     case 0:
@@ -86,7 +86,7 @@ function staleProposal(proposal: UnsignedProposal, albums: Albums, context: Byza
     case 1:
       return { proposal: overOldParent(proposal, old, []), what: `builds on view ${old.ballot.view} without a TC` };
     case 2: {
-      const timeout = albums.timeouts.pick(context.stream);
+      const timeout = samples.timeouts.pick(context.stream);
       const timeouts = timeout === undefined ? [] : [timeout];
       return { proposal: overOldParent(proposal, old, timeouts), what: `builds on view ${old.ballot.view} with an old TC` };
     }

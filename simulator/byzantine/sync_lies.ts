@@ -9,7 +9,7 @@ import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";
-import { type Album, createAlbum } from "./memory.ts";
+import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 const UNASKED_MAX = 3;
@@ -19,7 +19,7 @@ const REPEATED_CERTIFICATES_MAX = 256;
 const HUGE = 2 ** 40;
 
 export function createSyncLies(): Strategy {
-  const seen = createAlbum<SyncResponse>({ earlyMax: 8, lateMax: 24 });
+  const seen = createSample<SyncResponse>({ earlyMax: 8, lateMax: 24 });
   return {
     onSend(message, { to }, context) {
       const { view } = context.status;
@@ -48,7 +48,7 @@ export function createSyncLies(): Strategy {
   };
 }
 
-function unasked(seen: Album<SyncResponse>, context: ByzantineContext): WireMessage {
+function unasked(seen: Sample<SyncResponse>, context: ByzantineContext): WireMessage {
   const { stream, status } = context;
   const truth = {
     epoch: context.status.epoch,
@@ -78,7 +78,7 @@ function falseStatus(status: PeerStatus, { stream }: ByzantineContext): PeerStat
 }
 
 /** Returns undefined for no response. Every result passes the response codec. */
-function lieAbout(response: SyncResponse, seen: Album<SyncResponse>, context: ByzantineContext): SyncResponse | undefined {
+function lieAbout(response: SyncResponse, seen: Sample<SyncResponse>, context: ByzantineContext): SyncResponse | undefined {
   const { stream } = context;
   const choice = stream.below(10);
   if (choice === 0) return undefined;
@@ -130,7 +130,7 @@ function inOrder({ blocks, openings }: BlocksResponse, indices: readonly number[
   return { blocks: indices.flatMap((index) => blocks[index] ?? []), openings: indices.map((index) => openings[index] ?? []) };
 }
 
-function wrongHeaders(page: HeadersResponse, seen: Album<SyncResponse>, stream: Stream): SyncResponse {
+function wrongHeaders(page: HeadersResponse, seen: Sample<SyncResponse>, stream: Stream): SyncResponse {
   const { headers, certificate } = page;
   if (headers.length === 0) return page;
   const at = stream.below(headers.length);
@@ -178,7 +178,7 @@ function wrongBlocks(answer: BlocksResponse, stream: Stream): SyncResponse {
   }
 }
 
-function wrongBlock(block: Block | undefined, seen: Album<SyncResponse>, stream: Stream): Block | undefined {
+function wrongBlock(block: Block | undefined, seen: Sample<SyncResponse>, stream: Stream): Block | undefined {
   const other = seen.pick(stream);
   const known = other?.type === "block" ? other.block : other?.type === "blocks" ? other.blocks[0] : undefined;
   const model = block ?? known;
@@ -245,7 +245,7 @@ function wrongCertificates(response: Extract<SyncResponse, { readonly type: "tim
 
 function wrongTransactions(
   response: Extract<SyncResponse, { readonly type: "transactions" }>,
-  seen: Album<SyncResponse>,
+  seen: Sample<SyncResponse>,
   stream: Stream,
 ): SyncResponse {
   const { transactions } = response;

@@ -3,11 +3,11 @@
 
 import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
 import { onBid } from "./bid_replacing.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { Strategy, UnsignedProposal } from "./strategy.ts";
 
 export function createUnbidBundle(): Strategy {
-  const seen = createAlbum<Bid>({ earlyMax: 4, lateMax: 16 });
+  const seen = createSample<Bid>({ earlyMax: 4, lateMax: 16 });
   return {
     beforeProposal(proposal, context) {
       const { view } = proposal.header;

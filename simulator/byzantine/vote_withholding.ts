@@ -4,7 +4,7 @@
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
 import { othersOf, properSubset, unchanged } from "./ballots.ts";
-import { createShelf } from "./memory.ts";
+import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 interface Plan {
@@ -23,7 +23,7 @@ const CHOICES: readonly (readonly MessageKind[])[] = [
 ];
 
 export function createVoteWithholding(): Strategy {
-  const plans = createShelf<number, Plan>(VIEWS_MAX);
+  const plans = createFifoMap<number, Plan>(VIEWS_MAX);
   return {
     onSend(message, { to, kind }, context) {
       if (message.type !== "vote" || message.vote.validator !== context.self) return unchanged(message);

@@ -5,13 +5,13 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
 import { othersOf, unchanged } from "./ballots.ts";
-import { createAlbum } from "./memory.ts";
+import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 const SEED_BYTES = 32;
 
 export function createWrongSeeds(): Strategy {
-  const seeds = createAlbum<Uint8Array>({ earlyMax: 4, lateMax: 32 });
+  const seeds = createSample<Uint8Array>({ earlyMax: 4, lateMax: 32 });
 
   function wrong(position: number, { stream }: ByzantineContext): PositionedOpening {
     const known = seeds.pick(stream);

@@ -61,12 +61,12 @@ export function createCheckers({
 }): readonly Checker[] {
   const { cluster, chain, checkers } =
     scenario.members === undefined
-      ? createConductCheckers({ cluster: whole, scenario, genesisTimeMs: GENESIS_TIME_MS })
+      ? createConsensusCheckers({ cluster: whole, scenario, genesisTimeMs: GENESIS_TIME_MS })
       : createChangingSetCheckers({
           cluster: whole,
           scenario,
           genesisTimeMs: GENESIS_TIME_MS,
-          more: (seated) => [createGrowthChecker(seated, scenario)],
+          more: (inEpoch) => [createGrowthChecker(inEpoch, scenario)],
         });
   const isUndisturbed = scenario.faults.length === 0;
   const ofOneSet = (): readonly Checker[] => [
@@ -96,18 +96,18 @@ export function createChangingSetCheckers(given: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
-  readonly more: (seated: CheckedCluster) => readonly Checker[];
-}): ConductCheckers {
+  readonly more: (inEpoch: CheckedCluster) => readonly Checker[];
+}): ConsensusCheckers {
   const { cluster, scenario, genesisTimeMs, more } = given;
-  const epochs: ConductCheckers[] = [];
+  const epochs: ConsensusCheckers[] = [];
   const chain = createFinalChain(cluster);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
   const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
-  const ofEpoch = (seated: CheckedCluster): readonly Checker[] => {
-    const conduct = createConductCheckers({ cluster: seated, scenario, genesisTimeMs });
-    epochs.push(conduct);
-    const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(conduct.cluster, { ...sealed, chain: conduct.chain });
-    return [...conduct.checkers, ...sealing, ...more(conduct.cluster)];
+  const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
+    const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs });
+    epochs.push(consensus);
+    const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(consensus.cluster, { ...sealed, chain: consensus.chain });
+    return [...consensus.checkers, ...sealing, ...more(consensus.cluster)];
   };
   const checkers = [
     createBoundariesChecker(cluster, scenario),
@@ -127,7 +127,7 @@ export function createChangingSetCheckers(given: {
   };
 }
 
-export interface ConductCheckers {
+export interface ConsensusCheckers {
   /** Its set of honest validators shrinks while the run goes on. */
   readonly cluster: CheckedCluster;
   readonly chain: FinalChain;
@@ -138,7 +138,7 @@ export interface ConductCheckers {
 
 /** Checks what validators sign, store and send, in the same way for simulated validators and real processes. The checkers share their
  *  readers of certificates and of the final chain, so each fact is read once. Times in facts count from `genesisTimeMs`. */
-export function createConductCheckers({
+export function createConsensusCheckers({
   cluster: whole,
   scenario,
   genesisTimeMs,
@@ -146,7 +146,7 @@ export function createConductCheckers({
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
-}): ConductCheckers {
+}): ConsensusCheckers {
   const suspects = createSuspects(whole);
   const { cluster } = suspects;
   const { application, protocol } = scenario;
@@ -154,7 +154,7 @@ export function createConductCheckers({
   const chain = createFinalChain(cluster);
   const claims = createFinalClaims(cluster, shown);
   const attribution = createAttributionChecker(cluster, { shown, claims });
-  const isWholeChain = cluster.seating === undefined;
+  const isWholeChain = cluster.membership === undefined;
   const checkers = [
     // Comes first, so that the other checkers know which validators are suspects.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
@@ -179,7 +179,9 @@ export function createConductCheckers({
     createBoundsChecker(cluster, scenario),
   ];
   return {
-    ...{ cluster, chain, checkers },
+    cluster,
+    chain,
+    checkers,
     get offences() {
       return attribution.offences;
     },

@@ -34,13 +34,13 @@ interface Signatures {
 const accuse = accuserOf("attribution", "safety");
 
 export function createAttributionChecker(
-  { honest, weights, seating }: Pick<CheckedCluster, "honest" | "weights" | "seating">,
+  { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   sources: { readonly shown: ShownCertificates; readonly claims: FinalClaims },
 ): AttributionChecker {
   const { shown, claims } = sources;
-  const quorum = createQuorum(weights, seating?.seats);
+  const quorum = createQuorum(weights, membership?.seats);
   const views = new RecentMap<number, Signatures>(VIEWS_MAX);
-  const convicted = new Map<number, Offence>();
+  const offenders = new Map<number, Offence>();
   let isBroken = false;
 
   function note(signer: number, { kind, view, blockHash }: Ballot): void {
@@ -53,11 +53,11 @@ export function createAttributionChecker(
     if (kind === "timeout") hasTimedOut[signer] = true;
     else if (kind === "vote") voted[signer] ??= blockHash;
     else committed[signer] ??= blockHash;
-    if (convicted.has(signer)) return;
+    if (offenders.has(signer)) return;
     const first = kind === "vote" ? voted[signer] : kind === "commit" ? committed[signer] : undefined;
     const what =
       first !== undefined && first !== blockHash ? `${kind} for both ${brief(first)} and ${brief(blockHash)}` : splitOf(signed, signer);
-    if (what !== undefined) convicted.set(signer, { validator: signer, view, what });
+    if (what !== undefined) offenders.set(signer, { validator: signer, view, what });
   }
 
   function gather(fact: Fact): void {
@@ -68,8 +68,8 @@ export function createAttributionChecker(
     }
   }
 
-  function judge(conflict: FinalConflict, atUs: number): Violation | undefined {
-    const offences = sorted(convicted);
+  function validate(conflict: FinalConflict, atUs: number): Violation | undefined {
+    const offences = sorted(offenders);
     const said = offences.map(({ validator, view, what }) => `${validator} (view ${view}: ${what})`).join(", ") || "nobody";
     const innocent = offences.filter(({ validator }) => honest.has(validator)).map(({ validator }) => validator);
     const weight = quorum.weightOf(offences.map(({ validator }) => validator));
@@ -88,10 +88,10 @@ export function createAttributionChecker(
       const conflict = isBroken ? undefined : claims.read(fact);
       if (conflict === undefined) return undefined;
       isBroken = true;
-      return judge(conflict, fact.atUs);
+      return validate(conflict, fact.atUs);
     },
     get offences() {
-      return sorted(convicted);
+      return sorted(offenders);
     },
   };
 }
@@ -104,6 +104,6 @@ function splitOf({ voted, committed, hasTimedOut }: Signatures, signer: number):
   return vote === undefined || vote === commit ? undefined : `vote for ${brief(vote)} and commit for ${brief(commit)}`;
 }
 
-function sorted(convicted: ReadonlyMap<number, Offence>): readonly Offence[] {
-  return [...convicted.values()].sort((left, right) => left.validator - right.validator);
+function sorted(offenders: ReadonlyMap<number, Offence>): readonly Offence[] {
+  return [...offenders.values()].sort((left, right) => left.validator - right.validator);
 }

@@ -26,10 +26,10 @@ export function createBidsChecker(
   { takesBuilders }: { readonly takesBuilders: boolean },
 ): Checker {
   const { honest, domain, chainId, verifyEd25519, sealingSuite } = cluster;
-  const judged = new RecentMap<string, true>(BLOCKS_MAX);
+  const validated = new RecentMap<string, true>(BLOCKS_MAX);
   const publicKeys = new Map<string, Uint8Array>();
 
-  function judge(block: Block): string | undefined {
+  function validate(block: Block): string | undefined {
     const { header, bid } = block;
     if (bid === undefined) {
       if (header.bidHash !== NO_BID) return "names a bid that it does not carry";
@@ -75,9 +75,9 @@ export function createBidsChecker(
 
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
-      if (judged.get(blockHash) !== undefined) continue;
-      judged.set(blockHash, true);
-      const error = judge(block);
+      if (validated.get(blockHash) !== undefined) continue;
+      validated.set(blockHash, true);
+      const error = validate(block);
       if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
       return accuse(atUs, [validator], `${what} ${error}.`);

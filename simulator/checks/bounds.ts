@@ -49,7 +49,7 @@ interface Held {
 const accuse = accuserOf("bounds", "safety");
 
 export function createBoundsChecker(
-  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   { protocol: { poolTransactionsMax }, sealing }: Pick<Scenario, "protocol" | "sealing">,
 ): Checker {
   const { honest, weights } = cluster;

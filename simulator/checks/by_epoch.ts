@@ -9,19 +9,19 @@ import { createDispatcher } from "./dispatcher.ts";
 import { createHeaderHasher } from "./final_chain.ts";
 import { type Sets, validatorIndexOf } from "./sets.ts";
 
-interface Judge {
+interface EpochCheckers {
   readonly cluster: CheckedCluster;
   readonly checkers: readonly Checker[];
-  readonly hear: (fact: Fact) => void;
+  readonly dispatch: (fact: Fact) => void;
 }
 
 export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
-  const judges: Judge[] = [];
+  const byEpoch: EpochCheckers[] = [];
   /** Facts to replay to the checkers of a new epoch. */
   const past: Fact[] = [];
   const lives = new Map<number, FactOf<"started">>();
   /** The current epoch of each node. */
-  const places = new Map<number, number>();
+  const currentEpochs = new Map<number, number>();
   /** By node: the records that it has saved, by epoch and view, until a later block is final there. */
   const records = new Map<number, Map<string, SafetyRecord>>();
   const blockEpochs = new Map<string, number>();
@@ -35,29 +35,29 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
   function open(cluster: CheckedCluster): void {
     const checkers = checkersOf(cluster);
     const report = (_: Checker, violation: Violation): void => note(cluster.domain.epoch, violation);
-    const judge = { cluster, checkers, hear: createDispatcher(checkers, { validators: cluster.weights.length, report }) };
-    judges.push(judge);
-    for (const fact of past) notify(judge, fact);
+    const entry = { cluster, checkers, dispatch: createDispatcher(checkers, { validators: cluster.weights.length, report }) };
+    byEpoch.push(entry);
+    for (const fact of past) notify(entry, fact);
   }
 
   /** Delivers a fact that concerns all epochs. */
-  function notify({ cluster, hear }: Judge, fact: Fact): void {
-    if (fact.type === "started") hear({ ...fact, isSigning: fact.isSigning && validatorIndexOf(cluster, fact.validator) >= 0 });
-    else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) hear(fact);
+  function notify({ cluster, dispatch }: EpochCheckers, fact: Fact): void {
+    if (fact.type === "started") dispatch({ ...fact, isSigning: fact.isSigning && validatorIndexOf(cluster, fact.validator) >= 0 });
+    else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) dispatch(fact);
   }
 
   /** E9: from now on the validator is an observer in the epochs that it has left. */
   function onEpoch({ validator, atUs, domain: { epoch } }: FactOf<"epochBegan">): void {
-    places.set(validator, epoch);
+    currentEpochs.set(validator, epoch);
     const life = lives.get(validator);
-    if (life !== undefined) for (const { hear } of judges.slice(0, epoch)) hear({ ...life, atUs, isSigning: false });
+    if (life !== undefined) for (const { dispatch } of byEpoch.slice(0, epoch)) dispatch({ ...life, atUs, isSigning: false });
   }
 
   /** Every epoch receives every write, because checkers count writes. */
   function onSaved(fact: FactOf<"saved">): void {
     for (const { blockHash, block } of fact.durable.blocks) blockEpochs.set(blockHash, block.header.epoch);
     noteRecords(fact);
-    for (const [epoch, { hear }] of judges.entries()) hear({ ...fact, durable: partOf(fact.durable, epoch, blockEpochs) });
+    for (const [epoch, { dispatch }] of byEpoch.entries()) dispatch({ ...fact, durable: partOf(fact.durable, epoch, blockEpochs) });
   }
 
   function noteRecords({ validator, durable }: FactOf<"saved">): void {
@@ -72,24 +72,24 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
 
   /** Records of the views above a closing block stay until the next epoch has a final block. */
   function onSizes(fact: FactOf<"sizes">): void {
-    const epoch = places.get(fact.validator) ?? 0;
+    const epoch = currentEpochs.get(fact.validator) ?? 0;
     const former = [...(records.get(fact.validator)?.values() ?? [])].filter((record) => record.epoch < epoch);
-    judges[epoch]?.hear({ ...fact, records: fact.records - former.length });
+    byEpoch[epoch]?.dispatch({ ...fact, records: fact.records - former.length });
   }
 
   function onFinalized(fact: FactOf<"finalized">): void {
-    for (const [epoch, { hear }] of judges.entries()) {
+    for (const [epoch, { dispatch }] of byEpoch.entries()) {
       const blocks = fact.blocks.filter(({ header }) => header.epoch === epoch);
-      if (blocks.length > 0) hear({ ...fact, blocks });
+      if (blocks.length > 0) dispatch({ ...fact, blocks });
     }
   }
 
   function epochOf(fact: Exclude<Fact, FactOf<"fault" | "phase">>): number | undefined {
     switch (fact.type) {
       case "sent":
-        return epochOfMessage(fact.message, blockEpochs) ?? places.get(fact.from);
+        return epochOfMessage(fact.message, blockEpochs) ?? currentEpochs.get(fact.from);
       case "delivered":
-        return epochOfMessage(fact.message, blockEpochs) ?? places.get(fact.to);
+        return epochOfMessage(fact.message, blockEpochs) ?? currentEpochs.get(fact.to);
       case "signedVote":
         return fact.vote.ballot.epoch;
       case "signedProposal":
@@ -100,7 +100,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "evidence":
         return epochOfEvidence(fact.evidence);
       default:
-        return places.get(fact.validator);
+        return currentEpochs.get(fact.validator);
     }
   }
 
@@ -115,7 +115,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "keyLive":
         if (fact.type === "started") lives.set(fact.validator, fact);
         past.push(fact);
-        for (const judge of judges) notify(judge, fact);
+        for (const entry of byEpoch) notify(entry, fact);
         return;
       case "epochBegan":
         return onEpoch(fact);
@@ -126,21 +126,21 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "finalized":
         return onFinalized(fact);
       default:
-        return judges[epochOf(fact) ?? 0]?.hear(fact);
+        return byEpoch[epochOf(fact) ?? 0]?.dispatch(fact);
     }
   }
 
   return {
     invariant: "agreement",
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       sets.read(fact);
-      while (judges.length < sets.epochs.length) open(sets.epochs[judges.length] as CheckedCluster);
+      while (byEpoch.length < sets.epochs.length) open(sets.epochs[byEpoch.length] as CheckedCluster);
       route(fact);
       return found;
     },
     finish(atUs) {
-      for (const [epoch, { checkers }] of judges.entries()) for (const checker of checkers) note(epoch, checker.finish?.(atUs));
+      for (const [epoch, { checkers }] of byEpoch.entries()) for (const checker of checkers) note(epoch, checker.finish?.(atUs));
       return found;
     },
   };

@@ -15,10 +15,10 @@ const FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "signedVote"];
 const accuse = accuserOf("oneCertificate", "safety");
 
 export function createCertificateSignersChecker(
-  { honest, weights, seating }: Pick<CheckedCluster, "honest" | "weights" | "seating">,
+  { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   shown: ShownCertificates,
 ): Checker {
-  const quorum = createQuorum(weights, seating?.seats);
+  const quorum = createQuorum(weights, membership?.seats);
   /** Who signed what, by view and then by ballot. */
   const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX);
 
@@ -34,7 +34,7 @@ export function createCertificateSignersChecker(
     else signers.add(validator);
   }
 
-  function judge({ certificate, fault, validator }: ShownCertificate, atUs: number): Violation | undefined {
+  function validate({ certificate, fault, validator }: ShownCertificate, atUs: number): Violation | undefined {
     if (fault !== undefined) return undefined;
     const { ballot, signers } = certificate;
     const signed = views.get(ballot.view)?.get(nameOf(ballot));
@@ -53,7 +53,7 @@ export function createCertificateSignersChecker(
     observe(fact: Fact) {
       if (fact.type === "signedVote" && honest.has(fact.validator)) note(fact.validator, fact.vote.ballot);
       for (const seen of shown.read(fact)) {
-        const violation = judge(seen, fact.atUs);
+        const violation = validate(seen, fact.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;

@@ -71,7 +71,7 @@ export interface CheckedCluster {
   readonly expect: "pass" | "stall" | "break";
   /** The membership of one epoch, on a chain whose set changes. Validators keep their node numbers, and inactive ones weigh 0. If absent,
    *  each validator's index is its node number. */
-  readonly seating?: EpochMembership;
+  readonly membership?: EpochMembership;
 }
 
 export interface EpochMembership {
@@ -89,7 +89,7 @@ export interface Checker {
   /** The facts that `observe` needs; it ignores all others. If absent, all facts. */
   readonly interests?: readonly Interest[];
   /** The checker also receives the facts of builders' nodes and links. */
-  readonly hearsBuilders?: true;
+  readonly observesBuilders?: true;
   /** The first violation that this fact shows. */
   observe(fact: Fact): Violation | undefined;
   /** Reports a violation that can be seen only at the end of the run. */

@@ -22,7 +22,7 @@ interface Turn {
 export function createDeltaStepsChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
   const turns = new Map<number, Turn>();
 
-  function judge(validator: number, { fromMs, toMs, views, view }: Turn, atUs: number): Violation | undefined {
+  function validate(validator: number, { fromMs, toMs, views, view }: Turn, atUs: number): Violation | undefined {
     if (fromMs === undefined || toMs <= fromMs * GROWTH_MAX ** views) return undefined;
     const detail = `Validator ${validator} has raised Δ from ${fromMs} ms to ${toMs} ms on entering view ${view}; one view raises it ${GROWTH_MAX}-fold at most.`;
     return accuse(atUs, [validator], detail);
@@ -45,7 +45,7 @@ export function createDeltaStepsChecker({ honest }: Pick<CheckedCluster, "honest
         return undefined;
       }
       turns.set(validator, { atUs, fromMs: last.toMs, toMs, views: 1, view });
-      return judge(validator, last, atUs);
+      return validate(validator, last, atUs);
     },
   };
 }

@@ -25,7 +25,7 @@ export function createDispatcher(
   return (fact) => {
     const isForAll = !isOfBuilders(fact, validators);
     for (const checker of listenersOf(fact)) {
-      if (!isForAll && checker.hearsBuilders !== true) continue;
+      if (!isForAll && checker.observesBuilders !== true) continue;
       const violation = checker.observe(fact);
       if (violation !== undefined) report(checker, violation);
     }

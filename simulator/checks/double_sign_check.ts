@@ -10,23 +10,23 @@ const FACTS: readonly Interest[] = ["started", "delivered signatures", "saved", 
 const accuse = accuserOf("heardFirst", "safety");
 
 interface Listener {
-  readonly told: Set<number>;
+  readonly responders: Set<number>;
   /** The validator has persisted that it stopped signing. */
   hasStopped: boolean;
 }
 
 /** Here `honest` includes validators whose store was rolled back undetectably, since they need the check most. */
 export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
-  const listeners = weights.map((): Listener => ({ told: new Set(), hasStopped: false }));
+  const listeners = weights.map((): Listener => ({ responders: new Set(), hasStopped: false }));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
 
   function onSigned({ atUs, validator }: FactOf<"signedVote"> | FactOf<"signedProposal">): Violation | undefined {
-    const { told, hasStopped } = listeners[validator] as Listener;
+    const { responders, hasStopped } = listeners[validator] as Listener;
     if (hasStopped)
       return accuse(atUs, [validator], `Validator ${validator} signs although it had stopped, and nothing has let it begin again.`);
-    const weight = [validator, ...told].reduce((sum, index) => sum + (weights[index] ?? 0), 0);
+    const weight = [validator, ...responders].reduce((sum, index) => sum + (weights[index] ?? 0), 0);
     if (3 * weight > 2 * total) return undefined;
-    const observed = told.size === 0 ? "nobody" : `only ${[...told].join(", ")}`;
+    const observed = responders.size === 0 ? "nobody" : `only ${[...responders].join(", ")}`;
     return accuse(
       atUs,
       [validator],
@@ -40,10 +40,10 @@ export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCl
     observe(fact) {
       switch (fact.type) {
         case "started":
-          listeners[fact.validator]?.told.clear();
+          listeners[fact.validator]?.responders.clear();
           return undefined;
         case "delivered":
-          if (fact.message.type === "signatures") listeners[fact.to]?.told.add(fact.from);
+          if (fact.message.type === "signatures") listeners[fact.to]?.responders.add(fact.from);
           return undefined;
         case "saved": {
           const { stop } = fact.durable;

@@ -22,7 +22,7 @@ const TRANSACTIONS_MAX = 16_384;
 type SealedPart = Pick<ReadEnvelope, "keyId" | "label" | "sealed">;
 
 export function createEavesdropper(
-  cluster: Pick<CheckedCluster, "honest" | "chainId" | "seating">,
+  cluster: Pick<CheckedCluster, "honest" | "chainId" | "membership">,
   {
     blocks,
     irrevocable,
@@ -71,7 +71,7 @@ export function createEavesdropper(
   return {
     invariant: "secrecy",
     interests: [...SEALED_BLOCK_FACTS, "signedVote", "sent", "keyLive", "submitted"],
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       blocks.read(fact);
       irrevocable.read(fact);

@@ -35,13 +35,13 @@ const HEADERS_KEPT = 64;
 const HEADERS_AHEAD_MAX = 8_192;
 const NOTHING: readonly FinalBlockSeen[] = [];
 
-export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash" | "seating">): FinalChain {
+export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash" | "membership">): FinalChain {
   const headers = new Map<string, BlockHeader>();
   const byHeight = new Map<number, string[]>();
   const hashes: string[] = [];
   const claimedBy: number[] = [];
   const hashOf = createHeaderHasher();
-  let head = cluster.seating?.root;
+  let head = cluster.membership?.root;
   let finalHeight: number = head?.height ?? 0;
   claim(finalHeight, cluster.genesisHash, -1);
   if (head !== undefined) learn(head);

@@ -52,7 +52,7 @@ interface Suspect {
 /** `victims`: validators whose store the scenario rolls back undetectably. */
 export function createForeignSignaturesChecker({ cluster, observe }: Suspects, victims: ReadonlySet<number>): Checker {
   const { weights, domain, bls, blsPublicKeys, ed25519PublicKeys, verifyEd25519 } = cluster;
-  const quorum = createQuorum(weights, cluster.seating?.seats);
+  const quorum = createQuorum(weights, cluster.membership?.seats);
   const processing = createProcessing(weights.length);
   const hashOf = createHeaderHasher();
   const suspects = new Map([...victims].map((validator): [number, Suspect] => [validator, emptySuspect()]));

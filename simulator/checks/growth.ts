@@ -20,12 +20,12 @@ const VIEWS_KEPT = 1_024;
 const accuse = accuserOf("bounds", "safety");
 
 export function createGrowthChecker(
-  { honest, seating }: Pick<CheckedCluster, "honest" | "seating">,
+  { honest, membership }: Pick<CheckedCluster, "honest" | "membership">,
   { protocol }: Pick<Scenario, "protocol">,
 ): Checker {
   /** When a block of the view was first proposed, by view. */
   const proposedAtUs = new RecentMap<number, number>(VIEWS_KEPT);
-  let finalHeight: number = seating?.root?.height ?? 0;
+  let finalHeight: number = membership?.root?.height ?? 0;
 
   function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {
     if (proposedAtUs.get(header.view) !== undefined) return undefined;

@@ -13,17 +13,17 @@ const INLINE_MAX = 16;
 
 const accuse = accuserOf("ancestry", "safety");
 
-export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "seating">): Checker {
+export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "membership">): Checker {
   const { honest } = cluster;
   /** Validators mostly share block objects, so each is checked once. */
-  const judged = new WeakSet<Block>();
+  const validated = new WeakSet<Block>();
   /** Ancestors of certified blocks are accepted without a justification, since a quorum has seen it. No validator may vote for them. */
   const bare = new Set<string>();
 
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
-      if (judged.has(block) || durable.finality.some((entry) => entry.blockHash === blockHash)) continue;
-      judged.add(block);
+      if (validated.has(block) || durable.finality.some((entry) => entry.blockHash === blockHash)) continue;
+      validated.add(block);
       const error = findError(block, rootViewOf(cluster));
       if (error === undefined) continue;
       if (block.parentCertificate === undefined && block.timeoutCertificates.length === 0) {

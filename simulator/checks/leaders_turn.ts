@@ -4,7 +4,7 @@
 
 import type { Checker } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
-import { holdersOf, type Seated } from "./sets.ts";
+import { holdersOf, type WithMembership } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 /** The longest suspension for failed views, in full rotations. */
@@ -14,9 +14,9 @@ const NEWCOMER_ROUNDS = 2;
 
 const accuse = accuserOf("validity", "safety");
 
-export function createTurnsChecker(cluster: Seated, chain: FinalChain): Checker {
+export function createTurnsChecker(cluster: WithMembership, chain: FinalChain): Checker {
   const count = holdersOf(cluster).length;
-  const root = cluster.seating?.root;
+  const root = cluster.membership?.root;
   const newcomersView = root === undefined ? 0 : root.view + NEWCOMER_ROUNDS * count;
   /** The last view that the final chain skips. */
   let lostView: number | undefined;

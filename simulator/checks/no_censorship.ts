@@ -17,13 +17,13 @@ const accuse = accuserOf("noCensorship", "safety");
 const UNOPENED_MAX = 16;
 const VIEWS_MAX = 4_096;
 /** A lane with fewer transactions is below every limit on count and bytes. */
-const ROOM = 64;
+const SMALL_LANE_MAX = 64;
 
 /** The ids that all lists of one validator and view name, with their expiry heights. */
 type Named = Map<string, number>;
 
 export function createNoCensorshipChecker(
-  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   { blocks, chain }: { readonly blocks: SealedBlocks; readonly chain: FinalChain },
 ): Checker {
   const { honest } = cluster;
@@ -41,10 +41,10 @@ export function createNoCensorshipChecker(
     byValidator.set(from, named);
   }
 
-  function judge(header: BlockHeader, block: SealedBlock, atUs: number): Violation | undefined {
+  function validate(header: BlockHeader, block: SealedBlock, atUs: number): Violation | undefined {
     if (header.keyId === (ZERO_HASH as string) || header.height - header.executedHeight > UNOPENED_MAX) return undefined;
     const byValidator = views.get(header.view);
-    if (byValidator === undefined || block.lane.length >= ROOM) return undefined;
+    if (byValidator === undefined || block.lane.length >= SMALL_LANE_MAX) return undefined;
     const others = holdersOf(cluster).filter((validator) => honest.has(validator) && validator !== holderOf(cluster, header.proposer));
     const [first, ...rest] = others.map((validator) => byValidator.get(validator));
     if (first === undefined || rest.some((named) => named === undefined)) return undefined;
@@ -69,7 +69,7 @@ export function createNoCensorshipChecker(
       }
       for (const { header, blockHash } of chain.read(fact)) {
         const block = blocks.of(blockHash);
-        const violation = block === undefined ? undefined : judge(header, block, fact.atUs);
+        const violation = block === undefined ? undefined : validate(header, block, fact.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;

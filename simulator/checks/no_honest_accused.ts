@@ -28,14 +28,14 @@ const accuse = accuserOf("noHonestAccused", "safety");
 
 export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
   const { honest } = cluster;
-  const judged = new WeakSet<Evidence>();
+  const validated = new WeakSet<Evidence>();
 
-  function judge(atUs: number, accuser: number, evidence: Evidence): Violation | undefined {
-    if (judged.has(evidence)) return undefined;
-    judged.add(evidence);
-    const { offender, view, flaw } = examine(cluster, evidence);
+  function validate(atUs: number, accuser: number, evidence: Evidence): Violation | undefined {
+    if (validated.has(evidence)) return undefined;
+    validated.add(evidence);
+    const { offender, view, error } = examine(cluster, evidence);
     const said = `Validator ${accuser} accuses validator ${offender} of a ${evidence.type === "doubleVote" ? "double vote" : "double proposal"} in view ${view}`;
-    if (flaw !== undefined) return accuse(atUs, [accuser, offender], `${said}, but ${flaw}.`);
+    if (error !== undefined) return accuse(atUs, [accuser, offender], `${said}, but ${error}.`);
     return honest.has(offender) ? accuse(atUs, [accuser, offender], `${said}, which is honest.`) : undefined;
   }
 
@@ -54,10 +54,10 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
       if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
       switch (fact.type) {
         case "evidence":
-          return judge(fact.atUs, fact.validator, fact.evidence);
+          return validate(fact.atUs, fact.validator, fact.evidence);
         case "saved":
           for (const evidence of fact.durable.evidence) {
-            const violation = judge(fact.atUs, fact.validator, evidence);
+            const violation = validate(fact.atUs, fact.validator, evidence);
             if (violation !== undefined) return violation;
           }
           return undefined;
@@ -74,10 +74,10 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
 function examine(
   cluster: CheckedCluster,
   evidence: Evidence,
-): { readonly offender: number; readonly view: number; readonly flaw: string | undefined } {
+): { readonly offender: number; readonly view: number; readonly error: string | undefined } {
   if (evidence.type === "doubleVote") {
     const { first, second } = evidence;
-    return { offender: holderOf(cluster, first.validator), view: first.ballot.view, flaw: findVotesError(cluster, first, second) };
+    return { offender: holderOf(cluster, first.validator), view: first.ballot.view, error: findVotesError(cluster, first, second) };
   }
   const { first, second } = evidence;
   const [left, right] = [first.header, second.header];
@@ -88,8 +88,8 @@ function examine(
     const message = proposalSigningBytes(cluster.domain, header.view, hashHeader(header));
     return publicKey !== undefined && cluster.verifyEd25519(publicKey, message, signature);
   });
-  const flaw = isContradiction ? (areSigned ? undefined : "a signature does not verify") : "the two headers do not contradict each other";
-  return { offender: holderOf(cluster, left.proposer), view: left.view, flaw };
+  const error = isContradiction ? (areSigned ? undefined : "a signature does not verify") : "the two headers do not contradict each other";
+  return { offender: holderOf(cluster, left.proposer), view: left.view, error };
 }
 
 function findVotesError(cluster: CheckedCluster, first: SignedVote, second: SignedVote): string | undefined {

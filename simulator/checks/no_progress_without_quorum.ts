@@ -13,7 +13,7 @@ import { accuserOf, brief, milliseconds } from "./violations.ts";
 const accuse = accuserOf("noProgressWhenCut", "safety");
 
 export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): Checker {
-  const quorum = createQuorum(cluster.weights, cluster.seating?.seats);
+  const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const reach = createReach(cluster);
   /** When each validator first signed a commit vote in a view, for any block. An earlier time only makes the check more lenient. */
   const commits = new RecentMap<number, (number | undefined)[]>(VIEWS_MAX);
@@ -25,19 +25,19 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
     times[validator] ??= atUs;
   }
 
-  function judge({ atUs, validator }: FactOf<"saved">, certificate: Certificate): Violation | undefined {
+  function validate({ atUs, validator }: FactOf<"saved">, certificate: Certificate): Violation | undefined {
     const { view, height, blockHash } = certificate.ballot;
     const times = commits.get(view) ?? [];
-    const unheard: number[] = [];
+    const unreached: number[] = [];
     let weight = 0;
     for (const signer of quorum.signersOf(certificate.signers) ?? []) {
       const signedAtUs = times[signer];
-      if (signedAtUs !== undefined && signedAtUs > reach.heardUntilUs(validator, signer)) unheard.push(signer);
+      if (signedAtUs !== undefined && signedAtUs > reach.reachedUntilUs(validator, signer)) unreached.push(signer);
       else weight += quorum.weightOf([signer]);
     }
     if (quorum.isQuorum(weight)) return undefined;
-    const since = unheard.map((signer) => `${signer} (${describeSince(reach.heardUntilUs(validator, signer))})`).join(", ");
-    const missing = unheard.length === 0 ? "" : ` It is cut off from ${since}, whose commit votes came later.`;
+    const since = unreached.map((signer) => `${signer} (${describeSince(reach.reachedUntilUs(validator, signer))})`).join(", ");
+    const missing = unreached.length === 0 ? "" : ` It is cut off from ${since}, whose commit votes came later.`;
     const detail = `Validator ${validator} made block ${brief(blockHash)} of height ${height} final by a CC of view ${view}, of which a weight of ${weight} of ${quorum.total} can have reached it.${missing}`;
     return accuse(atUs, [validator], detail);
   }
@@ -55,11 +55,11 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
         return undefined;
       }
       const last = fact.durable.finality.at(-1);
-      return last === undefined || reach.isWhole || !cluster.honest.has(fact.validator) ? undefined : judge(fact, last.certificate);
+      return last === undefined || reach.isWhole || !cluster.honest.has(fact.validator) ? undefined : validate(fact, last.certificate);
     },
   };
 }
 
-function describeSince(heardUntilUs: number): string {
-  return heardUntilUs < 0 ? "since the beginning" : `since ${milliseconds(heardUntilUs)}`;
+function describeSince(reachedUntilUs: number): string {
+  return reachedUntilUs < 0 ? "since the beginning" : `since ${milliseconds(reachedUntilUs)}`;
 }

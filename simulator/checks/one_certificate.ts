@@ -26,7 +26,7 @@ const ACTS: Readonly<Record<Exclude<CertificateSource, "passedOn">, string>> = {
 export function createOneCertificateChecker(shown: ShownCertificates): Checker {
   const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX);
 
-  function judge(seen: ShownCertificate, atUs: number): Violation | undefined {
+  function validate(seen: ShownCertificate, atUs: number): Violation | undefined {
     const { certificate, fault, place, validator, isHonest } = seen;
     const { kind, view, blockHash } = certificate.ballot;
     const name = `${CERTIFICATE_NAMES[kind]} of view ${view}`;
@@ -48,7 +48,7 @@ export function createOneCertificateChecker(shown: ShownCertificates): Checker {
     interests: CERTIFICATE_FACTS,
     observe(fact) {
       for (const seen of shown.read(fact)) {
-        const violation = judge(seen, fact.atUs);
+        const violation = validate(seen, fact.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;

@@ -24,7 +24,7 @@ export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faul
   return {
     invariant: "bounds",
     interests: ["sent request"],
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       if (fact.type !== "sent" || fact.kind !== "request" || fact.from < scenario.weights.length || excused.has(fact.from))
         return undefined;

@@ -10,19 +10,19 @@ export interface Reach {
   observe(fact: Fact): void;
   /** The latest time, in microseconds, at which `from` can have sent something that `to` knows by now. Infinity while they are connected,
    *  -1 if they never were. */
-  heardUntilUs(to: number, from: number): number;
+  reachedUntilUs(to: number, from: number): number;
   /** Whether all running nodes can reach each other. */
   readonly isWhole: boolean;
 }
 
 export const REACH_FACTS: readonly FactType[] = ["started", "stopped", "halted", "fault", "phase"];
 
-type SetSelection = Extract<FaultAction, { type: "partition" | "cut" | "message" }>;
+type CuttingAction = Extract<FaultAction, { type: "partition" | "cut" | "message" }>;
 
 export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" | "honest">): Reach {
   const count = weights.length;
   const isUp = weights.map(() => false);
-  const cuts = new Map<number, SetSelection>();
+  const cuts = new Map<number, CuttingAction>();
   let core: ReadonlySet<number> = new Set();
   /** By `to * count + from`. */
   let observed = new Array<number>(count * count).fill(-1);
@@ -106,11 +106,11 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
           return;
       }
     },
-    heardUntilUs: (to, from) => (connected[to * count + from] ? Number.POSITIVE_INFINITY : throughOthers(to, from)),
+    reachedUntilUs: (to, from) => (connected[to * count + from] ? Number.POSITIVE_INFINITY : throughOthers(to, from)),
   };
 }
 
-function separates(action: SetSelection, from: number, to: number): boolean {
+function separates(action: CuttingAction, from: number, to: number): boolean {
   switch (action.type) {
     case "partition":
       return !action.groups.some((group) => group.includes(from) && group.includes(to));
@@ -122,6 +122,6 @@ function separates(action: SetSelection, from: number, to: number): boolean {
 }
 
 /** A message with a scripted delivery passes through any partition. */
-function lets(action: SetSelection, from: number, to: number): boolean {
+function lets(action: CuttingAction, from: number, to: number): boolean {
   return action.type === "message" && action.delaysMs.length > 0 && action.message.from === from && action.message.to === to;
 }

@@ -28,10 +28,10 @@ export function createSealedLaneChecker(
   cluster: CheckedCluster,
   { blocks, isUndisturbed }: { readonly blocks: SealedBlocks; readonly isUndisturbed: boolean },
 ): Checker {
-  const { honest, seating, sealingSuite } = cluster;
+  const { honest, membership, sealingSuite } = cluster;
   const count = holdersOf(cluster).length;
   const quorum = count - faultyMax(count);
-  const judged = new RecentMap<string, true>(16_384);
+  const validated = new RecentMap<string, true>(16_384);
   /** Wiped validators return as observers, without a key share. */
   const wiped = new Set<number>();
   /** By activation height, ascending. */
@@ -66,14 +66,14 @@ export function createSealedLaneChecker(
   function keyOf({ executedHeight, rules }: Block["header"]): string {
     // E17: a reshared key counts as whole under any rules, and is named once the epoch's first block is executed.
     const isLive = (since: number, isWhole: boolean): boolean =>
-      seating?.root === undefined ? since <= executedHeight + 1 && isWhole === (rules !== 1) : executedHeight > seating.root.height;
+      membership?.root === undefined ? since <= executedHeight + 1 && isWhole === (rules !== 1) : executedHeight > membership.root.height;
     const live = [...keys].filter(([since, { isWhole }]) => isLive(since, isWhole));
     return live[0]?.[1].keyId ?? ZERO_HASH;
   }
 
-  function judge(block: Block, seen: SealedBlock): string | undefined {
+  function validate(block: Block, seen: SealedBlock): string | undefined {
     const { header } = block;
-    const isPausing = seating !== undefined && header.keyId === (ZERO_HASH as string) && keyOf(header) !== ZERO_HASH;
+    const isPausing = membership !== undefined && header.keyId === (ZERO_HASH as string) && keyOf(header) !== ZERO_HASH;
     if (isPausing) pausedFrom = Math.min(pausedFrom, header.executedHeight);
     const wantedKey = header.executedHeight >= pausedFrom ? ZERO_HASH : keyOf(header);
     if (header.keyId !== (wantedKey as string)) return `names the key ${brief(header.keyId)} instead of ${brief(wantedKey)}`;
@@ -119,9 +119,9 @@ export function createSealedLaneChecker(
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       const seen = blocks.of(blockHash);
-      if (judged.get(blockHash) !== undefined || seen === undefined) continue;
-      judged.set(blockHash, true);
-      const error = judge(block, seen);
+      if (validated.get(blockHash) !== undefined || seen === undefined) continue;
+      validated.set(blockHash, true);
+      const error = validate(block, seen);
       if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
       return accuse(atUs, [validator], `${what} ${error}.`);

@@ -19,7 +19,7 @@ export interface Irrevocable {
 }
 
 /** Tracks the blocks that no execution of the protocol can abandon any more. */
-export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">, blocks: SealedBlocks): Irrevocable {
+export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">, blocks: SealedBlocks): Irrevocable {
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
   const committers = new Map<string, Set<number>>();
   const irrevocable = new Set<string>();
@@ -46,7 +46,7 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
 }
 
 export function createSecrecyChecker(
-  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   { blocks, irrevocable, leaks }: { readonly blocks: SealedBlocks; readonly irrevocable: Irrevocable; readonly leaks: Leaks },
 ): Checker {
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
@@ -77,7 +77,7 @@ export function createSecrecyChecker(
   return {
     invariant: "secrecy",
     interests: [...SEALED_BLOCK_FACTS, "signedVote", "sent"],
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       blocks.read(fact);
       irrevocable.read(fact);

@@ -11,7 +11,7 @@ const accuse = accuserOf("validity", "safety");
 export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<Scenario, "members">): Checker {
   const sets = createSets(cluster, scenario);
   const changes = scenario.members?.changes ?? [];
-  let judged = 1;
+  let checkedEpochs = 1;
 
   function findError(before: readonly number[], after: readonly number[], asked: readonly MemberChange[]): string | undefined {
     const mayCome = asked.flatMap((change) => (change.type === "rotate" ? [change.to] : change.type === "join" ? [change.validator] : []));
@@ -31,11 +31,11 @@ export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<
     interests: ["saved"],
     observe(fact) {
       sets.read(fact);
-      for (; judged < sets.epochs.length; judged++) {
-        const [before = [], after = []] = sets.epochs.slice(judged - 1).map(holdersOf);
+      for (; checkedEpochs < sets.epochs.length; checkedEpochs++) {
+        const [before = [], after = []] = sets.epochs.slice(checkedEpochs - 1).map(holdersOf);
         const asked = changes.filter(({ atMs }) => atMs * 1_000 <= fact.atUs);
         const error = findError(before, after, asked);
-        if (error !== undefined) return accuse(fact.atUs, [], `The set of epoch ${judged} ${error}.`);
+        if (error !== undefined) return accuse(fact.atUs, [], `The set of epoch ${checkedEpochs} ${error}.`);
       }
       return undefined;
     },

@@ -9,20 +9,20 @@ import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import type { CheckedCluster } from "./checker.ts";
 
-export type Seated = Pick<CheckedCluster, "weights" | "seating">;
+export type WithMembership = Pick<CheckedCluster, "weights" | "membership">;
 
 /** The node number for a validator index; -1 if there is no such index. */
-export const holderOf = ({ seating }: Pick<CheckedCluster, "seating">, seat: number): number =>
-  seating === undefined ? seat : (seating.seats[seat] ?? -1);
+export const holderOf = ({ membership }: Pick<CheckedCluster, "membership">, seat: number): number =>
+  membership === undefined ? seat : (membership.seats[seat] ?? -1);
 
 /** The validator index of a node; -1 if it is not active. */
-export const validatorIndexOf = ({ seating }: Pick<CheckedCluster, "seating">, validator: number): number =>
-  seating?.seats.indexOf(validator) ?? validator;
+export const validatorIndexOf = ({ membership }: Pick<CheckedCluster, "membership">, validator: number): number =>
+  membership?.seats.indexOf(validator) ?? validator;
 
-export const holdersOf = ({ weights, seating }: Seated): readonly number[] => seating?.seats ?? [...weights.keys()];
+export const holdersOf = ({ weights, membership }: WithMembership): readonly number[] => membership?.seats ?? [...weights.keys()];
 
 /** The view before the epoch's first view. */
-export const rootViewOf = ({ seating }: Pick<CheckedCluster, "seating">): number => seating?.root?.view ?? 0;
+export const rootViewOf = ({ membership }: Pick<CheckedCluster, "membership">): number => membership?.root?.view ?? 0;
 
 type Proposed = Pick<BlockHeader, "epoch" | "proposer">;
 
@@ -41,7 +41,7 @@ export function createSets(cluster: CheckedCluster, { members }: Pick<Scenario, 
   const keys = cluster.ed25519PublicKeys.map((key): string => toHex(key));
   const seats = [...cluster.weights.keys()].slice(0, members?.seats);
   const weights = cluster.weights.map((weight, validator) => (validator < seats.length ? weight : 0));
-  const epochs: CheckedCluster[] = [members === undefined ? cluster : { ...cluster, weights, seating: { seats, root: undefined } }];
+  const epochs: CheckedCluster[] = [members === undefined ? cluster : { ...cluster, weights, membership: { seats, root: undefined } }];
   const accounts: (readonly string[])[] = [keys];
   const clusterOf = (epoch: number): CheckedCluster => epochs[epoch] ?? cluster;
 
@@ -54,7 +54,7 @@ export function createSets(cluster: CheckedCluster, { members }: Pick<Scenario, 
       weights: keys.map((_, validator) => validators[next.indexOf(validator)]?.weight ?? 0),
       domain: { chainId: cluster.chainId, epoch, validatorSetHash: closing.end.nextSetHash },
       genesisHash: hashHeader(closing),
-      seating: { seats: next, root: closing },
+      membership: { seats: next, root: closing },
     });
     accounts.push(validators.map(({ seat, ed25519PublicKey }) => seat?.member ?? ed25519PublicKey));
   }

@@ -32,7 +32,7 @@ export interface ShownCertificates {
 /** Facts that show certificates. */
 export const CERTIFICATE_FACTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
 
-interface Judged {
+interface Verdict {
   readonly certificate: Certificate;
   readonly fault: string | undefined;
 }
@@ -42,14 +42,14 @@ const NOTHING: readonly ShownCertificate[] = [];
 
 export function createShownCertificates(cluster: CheckedCluster): ShownCertificates {
   const { honest } = cluster;
-  const judge = createFactChecker(cluster);
+  const validate = createFactChecker(cluster);
   const genuine = new WeakSet<Certificate>();
   let lastFact: Fact | undefined;
   let shown: ShownCertificate[] | undefined;
 
   function note(certificate: Certificate, place: CertificateSource, validator: number): void {
     if (genuine.has(certificate)) return;
-    const fault = judge(certificate);
+    const fault = validate(certificate);
     if (fault === undefined) genuine.add(certificate);
     shown ??= [];
     shown.push({ certificate, fault, place, validator, isHonest: honest.has(validator) });
@@ -102,7 +102,7 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
 
 /** Returns a function that says what is wrong with a certificate. Results are cached by content and grouped by view. */
 function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const known: Readonly<Record<VoteKind, Map<number, Judged[]>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
+  const known: Readonly<Record<VoteKind, Map<number, Verdict[]>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
   const examine = createExaminer(cluster);
   let count = 0;
   return (certificate) => {
@@ -113,7 +113,7 @@ function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) 
     }
     const ofView = known[kind].get(view) ?? [];
     if (ofView.length === 0) known[kind].set(view, ofView);
-    const same = ofView.find((judged) => areSame(judged.certificate, certificate));
+    const same = ofView.find((validated) => areSame(validated.certificate, certificate));
     if (same !== undefined) return same.fault;
     const fault = examine(certificate);
     ofView.push({ certificate, fault });
@@ -124,12 +124,12 @@ function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) 
 
 function createExaminer({
   weights,
-  seating,
+  membership,
   domain,
   blsPublicKeys,
   bls,
 }: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const quorum = createQuorum(weights, seating?.seats);
+  const quorum = createQuorum(weights, membership?.seats);
   return ({ ballot, signers: bits, signature }) => {
     if (ballot.epoch !== domain.epoch) return `is of epoch ${ballot.epoch}, not ${domain.epoch}`;
     if (ballot.view === 0) return "is of view 0, in which nobody votes";

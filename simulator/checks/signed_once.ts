@@ -37,7 +37,7 @@ const FACTS: readonly FactType[] = ["signedVote", "signedProposal", "enteredView
 
 const accuse = accuserOf("signedOnce", "safety");
 
-export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">): Checker {
+export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
   const { honest, weights } = cluster;
   const signers = weights.map(
     (): Signer => ({

@@ -71,7 +71,7 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
   return {
     invariant: "stateRoots",
     interests: [...CHAIN_FACTS, "diverged"],
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       // A Byzantine builder lies in its bids. Its node executes like any other.
       const isOfFollower = isOfBuilders(fact, weights.length);

@@ -47,18 +47,18 @@ export function createValidityChecker(
   const { blockTransactionsMax, newRulesFromHeight, commonHeightsApart } = options.protocol;
   const { honest } = cluster;
   /** Blocks whose body and signature were found right, by hash. */
-  const judged = new RecentMap<string, CheckedBlock>(BLOCKS_MAX);
+  const validated = new RecentMap<string, CheckedBlock>(BLOCKS_MAX);
   const stored = cluster.weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
   const orderedAt = new Map<string, number>();
-  const freeMax = cluster.seating === undefined ? 0 : ANSWERS_MAX;
+  const freeMax = cluster.membership === undefined ? 0 : ANSWERS_MAX;
   const isOneOfTwo = application === "ledger";
 
   function validateStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       (stored[validator] as RecentMap<string, true>).set(blockHash, true);
-      const known = judged.get(blockHash);
+      const known = validated.get(blockHash);
       if (known !== undefined && areSame(known.block, block)) continue;
       const isCaughtUp = durable.finality.some((entry) => entry.blockHash === blockHash);
       const error = chain.hashOf(block.header) === blockHash ? findBodyError(block) : "whose header has another hash";
@@ -67,7 +67,7 @@ export function createValidityChecker(
       const unsigned = isSigned || isCaughtUp ? undefined : `without the signature of its proposer, validator ${block.header.proposer}`;
       const what = error ?? unsigned;
       if (what !== undefined) return accuse(atUs, [validator], `Validator ${validator} stored block ${brief(blockHash)} ${what}.`);
-      if (isSigned) judged.set(blockHash, { block, transactionHashes: bodyOf(block).hashes });
+      if (isSigned) validated.set(blockHash, { block, transactionHashes: bodyOf(block).hashes });
     }
     return undefined;
   }
@@ -117,7 +117,7 @@ export function createValidityChecker(
   }
 
   function findTransactionsError({ height, blockHash, header }: FinalBlockSeen): string | undefined {
-    const block = judged.get(blockHash);
+    const block = validated.get(blockHash);
     if (block === undefined) return undefined;
     for (const [index, hash] of block.transactionHashes.entries()) {
       const expiryHeight = expiryHeightOf(block.block.transactions[index] as Uint8Array);

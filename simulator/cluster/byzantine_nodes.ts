@@ -31,7 +31,7 @@ export interface ByzantineNodes {
 }
 
 /** A Byzantine validator's current epoch. */
-interface Standpoint {
+interface EpochPosition {
   readonly domain: World["domain"];
   readonly count: number;
   /** The node number for each index that its strategies use. */
@@ -47,26 +47,33 @@ export function createByzantineNodes(parts: {
   const { world } = host;
   const { scenario } = world;
   const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
-  const first: Standpoint = { domain: world.domain, count: world.validators.set.validators.length, order: everybody };
-  const standpoints = new Map<number, Standpoint>();
+  const first: EpochPosition = { domain: world.domain, count: world.validators.set.validators.length, order: everybody };
+  const positions = new Map<number, EpochPosition>();
   const byzantineNodes = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
   const shared = new Map<string, unknown>();
 
   function machineOf(node: number, { status, secretShare }: HonestPart): ByzantineMachine | undefined {
     const roles = scenario.byzantine.filter(({ validator }) => validator === node);
     if (roles.length === 0) return undefined;
-    const here = (): Standpoint => standpoints.get(node) ?? first;
+    const here = (): EpochPosition => positions.get(node) ?? first;
     const numberOf = (other: number): ValidatorIndex => ValidatorIndex.of(here().order.indexOf(other));
-    const seat = () => ({ domain: here().domain, self: numberOf(node) });
+    const identity = () => ({ domain: here().domain, self: numberOf(node) });
     const sealing = {
-      ...{ suite: world.suite, secretShare, account: world.checked.ed25519PublicKeys[node] as Uint8Array },
+      suite: world.suite,
+      secretShare,
+      account: world.checked.ed25519PublicKeys[node] as Uint8Array,
       sign: (message: Uint8Array) => world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
       get domain() {
         return here().domain;
       },
     };
     const machine = createByzantineValidator({
-      ...{ seed: scenario.seed, roles, shared, status, colluders: colludersOf(world), aggregate: world.bls.aggregate },
+      seed: scenario.seed,
+      roles,
+      shared,
+      status,
+      colluders: colludersOf(world),
+      aggregate: world.bls.aggregate,
       get self() {
         return numberOf(node);
       },
@@ -76,8 +83,8 @@ export function createByzantineNodes(parts: {
       get byzantineValidators() {
         return byzantineNodes.map(numberOf).sort((left, right) => left - right);
       },
-      signVote: (ballot) => signVote(world, node, ballot, seat()),
-      signProposal: (unsigned) => signProposal(world, node, unsigned, seat()),
+      signVote: (ballot) => signVote(world, node, ballot, identity()),
+      signProposal: (unsigned) => signProposal(world, node, unsigned, identity()),
       sealing: world.sealing === undefined ? undefined : sealing,
       send(to, message, delayMs) {
         if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000);
@@ -96,7 +103,7 @@ export function createByzantineNodes(parts: {
   return {
     machineOf,
     noteEpoch({ validator, domain, seats }) {
-      standpoints.set(validator, { domain, count: seats.length, order: [...new Set([...seats, ...everybody])] });
+      positions.set(validator, { domain, count: seats.length, order: [...new Set([...seats, ...everybody])] });
     },
   };
 }

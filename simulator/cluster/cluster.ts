@@ -107,7 +107,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       if (network.hold(from, to, deliver)) return;
       emit({ type: "delivered", atUs: scheduler.nowUs, from, to, kind, view, nth, message });
       receiver.receive(message, from);
-      joining[to]?.hear(message, from);
+      stateSyncs[to]?.observe(message, from);
     };
     for (const delayUs of delaysUs) scheduler.after(delayUs, deliver);
   }
@@ -167,7 +167,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   network.onRelease((act) => scheduler.after(0, act));
   startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
-  const joining = startAllStateSync({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
+  const stateSyncs = startAllStateSync({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
   const cluster: SimulatedCluster = {
     world,
     scheduler,

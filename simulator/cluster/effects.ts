@@ -68,7 +68,7 @@ export function createEffects(parts: EffectsParts): Effects {
   const nodeCount = nodeCountOf(host.world.scenario);
   const waiting = new Map<TransactionHash, number[]>();
   /** Undefined while the identity is that of the first epoch. */
-  let seat: SigningIdentity | undefined;
+  let identity: SigningIdentity | undefined;
 
   function broadcast(message: Message): void {
     parts.latest.note(message);
@@ -79,7 +79,7 @@ export function createEffects(parts: EffectsParts): Effects {
   function castVote(ballot: Ballot, isResend: boolean, feed: (input: ReplicaInput) => void): void {
     const ballots = byzantineValidator === undefined ? [ballot] : byzantineValidator.ballots(ballot);
     for (const each of ballots) {
-      const vote = signVote(host.world, validator, each, seat);
+      const vote = signVote(host.world, validator, each, identity);
       host.emit({ type: "signedVote", atUs: host.scheduler.nowUs, validator, vote, isResend });
       broadcast({ type: "vote", vote });
       if (isSameBallot(each, ballot)) feed({ type: "signedVote", vote });
@@ -91,7 +91,7 @@ export function createEffects(parts: EffectsParts): Effects {
     const unsigned = { header, ...justification, transactionHashes, lists, bid };
     const proposals = byzantineValidator === undefined ? [unsigned] : byzantineValidator.proposals(unsigned);
     for (const each of proposals) {
-      const proposal: Proposal = signProposal(host.world, validator, each, seat);
+      const proposal: Proposal = signProposal(host.world, validator, each, identity);
       host.emit({ type: "signedProposal", atUs: host.scheduler.nowUs, validator, proposal });
       broadcast({ type: "proposal", proposal });
       if (each.header === header) feed({ type: "signedProposal", proposal });
@@ -99,7 +99,7 @@ export function createEffects(parts: EffectsParts): Effects {
   }
 
   function onEpoch({ domain, validators, self }: Extract<ReplicaEffect, { type: "epochBegan" }>): void {
-    if (self !== undefined) seat = { domain, self };
+    if (self !== undefined) identity = { domain, self };
     const seats = validators.set.validators.map(({ ed25519PublicKey }) => host.world.storeKeys.indexOf(ed25519PublicKey));
     host.emit({ type: "epochBegan", atUs: host.scheduler.nowUs, validator, domain, seats });
   }

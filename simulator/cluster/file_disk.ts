@@ -64,7 +64,11 @@ export async function createFileDisk(options: {
   };
 
   const disk: FileDisk = {
-    ...{ storeId, crashMode: undefined, adopt: unknown("begun anew"), damage: unknown("damaged"), rollBack: unknown("rolled back") },
+    storeId,
+    crashMode: undefined,
+    adopt: unknown("begun anew"),
+    damage: unknown("damaged"),
+    rollBack: unknown("rolled back"),
     get store() {
       return store;
     },

@@ -92,8 +92,8 @@ export function createSimulatedNetwork(options: {
 
   function change(action: NetworkAction, by: 1 | -1): void {
     if (action.type === "partition") {
-      const hears = hearing(action.groups, count);
-      for (let link = 0; link < count * count; link++) if (hears[link] === 0) blocked[link] = (blocked[link] as number) + by;
+      const reaches = reachability(action.groups, count);
+      for (let link = 0; link < count * count; link++) if (reaches[link] === 0) blocked[link] = (blocked[link] as number) + by;
     }
     if (action.type === "cut" || action.type === "stall") {
       const counts = action.type === "cut" ? blocked : stalled;
@@ -208,11 +208,11 @@ function between(topology: Extract<Topology, { type: "regions" }>, from: number,
 const inUs = ([min, max]: readonly [number, number]): readonly [number, number] => [Math.round(min * 1_000), Math.round(max * 1_000)];
 
 /** By link: 1 if the sender reaches the receiver under a partition into these groups. */
-function hearing(groups: readonly (readonly number[])[], count: number): Uint8Array {
-  const hears = new Uint8Array(count * count);
-  for (const group of groups) for (const from of group) for (const to of group) hears[from * count + to] = 1;
-  for (let node = 0; node < count; node++) hears[node * count + node] = 1;
-  return hears;
+function reachability(groups: readonly (readonly number[])[], count: number): Uint8Array {
+  const reaches = new Uint8Array(count * count);
+  for (const group of groups) for (const from of group) for (const to of group) reaches[from * count + to] = 1;
+  for (let node = 0; node < count; node++) reaches[node * count + node] = 1;
+  return reaches;
 }
 
 const nameOf = ({

@@ -13,19 +13,19 @@ export interface SigningIdentity {
   readonly self: ValidatorIndex;
 }
 
-export function signVote(world: World, validator: number, ballot: Ballot, seat = firstSeat(world, validator)): SignedVote {
+export function signVote(world: World, validator: number, ballot: Ballot, identity = firstIdentity(world, validator)): SignedVote {
   const secretKey = world.blsSecretKeys[validator] as Uint8Array;
-  const signature = world.bls.sign(secretKey, ballotSigningBytes(seat.domain, ballot));
-  return { ballot, validator: seat.self, signature };
+  const signature = world.bls.sign(secretKey, ballotSigningBytes(identity.domain, ballot));
+  return { ballot, validator: identity.self, signature };
 }
 
-const firstSeat = ({ domain }: World, validator: number): SigningIdentity => ({ domain, self: ValidatorIndex.of(validator) });
+const firstIdentity = ({ domain }: World, validator: number): SigningIdentity => ({ domain, self: ValidatorIndex.of(validator) });
 
 export function signProposal(
   world: World,
   validator: number,
   unsigned: Omit<Proposal, "signature">,
-  { domain }: SigningIdentity = firstSeat(world, validator),
+  { domain }: SigningIdentity = firstIdentity(world, validator),
 ): Proposal {
   const secretKey = world.ed25519SecretKeys[validator] as Uint8Array;
   const message = proposalSigningBytes(domain, unsigned.header.view, hashHeader(unsigned.header));

@@ -22,7 +22,7 @@ import type { SimulatedValidator } from "./simulated_validator.ts";
 
 export interface SimulatedStateSync {
   /** A message has reached the validator. */
-  hear(message: WireMessage, from: number): void;
+  observe(message: WireMessage, from: number): void;
   /** Whether the replica must not fetch blocks now. */
   readonly holdsBlocks: boolean;
 }
@@ -159,7 +159,7 @@ function startSimulatedStateSync(
 
   host.scheduler.after(TICK_US + validator.index, tick);
   return {
-    hear(message, from) {
+    observe(message, from) {
       const peer = host.peerOf(from);
       if (message.type === "status") step({ type: "peerStatus", peer, status: message.status });
       if (message.type !== "response" || message.requestId < FIRST_REQUEST_ID) return;

@@ -91,7 +91,7 @@ function otherEnd(world: World, proof: BoundaryProof): BoundaryProof {
 
 /** The departed member sends the conflicting proof to everybody, and to `syncingNode` as a response once that node has begun to load a
  *  snapshot. */
-function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, stateSync: number): void {
+function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, syncingNode: number): void {
   let show: (() => void) | undefined;
   let [isShown, hasLoaded] = [false, false];
   hooks.filter = ({ from, to, message }) => {
@@ -103,12 +103,12 @@ function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, stateSync: numb
     show = () => {
       isShown = true;
       cluster.transmit(0, to, { ...message, response: { type: "boundaries", proofs: [proof] } });
-      for (const seated of [1, 2, 3, 4]) cluster.transmit(0, seated, { type: "boundary", proof });
+      for (const active of [1, 2, 3, 4]) cluster.transmit(0, active, { type: "boundary", proof });
     };
     return false;
   };
   onFact((fact) => {
-    hasLoaded ||= fact.type === "started" && fact.validator === stateSync && fact.restoredHeight !== undefined;
+    hasLoaded ||= fact.type === "started" && fact.validator === syncingNode && fact.restoredHeight !== undefined;
   });
   expect("Whoever has seen two ends of one epoch begins with no snapshot.", () => isShown && !hasLoaded);
 }
@@ -128,7 +128,9 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "leader-names-less-sealed",
     about: "(g) The same on a chain with sealed transactions, where the ready height lies 16 above the settled shares.",
-    ...{ ...ONE_REPLACED, withinMs: 20_000, sealing: {} },
+    ...ONE_REPLACED,
+    withinMs: 20_000,
+    sealing: {},
     play(stage) {
       replaceFirst(stage);
       nameLess(stage);
@@ -137,7 +139,8 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "set-of-the-leader",
     about: "A leader names a next set of its own choice in each of its blocks.",
-    ...{ ...ONE_REPLACED, liars: [3] },
+    ...ONE_REPLACED,
+    liars: [3],
     play(stage) {
       replaceFirst(stage);
       const end = { nextSetHash: stage.cluster.world.validators.hash, closingHash: ZERO_HASH } as const;
@@ -178,7 +181,8 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "leaver-gone",
     about: "(a) The leaving member has the only proof, another one fails, and the first stops permanently as early as it may.",
-    ...{ ...ONE_REPLACED, lost: 2 },
+    ...ONE_REPLACED,
+    lost: 2,
     play(stage) {
       replaceFirst(stage);
       fromClosing(stage, (passing, sinceMs) => {
@@ -195,14 +199,19 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "three-become-four",
     about: "A set of three, which tolerates no failure, gets a fourth validator.",
-    ...{ ...ONE_REPLACED, seats: 3, nodes: 4 },
+    ...ONE_REPLACED,
+    seats: 3,
+    nodes: 4,
     play: ({ after, join }) => after(300, () => join(3)),
   },
   {
     name: "old-keys",
     about:
       "(l) The keys of an ended epoch end it elsewhere: running nodes go on, and a newcomer that sees both ends gives its snapshot up.",
-    ...{ ...ONE_REPLACED, nodes: 6, snapshotBlocks: 16, joiningLead: 32 },
+    ...ONE_REPLACED,
+    nodes: 6,
+    snapshotBlocks: 16,
+    joiningLead: 32,
     play(stage) {
       replaceFirst(stage);
       stage.after(1, () => stage.crash(5));

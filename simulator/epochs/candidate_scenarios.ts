@@ -5,7 +5,7 @@ import type { StoreId } from "../../types/ids.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
-import { accuse, demand, memberOf, nodeOf, rotate, type Script, type Seen, scripted, signsIn, treasonOf } from "./slashing.ts";
+import { accuse, demand, doubleVoteOf, memberOf, nodeOf, rotate, type Script, type Seen, scripted, signsIn } from "./slashing.ts";
 
 const BOND = 1_000_000n;
 const ANSWER_MS = 500;
@@ -21,16 +21,16 @@ function* enqueue(stage: Stage, nodes: readonly number[]): ReturnType<Script> {
   }
 }
 
-function* convict(stage: Stage, seen: Seen): ReturnType<Script> {
-  accuse(stage, { by: 0, to: 0, evidence: treasonOf(stage, seen, BYZANTINE), set: seen.sets[0] as ValidatorSet });
+function* slash(stage: Stage, seen: Seen): ReturnType<Script> {
+  accuse(stage, { by: 0, to: 0, evidence: doubleVoteOf(stage, seen, BYZANTINE), set: seen.sets[0] as ValidatorSet });
   yield () => memberOf(stage, BYZANTINE)?.convictedMs !== 0;
 }
 
-const shieldConvict: Script = function* (stage, seen) {
+const shieldSlashed: Script = function* (stage, seen) {
   const candidates = [5, 6, 7];
   for (const node of candidates) stage.crash(node);
   yield* enqueue(stage, candidates);
-  yield* convict(stage, seen);
+  yield* slash(stage, seen);
   // The selection that was under way has to run out first.
   yield 2 * ANSWER_MS;
   demand(stage, "silent candidates delay the removal of a slashed validator by one selection.", stage.epochOf(0) === 1);
@@ -40,7 +40,7 @@ const crowdOutSuccessor: Script = function* (stage, seen) {
   const candidates = [4, 5, 6];
   for (const node of candidates) stage.crash(node);
   yield* enqueue(stage, candidates);
-  yield* convict(stage, seen);
+  yield* slash(stage, seen);
   yield* enqueue(stage, [7]);
   yield signsIn(seen, 7, 1);
   demand(stage, "the successor has replaced the slashed validator.", memberOf(stage, BYZANTINE)?.isSeated === false);
@@ -72,25 +72,48 @@ export const CANDIDATE_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "silent-candidates",
     about: "Three bonded candidates never prove readiness, and a slashed validator is removed all the same.",
-    ...{ seats: 5, nodes: 8, epochs: 1, lost: 3, transferMs: 200, withinMs: 10_000, parameters: { ...TIMES, bondMin: BOND } },
-    play: scripted(shieldConvict, [BYZANTINE]),
+    seats: 5,
+    nodes: 8,
+    epochs: 1,
+    lost: 3,
+    transferMs: 200,
+    withinMs: 10_000,
+    parameters: { ...TIMES, bondMin: BOND },
+    play: scripted(shieldSlashed, [BYZANTINE]),
   },
   {
     name: "successor-behind-silent-candidates",
     about: "One of four is slashed, and its only possible successor is queued behind three silent candidates.",
-    ...{ seats: 4, nodes: 8, epochs: 1, lost: 3, transferMs: 200, withinMs: 10_000, parameters: { ...TIMES, bondMin: BOND } },
+    seats: 4,
+    nodes: 8,
+    epochs: 1,
+    lost: 3,
+    transferMs: 200,
+    withinMs: 10_000,
+    parameters: { ...TIMES, bondMin: BOND },
     play: scripted(crowdOutSuccessor, [BYZANTINE]),
   },
   {
     name: "newcomer-beside-silent-ones",
     about: "An honest newcomer is always selected together with a silent one, and becomes a validator all the same.",
-    ...{ seats: 7, nodes: 7, epochs: 1, transferMs: 200, withinMs: 10_000, parameters: TIMES },
+    seats: 7,
+    nodes: 7,
+    epochs: 1,
+    transferMs: 200,
+    withinMs: 10_000,
+    parameters: TIMES,
     play: scripted(spoilEverySelection),
   },
   {
     name: "candidate-withholds-its-deal",
     about: "A candidate proves readiness and then takes no part in making the fresh key; it is passed over for the next one.",
-    ...{ seats: 4, nodes: 7, epochs: 2, lost: 1, transferMs: 200, withinMs: 15_000, parameters: { ...TIMES, absentMs: 2_000 } },
+    seats: 4,
+    nodes: 7,
+    epochs: 2,
+    lost: 1,
+    transferMs: 200,
+    withinMs: 15_000,
+    parameters: { ...TIMES, absentMs: 2_000 },
     sealing: {
       everyMs: 400,
       isKeyReplaced: true,

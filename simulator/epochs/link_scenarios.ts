@@ -34,13 +34,17 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "unreachable-newcomer",
     about: "A newcomer that two of four validators cannot reach is passed over, and becomes a validator once they can.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    seats: 4,
+    nodes: 5,
+    epochs: 1,
     play: (stage) => joinCutOff(stage, { others: [2, 3], forMs: 6_000 }),
   },
   {
     name: "newcomer-without-one-link",
     about: "One validator of four that refuses every link does not keep a newcomer out.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    seats: 4,
+    nodes: 5,
+    epochs: 1,
     // The newcomer gets only one attempt.
     parameters: { absentMs: 600_000 },
     play(stage) {
@@ -52,7 +56,12 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
     name: "newcomer-without-links-beside-a-silent-one",
     about:
       "Two of seven validators refuse every link, and a silent candidate is selected together with the newcomer. It gets in all the same.",
-    ...{ seats: 7, nodes: 9, epochs: 1, lost: 1, transferMs: 400, withinMs: 12_000 },
+    seats: 7,
+    nodes: 9,
+    epochs: 1,
+    lost: 1,
+    transferMs: 400,
+    withinMs: 12_000,
     parameters: { epochMsMin: 2_500, answerMs: 700, absentMs: 600_000 },
     play(stage) {
       const [silent, newcomer] = [7, 8];
@@ -67,7 +76,9 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "newcomer-linked-late",
     about: "A newcomer proves readiness as soon as its last link comes up, without waiting for another block.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    seats: 4,
+    nodes: 5,
+    epochs: 1,
     parameters: { answerMs: 20_000, absentMs: 600_000 },
     play(stage) {
       const heal = cutOff(stage, [2, 3]);

@@ -13,15 +13,19 @@ import type { SimulatedModule } from "../module_sim.ts";
 import { beginEpochScenario, type EpochScenarioResult, type EpochScenarioRun } from "./run_scenario.ts";
 import type { EpochScenario } from "./scenario.ts";
 
-const SEATS = 4;
-const STORY: EpochScenario = {
+const VALIDATORS = 4;
+const SCENARIO: EpochScenario = {
   name: "prune-and-crash",
   about: "Validators prune, and are killed or lose power at every write of a step; each starts again and catches up.",
-  ...{ seats: SEATS, nodes: SEATS + 1, epochs: 2, snapshotBlocks: 8, withinMs: 120_000 },
-  play: ({ after, join }) => after(300, () => join(SEATS)),
+  seats: VALIDATORS,
+  nodes: VALIDATORS + 1,
+  epochs: 2,
+  snapshotBlocks: 8,
+  withinMs: 120_000,
+  play: ({ after, join }) => after(300, () => join(VALIDATORS)),
 };
 
-export const PRUNE_AND_CRASH = { name: STORY.name, about: STORY.about, run };
+export const PRUNE_AND_CRASH = { name: SCENARIO.name, about: SCENARIO.about, run };
 
 /** Each step removes segments of every log, and the journal is written anew every few steps. */
 const LIMITS: Partial<StoreLimits> = {
@@ -47,7 +51,7 @@ const LOOK_MS = 20;
 class Over extends Error {}
 
 interface Play {
-  readonly story: EpochScenarioRun;
+  readonly epochRun: EpochScenarioRun;
   readonly disks: readonly FileDisk[];
   /** The node that crashes next. */
   turn: number;
@@ -55,24 +59,24 @@ interface Play {
 
 async function run(modules: readonly SimulatedModule[]): Promise<EpochScenarioResult> {
   const disks: FileDisk[] = [];
-  const story = beginEpochScenario(STORY, modules, []);
-  const { world, nodes } = story.stage.cluster;
-  for (const node of nodes.slice(0, SEATS)) {
+  const epochRun = beginEpochScenario(SCENARIO, modules, []);
+  const { world, nodes } = epochRun.stage.cluster;
+  for (const node of nodes.slice(0, VALIDATORS)) {
     const identity = { chainId: world.chainId, validatorKey: world.storeKeys[node.index] as string };
     node.disk = await createFileDisk({ identity, storeId: node.disk.storeId, limits: LIMITS });
     disks.push(node.disk as FileDisk);
   }
-  const play: Play = { story, disks, turn: 0 };
-  story.start();
+  const play: Play = { epochRun, disks, turn: 0 };
+  epochRun.start();
   try {
     for (const mode of ["contentLost", "kill", "torn"] as const) await crashEverywhere(play, mode);
-    story.stage.leave(0);
+    epochRun.stage.leave(0);
     await until(play, () => false);
   } catch (error) {
-    if (!(error instanceof Over)) story.fail(play.turn, messageOf(error));
+    if (!(error instanceof Over)) epochRun.fail(play.turn, messageOf(error));
   }
   await Promise.allSettled(disks.map(({ store }) => store.close()));
-  return story.result();
+  return epochRun.result();
 }
 
 /** Steps differ in what they sync and remove. So a node crashes before the first write at which none has crashed yet, or else after the
@@ -83,7 +87,7 @@ async function crashEverywhere(play: Play, mode: "kill" | "contentLost" | "torn"
     const { oldestHeight, place } = await untilStep(play, met);
     met.add(place);
     await crash(play, { oldestHeight, place, mode: mode === "torn" ? { torn: met.size } : mode });
-    play.turn = (play.turn + 1) % SEATS;
+    play.turn = (play.turn + 1) % VALIDATORS;
   }
 }
 
@@ -104,7 +108,7 @@ async function untilStep(play: Play, met: ReadonlySet<string>): Promise<{ readon
 }
 
 async function crash(play: Play, step: { readonly oldestHeight: Height; readonly place: string; readonly mode: CrashMode }): Promise<void> {
-  const { stage } = play.story;
+  const { stage } = play.epochRun;
   const [disk, node] = [play.disks[play.turn] as FileDisk, stage.cluster.nodes[play.turn] as SimulatedValidator];
   const named = disk.store.oldestHeight;
   disk.crashMode = step.mode;
@@ -133,15 +137,15 @@ function faultOf({ store }: FileDisk, { least, mayBeLater }: { readonly least: H
 
 function pass(play: Play, ms: number): Promise<void> {
   let hasPassed = false;
-  play.story.stage.after(ms, () => {
+  play.epochRun.stage.after(ms, () => {
     hasPassed = true;
   });
   return until(play, () => hasPassed);
 }
 
-async function until({ story, disks }: Play, isReached: () => boolean): Promise<void> {
+async function until({ epochRun, disks }: Play, isReached: () => boolean): Promise<void> {
   do {
-    if (!story.runUntil(() => isReached() || disks.some(({ isBusy }) => isBusy))) throw new Over();
+    if (!epochRun.runUntil(() => isReached() || disks.some(({ isBusy }) => isBusy))) throw new Over();
     for (const disk of disks) await disk.settle();
   } while (!isReached());
 }

@@ -107,7 +107,12 @@ const graftBelow = ({ hasCheckpoint }: { readonly hasCheckpoint: boolean }): Scr
     yield* meetNewcomer(stage, checkpoint, { epoch: RETIRED.length, answer, aloneMs: 500, othersLateMs: 0 });
   };
 
-const scenario = (name: string, about: string, script: Script, more: Partial<EpochScenario> = { joiners: [NEWCOMER] }): EpochScenario => ({
+const scenario = (
+  name: string,
+  about: string,
+  script: Script,
+  more: Partial<EpochScenario> = { stateSyncNodes: [NEWCOMER] },
+): EpochScenario => ({
   ...BASE,
   ...more,
   name: `retired-keys-${name}`,

@@ -44,27 +44,27 @@ export interface EpochScenarioRun {
 }
 
 export function playEpochScenario(
-  story: EpochScenario,
+  plan: EpochScenario,
   modules: readonly SimulatedModule[],
   observers: readonly ((fact: Fact) => void)[] = [],
 ): EpochScenarioResult {
-  const run = beginEpochScenario(story, modules, observers);
+  const run = beginEpochScenario(plan, modules, observers);
   run.start();
   run.runUntil(() => false);
   return run.result();
 }
 
 export function beginEpochScenario(
-  story: EpochScenario,
+  plan: EpochScenario,
   modules: readonly SimulatedModule[],
   observers: readonly ((fact: Fact) => void)[],
 ): EpochScenarioRun {
-  const world = worldOf(story, modules);
+  const world = worldOf(plan, modules);
   let violation: Violation | undefined;
   const check = createEpochChecks((found) => {
     violation ??= { ...found, atUs: cluster.scheduler.nowUs };
   }, world.validators.set.validators);
-  const heights = new Array<number>(story.nodes).fill(0);
+  const heights = new Array<number>(plan.nodes).fill(0);
   /** Nodes that have started from a snapshot by state sync. */
   const joined = new Set<number>();
   const watch = createWatch();
@@ -75,7 +75,7 @@ export function beginEpochScenario(
     onBuildable: (_, opportunity) => sealed?.onBuildable(opportunity),
     observers: [
       ...observers,
-      (fact) => (isLiarBlamed(story, fact) ? undefined : check(fact)),
+      (fact) => (isLiarBlamed(plan, fact) ? undefined : check(fact)),
       watch.observe,
       (fact) => {
         if (fact.type === "finalized") heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
@@ -83,16 +83,16 @@ export function beginEpochScenario(
       },
     ],
   });
-  const stage = createStage(cluster, story, watch);
+  const stage = createStage(cluster, plan, watch);
   let sealed: ReturnType<typeof startSealedPlay>;
   const { scheduler } = cluster;
-  const endUs = (story.withinMs ?? 40_000) * 1_000;
+  const endUs = (plan.withinMs ?? 40_000) * 1_000;
   let firstHeight: number | undefined;
   let isDone = false;
   const poll = (): void => {
     const running = cluster.nodes.filter(({ state }) => state === "up");
     const isThere =
-      running.length >= story.nodes - (story.lost ?? 0) && running.every(({ index }) => (stage.epochOf(index) ?? 0) >= story.epochs);
+      running.length >= plan.nodes - (plan.lost ?? 0) && running.every(({ index }) => (stage.epochOf(index) ?? 0) >= plan.epochs);
     if (isThere) firstHeight ??= Math.max(...heights);
     const goal = (firstHeight ?? Number.POSITIVE_INFINITY) + HEIGHTS_AFTER;
     isDone = isThere && sealed?.owed() === undefined && running.every(({ index }) => (heights[index] as number) >= goal);
@@ -102,17 +102,17 @@ export function beginEpochScenario(
   return {
     stage,
     start() {
-      for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
-      sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
-      sealed = startSealedPlay(stage, story);
-      story.play(stage);
+      for (let node = 0; node < plan.nodes; node++) cluster.startValidator(node);
+      sendTransfers(stage, world, plan.transferMs ?? TRANSFER_MS);
+      sealed = startSealedPlay(stage, plan);
+      plan.play(stage);
       poll();
     },
     runUntil: (pauses) => scheduler.run(endUs, () => isOver() || pauses()) && !isOver(),
     fail: (validator, error) => cluster.emit({ type: "halted", atUs: scheduler.nowUs, validator, error }),
     result() {
-      if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
-      const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
+      if (!isDone) violation ??= stuck(plan, stage, heights, scheduler.nowUs, sealed?.owed());
+      const executing = (plan.stateSyncNodes ?? []).filter((node) => !joined.has(node));
       if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
       violation ??= watch.unmet(scheduler.nowUs);
       return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
@@ -120,19 +120,19 @@ export function beginEpochScenario(
   };
 }
 
-function worldOf(story: EpochScenario, modules: readonly SimulatedModule[]): World {
-  const scenario = { ...scenarioOf(story), ...sealedPlanOf(story) };
+function worldOf(plan: EpochScenario, modules: readonly SimulatedModule[]): World {
+  const scenario = { ...scenarioOf(plan), ...sealedPlanOf(plan) };
   const world = createWorld(scenario, {
     modules,
     tier: "fast",
-    change: (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]),
+    change: (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(plan)]),
   });
-  return withCheats(world, story);
+  return withCheats(world, plan);
 }
 
-function stuck(story: EpochScenario, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
+function stuck(plan: EpochScenario, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
   const places = heights.map((height, node) => `${node}: epoch ${stage.epochOf(node) ?? "-"}, height ${height}`);
-  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}. ${owed}`.trim();
+  const detail = `Not all nodes got to epoch ${plan.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}. ${owed}`.trim();
   return { invariant: "progress", kind: "liveness", atUs, validators: [], detail };
 }
 
@@ -151,15 +151,22 @@ function scenarioOf({
   joiningLead,
   membersFromHeight,
 }: EpochScenario): Scenario {
-  const joining = joiningLead === undefined ? {} : { joiningLead, commonHeightsApart: snapshotBlocks };
+  const stateSync = joiningLead === undefined ? {} : { joiningLead, commonHeightsApart: snapshotBlocks };
   return {
-    ...{ version: 1, name, seed, weights: new Array<number>(nodes).fill(1) },
+    version: 1,
+    name,
+    seed,
+    weights: new Array<number>(nodes).fill(1),
     topology: DEFAULT_TOPOLOGY,
-    protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...joining },
+    protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...stateSync },
     application: "ledger",
     members: { seats, fromHeight: membersFromHeight, parameters: { ...DEFAULT_MEMBERS, ...parameters }, changes: [] },
     workload: DEFAULT_WORKLOAD,
-    ...{ faults: [], byzantine: [], phases: defaultPhases(nodes), ties: "fifo", expect: "pass" },
+    faults: [],
+    byzantine: [],
+    phases: defaultPhases(nodes),
+    ties: "fifo",
+    expect: "pass",
   };
 }
 
@@ -190,7 +197,9 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFa
   const stage: Stage = {
     cluster,
     hooks: cluster.hooks,
-    ...{ accountOf, onFact, expect },
+    accountOf,
+    onFact,
+    expect,
     join(node) {
       stage.ask(node, { ...changeOf(world, node, accountOf(node)), type: "register", address: "" });
       scheduler.after(300_000, () => {
@@ -241,7 +250,11 @@ function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25
     cluster.scheduler.after(transferMs * 1_000, send);
     const bytes = buildTransaction({
       payload: {
-        ...{ chainId, sender: accountOf(payer), nonce: nextNonce(payer), expiryHeight: Height.of(1_000_000), feeMax: 100n },
+        chainId,
+        sender: accountOf(payer),
+        nonce: nextNonce(payer),
+        expiryHeight: Height.of(1_000_000),
+        feeMax: 100n,
         operations: [
           { kind: OPERATION_KINDS.transfer, flags: 0, index: 0, asset: FEE_ASSET, account: accountOf(0), amount: 1n, reference: 0 },
         ],

@@ -59,7 +59,7 @@ export interface EpochScenario {
   /** A node that is this many heights behind uses state sync. If omitted, none does. */
   readonly joiningLead?: number;
   /** Nodes that must use state sync. */
-  readonly joiners?: readonly number[];
+  readonly stateSyncNodes?: readonly number[];
   /** Left out: the chain takes no sealed transactions. */
   readonly sealing?: ScenarioSealing;
   readonly play: (stage: Stage) => void;

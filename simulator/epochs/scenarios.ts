@@ -117,12 +117,16 @@ function speakUpFirst({ cluster, hooks, after, epochOf }: Stage, newcomer: numbe
   });
 }
 
+const FOUR_OF_FIVE = { seats: 4, nodes: 5, epochs: 1 } as const;
+
 export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   { name: "replace-one", about: "A fifth member takes the place of the first.", seats: 4, nodes: 5, epochs: 1, play: replaceFirst },
   {
     name: "third-at-once",
     about: "Two of seven validators are replaced in one boundary.",
-    ...{ seats: 7, nodes: 9, epochs: 1 },
+    seats: 7,
+    nodes: 9,
+    epochs: 1,
     play({ after, join, leave }) {
       after(200, () => [7, 8].forEach(join));
       after(300, () => [0, 1].forEach(leave));
@@ -131,7 +135,9 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "one-after-the-other",
     about: "(j) Three boundaries within ten seconds, the last of which makes the first member active again.",
-    ...{ seats: 4, nodes: 6, epochs: 3 },
+    seats: 4,
+    nodes: 6,
+    epochs: 3,
     play(stage) {
       replaceFirst(stage);
       stage.after(2_500, () => stage.join(5));
@@ -143,7 +149,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "split-at-boundary",
     about: "(c) Half of the old set sees the closing block become final, the other half does not.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(stage, 1_500, (passing) => passing.to < 2 && (isCommit(passing) || isOfBoundary(passing)));
@@ -152,7 +158,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "only-the-leaver-knows",
     about: "(a) The certificate of the closing block reaches only the leaving member, which is then down for long.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(
@@ -172,7 +178,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "no-commit-votes",
     about: "All commit votes for the closing block are lost, and a tail block makes it final.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(stage, 1_500, (passing, closingHash, about) => isCommit(passing) && about === closingHash);
@@ -181,7 +187,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "two-proofs",
     about: "(c) One node has the certificate of the closing block, the others one of a tail block, and the newcomer gets both.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(
@@ -194,7 +200,8 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "only-the-leaver-can-tell",
     about: "The leaving member has the only proof, and the others are too few to end the epoch without it.",
-    ...{ seats: 4, nodes: 5, epochs: 1, lost: 1 },
+    ...FOUR_OF_FIVE,
+    lost: 1,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(stage, 600, (passing) => isOfBoundary(passing) || (passing.to !== 0 && isCommit(passing)));
@@ -206,7 +213,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "rival-closing-blocks",
     about: "(b) One node has a QC of the closing block, the others give its view up and close the epoch with another block.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(stage, 900, ({ from, to, message }, closingHash, about) => {
@@ -218,7 +225,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "hidden-proof",
     about: "(d) The new set knows how the epoch ended, and half of the old one does not get the proof for seconds.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       aroundClosing(stage, 3_000, (passing) => {
@@ -230,7 +237,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "power-cuts",
     about: "(e) Nodes lose power just before and just after they write down how the epoch ended.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       const cut = new Set<number>();
@@ -245,7 +252,9 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "sleeper",
     about: "(i) A node outside the validator set is down across three boundaries.",
-    ...{ seats: 4, nodes: 7, epochs: 3 },
+    seats: 4,
+    nodes: 7,
+    epochs: 3,
     play(stage) {
       const { after, join, leave, crash, start } = stage;
       replaceFirst(stage);
@@ -260,7 +269,12 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "joins-by-snapshot",
     about: "A node is down while the validators change twice, catches up by state sync, and becomes a validator.",
-    ...{ seats: 4, nodes: 6, epochs: 3, snapshotBlocks: 16, joiningLead: 32, joiners: [5] },
+    seats: 4,
+    nodes: 6,
+    epochs: 3,
+    snapshotBlocks: 16,
+    joiningLead: 32,
+    stateSyncNodes: [5],
     play(stage) {
       const { after, join, leave, crash, start } = stage;
       replaceFirst(stage);
@@ -275,7 +289,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "tail-shown-as-next",
     about: "A member gets the boundary proof while it lacks the closing block, and is then served the tail block as its successor.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play(stage) {
       replaceFirst(stage);
       keepBehind(stage, 3, showTailAsNext);
@@ -285,7 +299,8 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
     name: "loud-liar",
     about:
       "A newcomer is cut off while a tail block ends the epoch; then one member is always first to announce itself, and never responds.",
-    ...{ seats: 4, nodes: 5, epochs: 1, withinMs: 12_000 },
+    ...FOUR_OF_FIVE,
+    withinMs: 12_000,
     play(stage) {
       replaceFirst(stage);
       keepBehind(stage, 4, speakUpFirst);
@@ -294,7 +309,8 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "same-proof-again",
     about: "A member that slept gets headers two by two, and again and again the proof that they lead down from.",
-    ...{ seats: 4, nodes: 5, epochs: 1, withinMs: 8_000 },
+    ...FOUR_OF_FIVE,
+    withinMs: 8_000,
     play(stage) {
       const { cluster, hooks, after, onSave, epochOf } = stage;
       const sleeper = 3;
@@ -322,7 +338,9 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "silent-newcomer",
     about: "An admitted candidate that does not prove readiness is passed over, and another one becomes a validator.",
-    ...{ seats: 4, nodes: 6, epochs: 1 },
+    seats: 4,
+    nodes: 6,
+    epochs: 1,
     play({ after, join, crash, start }) {
       after(200, () => join(4));
       after(800, () => crash(4));
@@ -333,7 +351,8 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "restarts-at-every-height",
     about: "(k) Snapshots are taken at every height, and nodes restart one after the other through the boundary.",
-    ...{ seats: 4, nodes: 5, epochs: 1, snapshotBlocks: 1 },
+    ...FOUR_OF_FIVE,
+    snapshotBlocks: 1,
     play(stage) {
       replaceFirst(stage);
       for (let turn = 0; turn < 24; turn++) {
@@ -345,19 +364,23 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "two-join",
     about: "Two members join four validators, one in each boundary, so that each set tolerates the failure of its newcomers.",
-    ...{ seats: 4, nodes: 6, epochs: 2 },
+    seats: 4,
+    nodes: 6,
+    epochs: 2,
     play: ({ after, join }) => after(300, () => [4, 5].forEach(join)),
   },
   {
     name: "many-leave",
     about: "Three of seven want to go, and the third has to wait for the next boundary.",
-    ...{ seats: 7, nodes: 7, epochs: 2 },
+    seats: 7,
+    nodes: 7,
+    epochs: 2,
     play: ({ after, leave }) => after(300, () => [0, 1, 2].forEach(leave)),
   },
   {
     name: "expelled",
     about: "The others expel a member, and the set does not shrink below four before another one has joined.",
-    ...{ seats: 4, nodes: 5, epochs: 1 },
+    ...FOUR_OF_FIVE,
     play({ after, join, expel }) {
       after(300, () => expel(3));
       after(1_500, () => join(4));

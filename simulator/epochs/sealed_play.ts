@@ -47,13 +47,13 @@ export function withCheats(world: World, { sealing }: EpochScenario): World {
   };
 }
 
-export function startSealedPlay(stage: Stage, story: EpochScenario): SealedPlay | undefined {
-  const { sealing } = story;
+export function startSealedPlay(stage: Stage, epochScenario: EpochScenario): SealedPlay | undefined {
+  const { sealing } = epochScenario;
   if (sealing === undefined) return undefined;
   attackWithFormerShares(stage);
   checkSealing(stage, sealing);
-  const owedSealed = sendSealed(stage, story, sealing);
-  const builder = sealing.hasBuilder === true ? startBuilder(stage, story) : undefined;
+  const owedSealed = sendSealed(stage, epochScenario, sealing);
+  const builder = sealing.hasBuilder === true ? startBuilder(stage, epochScenario) : undefined;
   return { onBuildable: (opportunity) => builder?.onBuildable(opportunity), owed: () => owedSealed() ?? builder?.owed() };
 }
 
@@ -88,7 +88,7 @@ const foremostOf = ({ cluster }: Stage) =>
 
 const blocksOf = (fact: Fact) => (fact.type === "finalized" ? fact.blocks : []);
 
-function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, isResending }: ScenarioSealing): SealedPlay["owed"] {
+function sendSealed(stage: Stage, epochScenario: EpochScenario, { everyMs = SEALED_MS, isResending }: ScenarioSealing): SealedPlay["owed"] {
   const { chainId, suite, ed25519, scenario } = stage.cluster.world;
   const sealer = actorOf("sealer", ed25519);
   const stream = createStream(scenario.seed, "sealer");
@@ -105,7 +105,7 @@ function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, i
     // The checkers decide whether the key may change at all.
     for (const [hash, sent] of waiting) if (sent.keyId !== keyId) waiting.delete(hash);
     submit(stage, bytes);
-    if (foremost.status.epoch < story.epochs) waiting.set(hashTransaction(bytes), { bytes, keyId });
+    if (foremost.status.epoch < epochScenario.epochs) waiting.set(hashTransaction(bytes), { bytes, keyId });
   });
   every(stage, RESEND_MS, () => {
     if (isResending === true) for (const { bytes } of waiting.values()) submit(stage, bytes);
@@ -118,18 +118,24 @@ function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, i
     }
   });
   return () => {
-    if (laneEpoch < story.epochs) return "Nothing sealed was executed in the last epoch.";
+    if (laneEpoch < epochScenario.epochs) return "Nothing sealed was executed in the last epoch.";
     return waiting.size === 0 ? undefined : `${waiting.size} sealed transactions of earlier epochs were never executed.`;
   };
 }
 
 /** Every validator of the last epoch must be paid for a block, and a bundle must be executed in that epoch. */
-function startBuilder(stage: Stage, story: EpochScenario): SealedPlay {
+function startBuilder(stage: Stage, epochScenario: EpochScenario): SealedPlay {
   const { cluster } = stage;
   const { world } = cluster;
   const [builder, searcher] = [actorOf("builder", world.ed25519), actorOf("searcher", world.ed25519)];
   const plan = DEFAULT_BUILDER;
-  const desk: BuilderDesk = createBuilderDesk({ cluster: () => cluster, world, index: story.nodes, plan, secretKey: secretOf("builder") });
+  const desk: BuilderDesk = createBuilderDesk({
+    cluster: () => cluster,
+    world,
+    index: epochScenario.nodes,
+    plan,
+    secretKey: secretOf("builder"),
+  });
   const signed = (actor: Actor, operation: Operation): Uint8Array => {
     const terms = { chainId: world.chainId, sender: actor.account, nonce: actor.nonce++, expiryHeight: Height.of(1_000_000), feeMax: 100n };
     return buildTransaction({ payload: { ...terms, operations: [operation] }, sign: actor.sign });
@@ -138,15 +144,15 @@ function startBuilder(stage: Stage, story: EpochScenario): SealedPlay {
   let hasBundle = false;
   stage.onFact((fact) => {
     desk.observe(fact);
-    const last = fact.type === "saved" ? fact.durable.boundaries?.find(({ nextSet }) => nextSet.epoch === story.epochs) : undefined;
+    const last = fact.type === "saved" ? fact.durable.boundaries?.find(({ nextSet }) => nextSet.epoch === epochScenario.epochs) : undefined;
     if (last !== undefined) unpaid ??= new Set(last.nextSet.validators.map(({ seat }) => seat?.member));
     for (const { header, built, bundle } of blocksOf(fact)) {
-      if (header.epoch < story.epochs || built === undefined) continue;
+      if (header.epoch < epochScenario.epochs || built === undefined) continue;
       if (built.value > 0n) unpaid?.delete(built.proposer);
       hasBundle ||= bundle?.some(({ result }) => result !== "unfit" && result.isIncluded) === true;
     }
   });
-  cluster.startValidator(story.nodes);
+  cluster.startValidator(epochScenario.nodes);
   submit(stage, signed(builder, builderRegister({ feeRecipient: builder.account, bond: BigInt(plan.bond) })));
   every(stage, BUNDLE_MS, () => {
     const height = foremostOf(stage)?.status.executedHeight ?? 0;

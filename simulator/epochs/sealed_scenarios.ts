@@ -55,7 +55,8 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "sealed-survive",
     about: "Sealed transactions that wait while a member is replaced are opened by the next set, and no view is lost.",
-    ...{ ...ONE_FOR_ONE, sealing: {} },
+    ...ONE_FOR_ONE,
+    sealing: {},
     play(stage) {
       replaceFirst(stage);
       let [waiting, lostViews] = [0, 0];
@@ -71,17 +72,27 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "sealed-grow-and-shrink",
     about: "Six validators become seven and then five, so shares and lists have other thresholds in each epoch.",
-    ...{ seats: 6, nodes: 7, epochs: 2, sealing: { isKeyReplaced: true }, play: growAndShrink },
+    seats: 6,
+    nodes: 7,
+    epochs: 2,
+    sealing: { isKeyReplaced: true },
+    play: growAndShrink,
   },
   {
     name: "sealed-grow-and-shrink-rules-1",
     about: "The same under epoch rules 1, where one key is dealt to all three sets.",
-    ...{ seats: 6, nodes: 7, epochs: 2, parameters: { epochRules2FromHeight: undefined }, sealing: { everyMs: 200 }, play: growAndShrink },
+    seats: 6,
+    nodes: 7,
+    epochs: 2,
+    parameters: { epochRules2FromHeight: undefined },
+    sealing: { everyMs: 200 },
+    play: growAndShrink,
   },
   {
     name: "silent-reshare",
     about: "A dealer cheats a member that does not answer, and has to show what it owes; the next set needs that member's share.",
-    ...{ ...ONE_FOR_ONE, sealing: { cheatOf: cheatingTheSilent("truth") } },
+    ...ONE_FOR_ONE,
+    sealing: { cheatOf: cheatingTheSilent("truth") },
     play(stage) {
       replaceFirst(stage);
       stage.hooks.filter = (passing) => !isHelp(passing) || passing.from !== 4;
@@ -90,13 +101,15 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "false-reveal",
     about: "A dealer cheats a member that does not answer, and shows a wrong share when it is asked.",
-    ...{ ...ONE_FOR_ONE, sealing: { cheatOf: cheatingTheSilent("lie") } },
+    ...ONE_FOR_ONE,
+    sealing: { cheatOf: cheatingTheSilent("lie") },
     play: replaceFirst,
   },
   {
     name: "shares-withheld",
     about: "(h) The new shares are settled, and for a second all decryption shares of the old set are withheld.",
-    ...{ ...ONE_FOR_ONE, sealing: { everyMs: 8 } },
+    ...ONE_FOR_ONE,
+    sealing: { everyMs: 8 },
     play(stage) {
       replaceFirst(stage);
       let [isOver, withheld] = [false, 0];
@@ -116,7 +129,9 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "dead-holder",
     about: "A member is gone for good, and the three others hand the key to its successor.",
-    ...{ ...ONE_FOR_ONE, lost: 1, sealing: {} },
+    ...ONE_FOR_ONE,
+    lost: 1,
+    sealing: {},
     play(stage) {
       replaceFirst(stage);
       stage.after(800, () => stage.crash(0));
@@ -125,7 +140,8 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "too-few-dealers",
     about: "Two holders never deal, so after two tries the next set makes a fresh key.",
-    ...{ ...ONE_FOR_ONE, parameters: { answerMs: 500, absentMs: 300 } },
+    ...ONE_FOR_ONE,
+    parameters: { answerMs: 500, absentMs: 300 },
     sealing: {
       isKeyReplaced: true,
       cheatOf: (node, { suite, isFirst }) => (node < 2 ? { suite, isSilent: (phase) => !isFirst() && phase === "dealing" } : undefined),
@@ -135,7 +151,9 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "unusable-sealing-keys",
     about: "One member names an invalid sealing key and one names another's; both are passed over, and a third change goes through.",
-    ...{ ...ONE_FOR_ONE, parameters: { answerMs: 500 }, sealing: {} },
+    ...ONE_FOR_ONE,
+    parameters: { answerMs: 500 },
+    sealing: {},
     play(stage) {
       const { world } = stage.cluster;
       const wrongKeys = [new Uint8Array(32).fill(255), world.suite.publicKeyOf(world.sealingSecretKeys[3] as Uint8Array)];
@@ -149,7 +167,9 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "restarts-while-resharing",
     about: "(k) Snapshots are taken at every height, and in each phase of the handover all nodes restart.",
-    ...{ ...ONE_FOR_ONE, snapshotBlocks: 1, sealing: { isResending: true, cheatOf: cheatingTheSilent("truth") } },
+    ...ONE_FOR_ONE,
+    snapshotBlocks: 1,
+    sealing: { isResending: true, cheatOf: cheatingTheSilent("truth") },
     play(stage) {
       replaceFirst(stage);
       const nodes = [0, 1, 2, 3, 4];
@@ -164,16 +184,14 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "snapshot-while-resharing",
     about: "A newcomer begins with a snapshot that was taken in the middle of a handover, and gets its share in the next one.",
-    ...{
-      seats: 4,
-      nodes: 6,
-      epochs: 2,
-      snapshotBlocks: 4,
-      joiningLead: 24,
-      joiners: [5],
-      // E44: one holder has left, and the share of another is public.
-      sealing: { cheatOf: cheatingTheSilent("truth"), isKeyReplaced: true },
-    },
+    seats: 4,
+    nodes: 6,
+    epochs: 2,
+    snapshotBlocks: 4,
+    joiningLead: 24,
+    stateSyncNodes: [5],
+    // E44: one holder has left, and the share of another is public.
+    sealing: { cheatOf: cheatingTheSilent("truth"), isKeyReplaced: true },
     play(stage) {
       replaceFirst(stage);
       stage.after(20, () => stage.crash(5));
@@ -189,7 +207,8 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "builder-over-boundary",
     about: "A builder packs requests of members, goes on in the next epoch, and pays the newcomer too.",
-    ...{ ...ONE_FOR_ONE, sealing: { hasBuilder: true } },
+    ...ONE_FOR_ONE,
+    sealing: { hasBuilder: true },
     play(stage) {
       replaceFirst(stage);
       // The builder tries this request for some blocks before any leader has it.

@@ -42,11 +42,11 @@ export const scripted =
       else goOn(step.value);
     }
     stage.after(300, () => goOn());
-    const convicted = () =>
+    const slashed = () =>
       ledgerOf(stage)
         .query("candidates")
         .convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
-    stage.expect("each offender is slashed once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
+    stage.expect("each offender is slashed once, and nobody else.", () => slashed()?.join() === guilty.map(stage.accountOf).join());
     stage.expect("the scenario came to its end.", () => isOver);
   };
 
@@ -81,7 +81,7 @@ export const signsIn =
     votes[node]?.at(-1)?.ballot.epoch === epoch;
 
 /** Double-vote evidence: the node's latest vote, which is of the first epoch, and a vote for another block. */
-export function treasonOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
+export function doubleVoteOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
   const first = votes[node]?.at(-1);
   assert(first?.ballot.epoch === 0, "the offender has voted, in the first epoch");
   return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };

@@ -11,6 +11,7 @@ import {
   accuse,
   balanceOf,
   demand,
+  doubleVoteOf,
   memberOf,
   newDisk,
   nodeOf,
@@ -19,18 +20,17 @@ import {
   type Script,
   scripted,
   signsIn,
-  treasonOf,
 } from "./slashing.ts";
 
 const BOND = 1_000_000n;
 const isInStep = (stage: Stage, node: number) => (): boolean =>
   nodeOf(stage, node).status.finalHeight + 2 >= nodeOf(stage, 0).status.finalHeight;
 
-const convictReturns: Script = function* (stage, seen) {
+const slashedReturns: Script = function* (stage, seen) {
   let hasWitness = false;
   stage.onFact((fact) => {
     if (hasWitness || fact.type !== "signedVote" || fact.validator !== 1 || fact.vote.ballot.kind !== "vote") return;
-    stage.cluster.transmit(1, 2, { type: "vote", vote: treasonOf(stage, seen, 1).second });
+    stage.cluster.transmit(1, 2, { type: "vote", vote: doubleVoteOf(stage, seen, 1).second });
   });
   stage.onSave((node, { evidence }, edge) => {
     if (hasWitness || evidence.length === 0 || edge === "before") return;
@@ -47,8 +47,8 @@ const convictReturns: Script = function* (stage, seen) {
   yield signsIn(seen, 5, 2);
 };
 
-const convictRotates: Script = function* (stage, seen) {
-  const shown = { evidence: treasonOf(stage, seen, 1), set: seen.sets[0] as ValidatorSet };
+const slashedRotates: Script = function* (stage, seen) {
+  const shown = { evidence: doubleVoteOf(stage, seen, 1), set: seen.sets[0] as ValidatorSet };
   stage.ask(1, { type: "bond", amount: BOND / 2n });
   accuse(stage, { ...shown, by: 5, to: 0 });
   accuse(stage, { ...shown, by: 4, to: 0, evidence: { ...shown.evidence, second: shown.evidence.first } });
@@ -195,45 +195,76 @@ export const SLASHING_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "traitor-returns",
     about: "The only witness of a double vote crashes; the offender is slashed all the same, and comes back with new keys.",
-    ...{ seats: 5, nodes: 6, epochs: 2, liars: [1], transferMs: 200, parameters: { epochMsMin: 3_000, jailMs: 1_500 } },
-    play: scripted(convictReturns, [1]),
+    seats: 5,
+    nodes: 6,
+    epochs: 2,
+    liars: [1],
+    transferMs: 200,
+    parameters: { epochMsMin: 3_000, jailMs: 1_500 },
+    play: scripted(slashedReturns, [1]),
   },
   {
     name: "traitor-rotates",
     about: "A Byzantine validator unbonds and changes its keys before three validators submit the evidence.",
-    ...{ seats: 5, nodes: 6, epochs: 2, parameters: { bondMin: BOND } },
-    play: scripted(convictRotates, [1]),
+    seats: 5,
+    nodes: 6,
+    epochs: 2,
+    parameters: { bondMin: BOND },
+    play: scripted(slashedRotates, [1]),
   },
   {
     name: "framed-by-epochs",
     about: "(f) A validator votes in one view of two epochs, and the pair is shown as evidence, also with a false epoch.",
-    ...{ seats: 5, nodes: 5, epochs: 2, play: scripted(oneViewTwice) },
+    seats: 5,
+    nodes: 5,
+    epochs: 2,
+    play: scripted(oneViewTwice),
   },
   {
     name: "lost-disk",
     about: "A validator goes on with an empty store, and then with a restored one, each named by its owner.",
-    ...{ seats: 4, nodes: 4, epochs: 2, lost: 1, play: scripted(lostDisk) },
+    seats: 4,
+    nodes: 4,
+    epochs: 2,
+    lost: 1,
+    play: scripted(lostDisk),
   },
   {
     name: "two-homes",
     about: "Two machines with one key file take turns on its link, around the rotations from one to the other.",
-    ...{ seats: 4, nodes: 4, epochs: 3, play: scripted(twoHomes) },
+    seats: 4,
+    nodes: 4,
+    epochs: 3,
+    play: scripted(twoHomes),
   },
   {
     name: "strange-bls-key",
     about: "An owner names a BLS key that its node lacks, and nothing else that is new; the node does not prove readiness for it.",
-    ...{ seats: 4, nodes: 4, epochs: 1, lost: 1, transferMs: 200, parameters: { answerMs: 500, absentMs: 500 } },
+    seats: 4,
+    nodes: 4,
+    epochs: 1,
+    lost: 1,
+    transferMs: 200,
+    parameters: { answerMs: 500, absentMs: 500 },
     play: scripted(strangeBlsKey),
   },
   {
     name: "bonded",
     about: "A member bonds to become a validator, another bonds a hundredfold, and a third unbonds and bonds again.",
-    ...{ seats: 4, nodes: 5, epochs: 3, parameters: { bondMin: BOND, evidenceMs: 300 }, play: scripted(bonded) },
+    seats: 4,
+    nodes: 5,
+    epochs: 3,
+    parameters: { bondMin: BOND, evidenceMs: 300 },
+    play: scripted(bonded),
   },
   {
     name: "absent-returns",
     about: "A validator is down through a halt and long after it, is removed from the set, and reports back by itself.",
-    ...{ seats: 5, nodes: 5, epochs: 2, transferMs: 200, parameters: { absenceHeights: ABSENCE_HEIGHTS, absentMs: 1_000 } },
+    seats: 5,
+    nodes: 5,
+    epochs: 2,
+    transferMs: 200,
+    parameters: { absenceHeights: ABSENCE_HEIGHTS, absentMs: 1_000 },
     play: scripted(absentReturns),
   },
 ];

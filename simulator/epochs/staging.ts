@@ -39,11 +39,11 @@ export function guardVotes({ cluster: { world }, onFact }: Stage): void {
   onFact((fact) => {
     if (fact.type !== "signedVote") return;
     const { validator: node, vote } = fact;
-    const seat = { domain: { ...world.domain, epoch: vote.ballot.epoch }, self: vote.validator };
+    const identity = { domain: { ...world.domain, epoch: vote.ballot.epoch }, self: vote.validator };
     const keys = { blsSecretKey: world.blsSecretKeys[node] as Uint8Array, ed25519Seed: world.ed25519SecretKeys[node] as Uint8Array };
-    const signer = signers.get(node) ?? createSigner({ ...seat, ...keys, bls: world.bls, signEd25519: world.ed25519.sign });
+    const signer = signers.get(node) ?? createSigner({ ...identity, ...keys, bls: world.bls, signEd25519: world.ed25519.sign });
     signers.set(node, signer);
-    signer.enterEpoch(seat);
+    signer.enterEpoch(identity);
     signer.signVote(vote.ballot);
   });
 }

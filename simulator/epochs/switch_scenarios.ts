@@ -39,7 +39,12 @@ export const SWITCH_SCENARIOS: readonly EpochScenario[] = [
     name: "upgrade",
     about:
       "A chain gets members and replaces one; nodes restart from snapshots on both sides of the switch, and a leader cannot wait for it.",
-    ...{ seats: 4, nodes: 5, epochs: 1, membersFromHeight: FROM_HEIGHT, snapshotBlocks: 1, liars: [BYZANTINE] },
+    seats: 4,
+    nodes: 5,
+    epochs: 1,
+    membersFromHeight: FROM_HEIGHT,
+    snapshotBlocks: 1,
+    liars: [BYZANTINE],
     play(stage) {
       askTooEarly(stage);
       replaceAfterSwitch(stage);
@@ -53,7 +58,13 @@ export const SWITCH_SCENARIOS: readonly EpochScenario[] = [
   {
     name: "joins-after-upgrade",
     about: "A node that knows only the genesis of a chain without members begins with a snapshot of its second set.",
-    ...{ seats: 4, nodes: 6, epochs: 1, membersFromHeight: FROM_HEIGHT, snapshotBlocks: 16, joiningLead: 32, joiners: [5] },
+    seats: 4,
+    nodes: 6,
+    epochs: 1,
+    membersFromHeight: FROM_HEIGHT,
+    snapshotBlocks: 16,
+    joiningLead: 32,
+    stateSyncNodes: [5],
     play(stage) {
       replaceAfterSwitch(stage);
       stage.after(1, () => stage.crash(5));

@@ -4,7 +4,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const FLOW = "engine/replica/sealing/opening_flow.ts";
-const JUDGE = "engine/sealing/opening/validate.ts";
+const VALIDATE = "engine/sealing/opening/validate.ts";
 const WORK = "engine/sealing/opening/work.ts";
 const OPENING = "engine/sealing/opening/openings.ts";
 
@@ -88,7 +88,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     name: "unproven-failure",
     rule: "O2",
     class: "sealing",
-    file: JUDGE,
+    file: VALIDATE,
     find: '  if (!isProven) return { type: "unproven" };\n',
     replace: '  if (!isProven && shares.length === 0) return { type: "unproven" };\n',
     what: "A failure is believed whose shares are not proven.",
@@ -98,7 +98,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     name: "failure-of-few",
     rule: "O2",
     class: "sealing",
-    file: JUDGE,
+    file: VALIDATE,
     find: 'if (shares.length !== key.threshold) return { type: "unproven" };',
     replace: 'if (shares.length > key.threshold) return { type: "unproven" };',
     what: "A failure is believed that fewer than n − f proven shares show.",

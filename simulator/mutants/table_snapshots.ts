@@ -3,7 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const LOADING = "engine/replica/state_sync/loading.ts";
-const JOINER = "engine/replica/state_sync/state_sync.ts";
+const STATE_SYNC = "engine/replica/state_sync/state_sync.ts";
 const SETS = "engine/replica/state_sync/followed_sets.ts";
 const KNOWN = "engine/replica/state_sync/known_blocks.ts";
 const RETIRED = "A Byzantine validator that holds a quorum of retired keys.";
@@ -65,22 +65,22 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "blocks-wait-for-claims",
     rule: "E30",
     class: "catchUp",
-    file: JOINER,
+    file: STATE_SYNC,
     find: "return chosen?.loading.isLinked === true && need.isFar(chosen.offer.snapshot.height);",
     replace: "return chosen !== undefined || (need.isSought && nowMs - soughtSinceMs < 3_000);",
     what: "Blocks wait three seconds for a snapshot whenever a peer begins to claim a great height.",
     needs: "A validator that is behind and whose vote is needed, and one that takes its claim back and repeats it.",
     scenario: "toggled_claims",
     also: [
-      { file: JOINER, find: "let [nowMs, unkeptBytes] = [0, 0];", replace: "let [nowMs, unkeptBytes, soughtSinceMs] = [0, 0, 0];" },
-      { file: JOINER, find: "      take(input);\n", replace: "      if (!need.isSought) soughtSinceMs = nowMs;\n      take(input);\n" },
+      { file: STATE_SYNC, find: "let [nowMs, unkeptBytes] = [0, 0];", replace: "let [nowMs, unkeptBytes, soughtSinceMs] = [0, 0, 0];" },
+      { file: STATE_SYNC, find: "      take(input);\n", replace: "      if (!need.isSought) soughtSinceMs = nowMs;\n      take(input);\n" },
     ],
   },
   {
     name: "joiner-keeps-first-set",
     rule: "E25",
     class: "epochs",
-    file: JOINER,
+    file: STATE_SYNC,
     find: "sets.startFrom(own);",
     replace: "",
     what: "State sync goes on believing the set with which the process began, whatever boundaries the node has passed.",
@@ -99,7 +99,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     scenario: "epochs/retired-keys-above-checkpoint",
     also: [
       { file: KNOWN, find: "header.epoch === succession.validatorsAt(height).set.epoch && ", replace: "" },
-      { file: JOINER, find: " || validatorSetContext(named).hash !== succession.validatorsAt(Height.next(height)).hash", replace: "" },
+      { file: STATE_SYNC, find: " || validatorSetContext(named).hash !== succession.validatorsAt(Height.next(height)).hash", replace: "" },
     ],
   },
   {
@@ -158,7 +158,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "adopted-before-the-proofs",
     rule: "E25",
     class: "epochs",
-    file: JOINER,
+    file: STATE_SYNC,
     find: "if (current.isHandedOver || isProofAwaited) return;",
     replace: "if (current.isHandedOver) return;",
     what: "A snapshot is adopted while peers that claim a later epoch are still being asked for their proofs.",
@@ -169,7 +169,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "loading-outlives-its-epoch",
     rule: "E25",
     class: "epochs",
-    file: JOINER,
+    file: STATE_SYNC,
     find: 'if (isRetired || typeof obstacle === "object") chosen = undefined;',
     replace: 'if (typeof obstacle === "object") chosen = undefined;',
     what: "A snapshot that is being loaded is not checked again when the end of its certificate's epoch is proved.",
@@ -180,7 +180,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "epoch-part-by-name",
     rule: "E27",
     class: "epochs",
-    file: JOINER,
+    file: STATE_SYNC,
     find: "    } else {\n      if (part === undefined) return ask(",
     replace: "    } else if (!plan.names.includes(snapshot.keygenName)) {\n      if (part === undefined) return ask(",
     what: "The part about epochs counts as checked when a page of the name that the offer gives it is loaded.",

@@ -115,7 +115,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         post(by, { type: "vote", from: SELF, vote });
         const input: ConsensusInput = { type: "vote", from: senderOf(by), vote };
         // Skips the other copy, which would treat a vote of its own key as an echo.
-        for (const peer of hearersOf(by, effect.ballot)) if (peer.validator !== by.validator) send(by, peer, input);
+        for (const peer of receiversOf(by, effect.ballot)) if (peer.validator !== by.validator) send(by, peer, input);
         return;
       }
       case "castProposal": {
@@ -162,7 +162,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
 
   const senderOf = ({ validator, epoch }: Instance) => fixture.senderOf(validator, epoch);
 
-  function hearersOf(by: Instance, { kind }: Ballot): readonly Instance[] {
+  function receiversOf(by: Instance, { kind }: Ballot): readonly Instance[] {
     if (kind !== "vote") return by.commitPeers;
     return deaf.length === 0 ? by.peers : by.peers.filter(({ number }) => !deaf.includes(number));
   }
@@ -172,7 +172,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     const key = `${kind}${view}`;
     by.known.set(key, blockHash);
     let input: ConsensusInput | undefined;
-    for (const peer of hearersOf(by, certificate.ballot)) {
+    for (const peer of receiversOf(by, certificate.ballot)) {
       if (peer.epoch === by.epoch) {
         if (peer.known.get(key) === blockHash) continue;
         peer.known.set(key, blockHash);

@@ -54,7 +54,7 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
   return AUDITED.map((invariant) => ({
     invariant,
     interests: INTERESTS,
-    hearsBuilders: true,
+    observesBuilders: true,
     observe(fact) {
       audit.take(fact);
       return audit.found(invariant);

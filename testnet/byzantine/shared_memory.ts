@@ -1,7 +1,7 @@
 /** Replicates the memory that a run's Byzantine validators share across their processes. An entry that one of them adds reaches the
  *  others a moment later. */
 
-import type { Shelf } from "../../simulator/byzantine/memory.ts";
+import type { FifoMap } from "../../simulator/byzantine/memory.ts";
 
 export interface SharedEntry {
   readonly shelf: string;
@@ -21,10 +21,10 @@ export interface SharedMemory {
 const EARLY_MAX = 256;
 
 export function createSharedMemory(notify: (entry: SharedEntry) => void): SharedMemory {
-  const own = new Map<string, Shelf<string, unknown>["put"]>();
+  const own = new Map<string, FifoMap<string, unknown>["put"]>();
   const early: SharedEntry[] = [];
 
-  function watch(name: string, shelf: Shelf<string, unknown>): void {
+  function watch(name: string, shelf: FifoMap<string, unknown>): void {
     const { put } = shelf;
     own.set(name, put);
     shelf.put = (key, value) => {
@@ -52,5 +52,5 @@ export function createSharedMemory(notify: (entry: SharedEntry) => void): Shared
   };
 }
 
-const isShelf = (value: unknown): value is Shelf<string, unknown> =>
+const isShelf = (value: unknown): value is FifoMap<string, unknown> =>
   typeof value === "object" && value !== null && "put" in value && "ensure" in value;

@@ -1,7 +1,7 @@
 /** Runs the simulator's checkers on a real cluster, over the validators' facts and the testnet's faults. A Byzantine validator's own
  *  facts prove nothing, so its signatures count as honest validators received them. */
 
-import { createChangingSetCheckers, createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
+import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
@@ -44,7 +44,7 @@ export function createFactChecker(options: {
   const scenario = { ...options.scenario, protocol };
   const judged = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
   const hasOneSet = scenario.members === undefined;
-  const conduct = hasOneSet ? createConductCheckers(judged) : createChangingSetCheckers({ ...judged, more: () => [] });
+  const conduct = hasOneSet ? createConsensusCheckers(judged) : createChangingSetCheckers({ ...judged, more: () => [] });
   const violations: Violation[] = [];
   const events = new Map<Violation, Fact>();
   let current: Fact | undefined;

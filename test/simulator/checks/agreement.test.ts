@@ -203,7 +203,7 @@ t.test("stateRoots: validators, lives and headers that differ about a root, each
     { validators: [0, follower] },
     "a builder",
   );
-  t.equal(roots().hearsBuilders, true, "which the dispatcher would keep from it otherwise");
+  t.equal(roots().observesBuilders, true, "which the dispatcher would keep from it otherwise");
 });
 
 /** Validators 2 and 3 are Byzantine: they sign both branches. 0 sees the left one, 1 the right one. */

@@ -81,7 +81,7 @@ t.test("reach: what may have arrived over hops, one-way cuts, bridges, crashes, 
   const observed = (facts: readonly Untimed[], world = worldOf()): ((to: number, from: number) => number) => {
     const reach = createReach(world.cluster);
     for (const fact of timed([...start, ...facts])) reach.observe(fact);
-    return reach.heardUntilUs;
+    return reach.reachedUntilUs;
   };
   const connected = Number.POSITIVE_INFINITY;
   const oneWay = observed([fault(0, { type: "cut", from: [0], to: [1, 2, 3] })]);

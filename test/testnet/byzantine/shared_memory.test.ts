@@ -1,7 +1,7 @@
 /** Two memories that hear of each other. */
 
 import t from "tap";
-import { createShelf, type Shelf } from "../../../simulator/byzantine/memory.ts";
+import { createFifoMap, type FifoMap } from "../../../simulator/byzantine/memory.ts";
 import { createSharedMemory, type SharedMemory } from "../../../testnet/byzantine/shared_memory.ts";
 
 t.test("createSharedMemory: what one puts on a shelf is on the other's, whoever made his first", async (t) => {
@@ -11,9 +11,9 @@ t.test("createSharedMemory: what one puts on a shelf is on the other's, whoever 
     both.push(made);
     return made;
   }) as [SharedMemory, SharedMemory];
-  const makeShelf = ({ memory }: SharedMemory): Shelf<string, number> => {
-    memory.set("branches", createShelf<string, number>(4));
-    return memory.get("branches") as Shelf<string, number>;
+  const makeShelf = ({ memory }: SharedMemory): FifoMap<string, number> => {
+    memory.set("branches", createFifoMap<string, number>(4));
+    return memory.get("branches") as FifoMap<string, number>;
   };
   const lefts = makeShelf(left);
   lefts.put("a", 1);
