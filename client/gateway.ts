@@ -2,6 +2,7 @@
  *  that the validators have certified. The rest is unverified. If a proof fails, it asks the next node. So a page that uses it trusts
  *  only the gateway's operator. */
 
+import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";

@@ -1,5 +1,6 @@
 /** The routes of declared modules in the gateway. It passes all of them on, and verifies the table proofs of the modules that it was given. */
 
+import "./codecs.ts";
 import type { ModuleApi, TableApi, Values } from "../types/modules/declaration.ts";
 import { tableRoutesOf } from "../types/rpc/module_routes.ts";
 import type { JsonObject } from "./json.ts";

@@ -1,6 +1,6 @@
 /** Answers over lines of little bandwidth: they arrive as long as they make progress, and end when they make none. */
 
-import type { Test } from "tap";
+import t, { type Test } from "tap";
 import type { NetworkError } from "../../p2p/errors.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import { accountFromSeed, createGateway, createLightClient, createTrader, transfer } from "../../client/index.ts";
 import { runMemberCommand } from "../../modules/members/commands/request.ts";
-import type { membersJson } from "../../modules/members/node.ts";
+import type { membersOf } from "../../modules/members/node.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -22,7 +22,7 @@ import { FEE_ASSET, openRelease } from "./released_network.ts";
 
 t.setTimeout(240_000);
 
-type Members = ReturnType<typeof membersJson>;
+type Members = ReturnType<typeof membersOf>;
 
 const APART = 8;
 const FIGURES = { epochMsMin: 1_000, answerMs: 300_000, absentMs: 1_000, voiceMs: 600_000, seatsMax: 32 };

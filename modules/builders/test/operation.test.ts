@@ -7,6 +7,7 @@ import { type Account, accountFromSeed } from "../../../client/keys.ts";
 import { createRpc, type Rpc } from "../../../client/rpc.ts";
 import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
 import { createFakeNode, FEE_ASSET } from "../../../test/client/fake_node.ts";
+import type { Builder } from "../../../types/blocks/builder.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
@@ -26,7 +27,7 @@ interface World {
   refusal(command: BuilderCommand, given?: { readonly account?: Account; readonly code?: CommandFailure["code"] }): Promise<string>;
   readonly submitted: () => number;
   advance(heights: number): void;
-  builderOf(account: Account): ReturnType<NonNullable<ReturnType<typeof createFakeNode>["ledger"]["builderOf"]>>;
+  builderOf(account: Account): Builder | undefined;
 }
 
 /** `tellsBuilders` false: a node that says nothing about builders. */

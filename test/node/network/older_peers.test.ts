@@ -1,7 +1,7 @@
 /** A rolling upgrade: whoever was away comes level with the help of nodes of release 35ac78c alone, which know ranges and single blocks. Their answers go
  *  through the codecs as they travel. */
 
-import type { Test } from "tap";
+import t, { type Test } from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { askOlder } from "../../../node/network/older_peers.ts";
 import { createSyncClient } from "../../../node/network/sync_client.ts";

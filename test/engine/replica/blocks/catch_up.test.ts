@@ -1,7 +1,7 @@
 /** Catch-up on the side of the machine: an answer is judged against what was asked (failure 7), and nobody is blamed for what he could not know. Long
  *  chains are in long_range.test.ts. */
 
-import type { Test } from "tap";
+import t, { type Test } from "tap";
 import { hashHeader } from "../../../../crypto/hashes.ts";
 import { validatePage } from "../../../../engine/replica/blocks/header_flow.ts";
 import type { Block, BlockHeader } from "../../../../types/blocks/block.ts";
