@@ -2,7 +2,7 @@
  *  Each is a tool run as its own process by the runtime that runs the gate. */
 
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
 import { GATE_ENVIRONMENT } from "./environment.ts";
@@ -103,8 +103,11 @@ function isInProject(folder: string): boolean {
 
 /** Only sources are type-checked, not tests. */
 function sourceFolders(): string[] {
-  const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return folders.map(({ name }) => name).filter((name) => name !== "test" && existsSync(join(PROJECT_ROOT, name, "README.md")));
+  const folders = readdirSync(PROJECT_ROOT).filter((name) => existsSync(join(PROJECT_ROOT, name, "README.md")));
+  const ofModules = readdirSync(join(PROJECT_ROOT, "modules"), { recursive: true, encoding: "utf8" })
+    .filter((path) => /\.tsx?$/.test(path) && !path.split(sep).includes("test"))
+    .map((path) => join("modules", path));
+  return [...folders.filter((name) => name !== "test" && name !== "modules"), ...ofModules];
 }
 
 /** Each pure folder has its own TypeScript project, without the types of any runtime. */
