@@ -58,7 +58,8 @@ export function listChecks(deno: Runtime | undefined): Check[] {
       group: "package",
       gate: "long",
       command,
-      args: ["publish", "--dry-run", "--allow-dirty", "--quiet"],
+      // The SDK's response types are inferred from the route declarations, which JSR calls slow types.
+      args: ["publish", "--dry-run", "--allow-dirty", "--allow-slow-types", "--quiet"],
     });
   }
   return checks;
