@@ -20,7 +20,7 @@ export function createRateLimiter(rate: { readonly perSecond: number; readonly b
   };
 }
 
-/** Our sending budget: `perSecond` units a second, with a burst of one second's worth. A send may start while any budget is left, and is
+/** A budget of `perSecond` units a second, with a burst of one second's worth by default. Work may start while any budget is left, and is
  *  charged in full afterwards. */
 export interface Budget {
   /** Time until some budget is available; 0 if it is now. */
@@ -28,12 +28,13 @@ export interface Budget {
   spend(units: number, nowMs: number): void;
 }
 
-export function createBudget({ perSecond, nowMs }: { readonly perSecond: number; readonly nowMs: number }): Budget {
-  let left = perSecond;
+export function createBudget(rate: { readonly perSecond: number; readonly burst?: number; readonly nowMs: number }): Budget {
+  const { perSecond, burst = perSecond, nowMs } = rate;
+  let left = burst;
   let atMs = nowMs;
 
   function refill(toMs: number): void {
-    left = Math.min(perSecond, left + (Math.max(0, toMs - atMs) * perSecond) / 1_000);
+    left = Math.min(burst, left + (Math.max(0, toMs - atMs) * perSecond) / 1_000);
     atMs = toMs;
   }
 

@@ -4,7 +4,7 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
-import { OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
+import { OPERATION_BYTES, OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
 import type { Writable } from "../../types/writable.ts";
 import { OPERATION_CODES } from "../transactions/result_codes.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
@@ -23,6 +23,8 @@ export class LongExecutor {
   readonly #payloadWords = new Uint32Array(Math.ceil(LONG_PAYLOAD_BYTES_MAX / 4));
   readonly #payload = new Uint8Array(this.#payloadWords.buffer);
   readonly #pending: Writable<PendingOperation> = { kind: 0, module: 0, operation: 0, words: this.#payloadWords, at: 0 };
+  /** The payload buffer is zero from this byte on. */
+  #usedBytes = 0;
 
   constructor(reader: TransactionReader, runtime: ModuleRuntime, upgrades: Upgrades) {
     this.runtime = runtime;
@@ -55,6 +57,7 @@ export class LongExecutor {
     const slots = this.#slots;
     const at = 4 * wordOf(first);
     if (hasReservedFlag(slots, at, end - first)) return OPERATION_CODES.reservedFlag;
+    this.#clearPayload((end - first) * OPERATION_BYTES);
     const length = gatherPayload(slots, at, end - first, this.#payload);
     if (length < 0) return MODULE_CODES.malformedRun;
     const id = slots[at + SLOT.module] as number;
@@ -65,8 +68,6 @@ export class LongExecutor {
     const operation = instance.operations[number];
     if (operation === undefined) return MODULE_CODES.unknownOperation;
     if (length !== operation.input.layout.bytes || !operation.input.isCanonical(this.#payload)) return MODULE_CODES.malformedArguments;
-    // A handler reads whole words, and must not see the rest of an earlier payload.
-    for (let byte = length; byte % 4 !== 0; byte++) this.#payload[byte] = 0;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
   }
@@ -74,8 +75,16 @@ export class LongExecutor {
   /** MK14: asks the modules about the one-slot operation at word `at`. They see a copy, so they cannot change what is executed. */
   admitSlot(at: number, transaction: TransactionHash): number {
     const { words } = this.#reader;
+    this.#clearPayload(OPERATION_BYTES);
     for (let word = 0; word < OPERATION.words; word++) this.#payloadWords[word] = words[at + word] as number;
     return this.#admit((words[at] as number) & 0xff, 0, 0, transaction);
+  }
+
+  /** MK2: a handler or hook that reads behind its payload sees zeros. What an earlier payload left there differs between nodes,
+   *  because each has its own dry runs and restarts. */
+  #clearPayload(nextBytes: number): void {
+    this.#payload.fill(0, 0, this.#usedBytes);
+    this.#usedBytes = nextBytes;
   }
 
   #admit(kind: number, module: number, operation: number, transaction: TransactionHash): number {

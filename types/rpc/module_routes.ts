@@ -119,7 +119,11 @@ export function queryRouteOf({ name }: Pick<ModuleApi, "name">, query: QueryApi,
     path,
     summary: `The query ${name}.${query.name}`,
     parameters: query.input,
-    errors: { ...inactive, queryFailed: "the module's handler failed on this input" },
+    errors: {
+      ...inactive,
+      queryFailed: "the module's handler failed on this input",
+      busy: "queries have used up their share of the node's time",
+    },
     response: t.object({ height: stateHeight, output: t.nullable(t.object(query.output)).describe("Null: the query found nothing.") }),
   });
 }

@@ -1,11 +1,14 @@
 /** What the routes of declared modules need of the node. */
 
+import type { Budget } from "../../../p2p/rate_limiter.ts";
 import type { ModuleEventHistory } from "../../history/module_events.ts";
 import type { ModuleService, ServiceContext } from "../../modules/service.ts";
 
 export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainId" | "ledger" | "certified"> {
   /** Undefined on a node that keeps no history. */
   readonly events: ModuleEventHistory | undefined;
+  /** NM6: the milliseconds that queries may still take. */
+  readonly queryTime: Budget;
   /** Called when a module's query throws. The client sees only "queryFailed". */
   readonly onQueryFailure: (failure: { readonly query: string; readonly message: string }) => void;
 }

@@ -1,6 +1,7 @@
 /** The node part that all declared modules share: their routes, and the history of their events. The node hosts it like a module's own part. */
 
 import { join } from "node:path";
+import { createBudget } from "../../../p2p/rate_limiter.ts";
 import { MODULE_EVENTS_FILE, ModuleEvents } from "../../../storage/module_events.ts";
 import { createModuleEventRecorder } from "../../history/module_events.ts";
 import type { NodeModule } from "../../modules/interface.ts";
@@ -11,6 +12,8 @@ import { ROUTES_WITHOUT_LEDGER } from "./upgrades.ts";
 
 /** Anybody can ask a query, so its failures are logged at most this often. */
 const QUERY_LOG_MS = 10_000;
+/** NM6, in milliseconds of the main thread. */
+const QUERY_TIME = { perSecond: 250, burst: 1_000 };
 
 export const kernelNode: NodeModule<ModulesCore> = {
   databases: [MODULE_EVENTS_FILE],
@@ -28,6 +31,7 @@ function start({ chainId, ledger, certified, dataDirectory, keepsHistory, store,
     ledger,
     certified,
     events,
+    queryTime: createBudget({ ...QUERY_TIME, nowMs: performance.now() }),
     onQueryFailure(failure) {
       if (performance.now() < quietUntilMs) return;
       quietUntilMs = performance.now() + QUERY_LOG_MS;

@@ -5,7 +5,7 @@ import { Height } from "../../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
 import { messageOf } from "../../command/failure.ts";
-import { badRequest, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
+import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { upgradeRoutes } from "./upgrades.ts";
@@ -84,13 +84,19 @@ function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi
   ];
 }
 
-function queryRoutes({ api, ledger, active, onQueryFailure }: Served, query: QueryApi): ServedRoute[] {
+function queryRoutes({ api, ledger, active, queryTime, onQueryFailure }: Served, query: QueryApi): ServedRoute[] {
   const routes = [queryRouteOf(api, query), ...(query.path === undefined ? [] : [queryRouteOf(api, query, query.path)])];
   const name = `${api.name}.${query.name}`;
   return routes.map((route) =>
     serve(route, (input) => {
+      const startMs = performance.now();
+      const retryAfterMs = queryTime.waitMs(startMs);
+      if (retryAfterMs > 0)
+        return failureResponse({ ...busy("queries of modules have used up their share of this node's time"), retryAfterMs });
       const result = active().query(query.name, input);
       const message = result.ok ? findOutputError(query, result.output) : result.message;
+      const endMs = performance.now();
+      queryTime.spend(endMs - startMs, endMs);
       if (message === undefined) return { height: ledger.height, output: (result.ok && result.output) || null };
       onQueryFailure({ query: name, message });
       const advice = "report it to the module's author; the node's log has the reason";

@@ -110,6 +110,19 @@ t.test("MK14: admit vetoes operations of the ledger and of modules, but never a 
   t.end();
 });
 
+t.test("MK2: a hook that reads behind a payload sees zeros, whatever ran before", (t) => {
+  const seen: number[][] = [];
+  const admit = ({ words, at }) => seen.push([words[at + 2], words[at + 16]]) > 0;
+  const world = ModuleWorld.with(withHooks(first, () => ({ admit })));
+  world.send([transfer(BOB, 1n), ...call(first, "mark", { number: 1 })]);
+  world.send([...planOperations(world.sign(world.plan([]))), transfer(BOB, 1n)]);
+  const [ofTransfer, ofMark, behindPlan] = seen;
+  t.not(ofTransfer[0], 0, "the transfer wrote the word that the next operation reads");
+  t.same(ofMark, [0, 0]);
+  t.same(behindPlan, ofTransfer);
+  t.end();
+});
+
 t.test("MK14: price sets the fee at admission, in the pools and in a block, and a failure leaves it", (t) => {
   const world = ModuleWorld.with(
     withHooks(first, () => ({ price: (fee, slots) => (slots === 2 ? -1 : 2 * fee) })),

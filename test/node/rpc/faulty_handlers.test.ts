@@ -72,6 +72,23 @@ t.test("a query whose output is not the declared one gives queryFailed, and repe
   await nextTurn();
 });
 
+t.test("NM6: slow queries are refused once they have used their share of time, and other routes go on", async (t) => {
+  let nowMs = Math.ceil(performance.now());
+  t.capture(performance, "now", () => nowMs);
+  function slow() {
+    nowMs += 400;
+    return GOOD;
+  }
+  const { app } = await start(t, { queries: { answer: slow, short: slow, long: slow } });
+  const ask = () => call(app, "/v1/modules/faulty/queries/answer?which=0");
+  for (let count = 0; count < 3; count++) t.equal((await ask()).status, 200);
+  const refused = await ask();
+  t.match(refused, { status: 503, body: { error: { code: "busy", canRetry: true } } });
+  t.equal((await call(app, "/v1/modules")).status, 200);
+  nowMs += refused.body.error.retryAfterMs;
+  t.equal((await ask()).status, 200);
+});
+
 t.test("the own path of a query hides neither the OpenAPI document nor a route of a module", async (t) => {
   const { app } = await start(t);
   for (const path of ["/v1/other", "/v1/other/faulty/events"]) t.strictSame((await call(app, path)).body.output, {});
