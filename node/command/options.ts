@@ -4,7 +4,7 @@
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
 import { meantHint } from "../../types/near.ts";
-import { CommandFailure, escapeControls } from "./failure.ts";
+import { CommandFailure } from "./failure.ts";
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
@@ -158,11 +158,7 @@ export function choiceOf<Choice extends string>(
   throw usage(`${name} must be one of ${allowed.join(", ")}, not ${JSON.stringify(text)}`);
 }
 
-/** Prints a command's result as JSON. Amounts are decimal strings, as in all our JSON. */
-export function printResult(value: unknown): void {
-  const json = JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? each.toString() : each), 2);
-  process.stdout.write(escapeControls(`${json}\n`));
-}
+export { printResult } from "./result.ts";
 
 /** An error message quotes the bad argument, which may be an address with `user:password@`. */
 export const withoutPasswords = (message: string): string => message.replace(/([a-z]+:\/\/)?[^\s"'=:]*:\S*@/gi, "$1");

@@ -5,6 +5,7 @@ import type { Checkpoint } from "../../client/index.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
 import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { boundariesRoute, membersRoute } from "../../types/members/routes.ts";
@@ -20,6 +21,7 @@ const membersSchema = select(membersRoute.response, ["epoch", "validatorSetHash"
 export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
+    .helpGroup(HELP_GROUPS.chain)
     .description('print the newest final block of a node that you trust, for "checkpoint" in the configuration of a new one')
     .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
     .addOption(nodeOption())

@@ -6,6 +6,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import type { Command } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { moduleFile } from "../../node/command/module_file.ts";
 import { printResult } from "../../node/command/options.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
@@ -61,6 +62,7 @@ The guide is \`node_modules/sealstone/docs/applications.md\`.
 export function addInit(program: Command): void {
   program
     .command("init [directory]")
+    .helpGroup(HELP_GROUPS.develop)
     .description("write a project with an application of your own, its test and a local network; replaces no file")
     .option("--json", "one JSON object that lists the files and the next commands")
     .action((directory: string | undefined, { json }: { readonly json?: boolean }) => {

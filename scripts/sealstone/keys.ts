@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../../client/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -11,6 +12,7 @@ import { toHex } from "../../types/bytes.ts";
 export function addKeys(program: Command): void {
   program
     .command("keys")
+    .helpGroup(HELP_GROUPS.accounts)
     .description("make an account: its seed in a new file, its id on standard output")
     .requiredOption("--out <file>", "the new file; it holds the seed as hex digits, and only you can read it")
     .action(({ out }: { readonly out: string }) => {

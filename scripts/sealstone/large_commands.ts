@@ -1,12 +1,14 @@
 /** Commands that are separate scripts. `before` is prepended to the user's arguments, and `options` is for shell completion. */
 
 import { MODULES } from "../../modules/index.ts";
+import { HELP_GROUPS, type HelpGroup } from "../../node/command/help_groups.ts";
 import type { OptionTable } from "../../node/command/options.ts";
 import { loadTestnetModules } from "../../testnet/module_testnet.ts";
 
 export interface LargeCommand {
   readonly name: string;
   readonly purpose: string;
+  readonly group: HelpGroup;
   readonly before: readonly string[];
   readonly options: () => Promise<OptionTable>;
   readonly run: () => Promise<unknown>;
@@ -15,49 +17,56 @@ export interface LargeCommand {
 export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "testnet",
-    purpose: "validators on this machine: start, load, break, stop them",
+    purpose: "run a local network, and inject faults into it",
+    group: HELP_GROUPS.develop,
     before: [],
     options: async () => (await import("../../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES)),
     run: () => import("../testnet.ts"),
   },
   {
     name: "chaos",
-    purpose: "scenarios of faults on real or simulated validators, with a verdict",
+    purpose: "run fault scenarios, and check safety and liveness",
+    group: HELP_GROUPS.develop,
     before: [],
     options: async () => (await import("../../testnet/chaos/options.ts")).CHAOS_OPTIONS,
     run: () => import("../chaos.ts"),
   },
   {
     name: "simulate",
-    purpose: "whole clusters in simulated time, by seed or scenario",
+    purpose: "run clusters in the deterministic simulator",
+    group: HELP_GROUPS.develop,
     before: [],
     options: async () => (await import("../../simulator/options.ts")).SIMULATE_OPTIONS,
     run: () => import("../simulate.ts"),
   },
   {
     name: "validator",
-    purpose: "one validator of a network",
+    purpose: "run a validator or full node, or change the validator set",
+    group: HELP_GROUPS.network,
     before: [],
     options: async () => (await import("../../node/operator/command_line.ts")).RUN_OPTIONS,
     run: () => import("../validator.ts"),
   },
   {
     name: "keygen",
-    purpose: "keys for a validator",
+    purpose: "create a validator's keys (for an account, see keys)",
+    group: HELP_GROUPS.network,
     before: ["keygen"],
     options: async () => (await import("../../node/operator/command_line.ts")).KEYGEN_OPTIONS,
     run: () => import("../validator.ts"),
   },
   {
     name: "genesis",
-    purpose: "a genesis from the public parts of validators",
+    purpose: "create a genesis from the validators' public keys",
+    group: HELP_GROUPS.network,
     before: ["genesis"],
     options: async () => (await import("../../node/operator/command_line.ts")).GENESIS_OPTIONS,
     run: () => import("../validator.ts"),
   },
   {
     name: "builder",
-    purpose: "one builder, or its registration",
+    purpose: "run or register a block builder",
+    group: HELP_GROUPS.network,
     before: [],
     options: async () => (await import("../../node/builder/command_line.ts")).RUN_OPTIONS,
     run: () => import("../builder.ts"),

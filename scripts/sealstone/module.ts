@@ -17,6 +17,7 @@ import {
   REQUEST_DEADLINE_MS,
 } from "../../node/cli/node_option.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { asksForHelp, printResult } from "../../node/command/options.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { meantHint } from "../../types/near.ts";
@@ -31,6 +32,7 @@ interface ModuleOptions extends NodeChoice {
 export function addModule(program: Command, ending: Ending): void {
   program
     .command("module")
+    .helpGroup(HELP_GROUPS.chain)
     .description("list the chain's modules; send their operations, read their tables and events, run their queries")
     .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
     .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")

@@ -1,10 +1,11 @@
 /** The small commands of `sealstone`: an account's keys, payments, questions to a node, and the commands of modules. */
 
 import tab from "@bomb.sh/tab/commander";
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, Help, type Option } from "commander";
 import { MODULES } from "../../modules/index.ts";
 import { type Ending, loadCommands, type ModuleCommands } from "../../node/cli/commands.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addCheckpoint } from "./checkpoint.ts";
@@ -44,17 +45,27 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     .exitOverride()
     .showHelpAfterError("--help shows what is allowed.");
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
-  for (const [index, { name, purpose }] of LARGE_COMMANDS.entries())
-    withOptions(program.command(name).description(purpose), options[index] ?? {});
-  const ofModules = modules.flatMap(({ add }) => add ?? []);
-  for (const add of [addInit, addCheckpoint, addKeys, addModule, addPay, ...ofModules, addQuery, addStore, addUpgrade, addWatch, addWhy])
+  for (const [index, { name, purpose, group }] of LARGE_COMMANDS.entries())
+    withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
+  program.commandsGroup(HELP_GROUPS.accounts);
+  for (const add of [addInit, addKeys, addPay, addQuery, addWatch, addWhy, addCheckpoint, addModule, addUpgrade, addStore])
     add(program, ending);
+  // The default for the commands of modules.
+  program.commandsGroup(HELP_GROUPS.trading);
+  for (const { add } of modules) add?.(program, ending);
+  program.commandsGroup(HELP_GROUPS.other).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   for (const command of program.commands) command.exitOverride();
   hidePasswords(program);
-  return program;
+  return program.configureHelp({ groupItems: groupInOrder, subcommandTerm: (command) => command.name() });
+}
+
+/** Commander orders groups by their first command. */
+function groupInOrder<Item extends Command | Option>(all: Item[], visible: Item[], groupOf: (item: Item) => string): Map<string, Item[]> {
+  const order: readonly string[] = Object.values(HELP_GROUPS);
+  return new Map([...new Help().groupItems(all, visible, groupOf)].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
 }
 
 function hidePasswords(command: Command): void {
@@ -62,12 +73,12 @@ function hidePasswords(command: Command): void {
   for (const each of command.commands) hidePasswords(each);
 }
 
-/** Adds examples to each command, and `--json` even to those that print only JSON, so that scripts can always pass it. */
+/** Adds `--json` to every command, and its examples. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
+  if (LARGE_COMMANDS.some(({ name }) => name === command.name()) && command.parent?.parent === null) return;
   const examples = byName[command.name()];
-  if (examples === undefined) return;
-  command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
+  if (examples !== undefined) command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
-  if (lacksJson) command.option("--json", "changes nothing: the output is always JSON");
+  if (lacksJson) command.option("--json", "print JSON");
   for (const each of command.commands) addWhatAllHave(each, byName);
 }

@@ -5,6 +5,7 @@ import { type AccountId, verifyAccount } from "../../client/index.ts";
 import { parseAccount } from "../../node/cli/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf, printResult } from "../../node/command/options.ts";
 
 /** For each subject of a query, the argument that it needs and the node's route. */
@@ -22,6 +23,7 @@ const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; re
 export function addQuery(program: Command): void {
   program
     .command("query")
+    .helpGroup(HELP_GROUPS.chain)
     .description("query a node and print its response as JSON")
     .addArgument(new Argument("<subject>", "what to ask about").choices([...Object.keys(SUBJECTS), "account", "history"]))
     .argument("[name]", "which one: a height, a hash or an id")

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { MODULES } from "../../modules/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
 import { openFailure } from "../../node/driver/store_errors.ts";
 import { loadNodeParts } from "../../node/modules/host.ts";
@@ -15,7 +16,10 @@ const AFTER_RESTORE =
   "`sealstone validator rotate` when it has caught up. Other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
-  const store = program.command("store").description("inspect, check, back up or restore a node's data directory");
+  const store = program
+    .command("store")
+    .helpGroup(HELP_GROUPS.network)
+    .description("inspect, check, back up or restore a node's data directory");
   store
     .command("info <directory>")
     .description("show what it holds; works while its node runs")

@@ -12,6 +12,7 @@ import type { Ending } from "../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
@@ -47,6 +48,7 @@ const APPLICATION = ["--application <file>", "your own application, if a plan fi
 export function addUpgrade(program: Command, ending: Ending): void {
   const upgrade = program
     .command("upgrade")
+    .helpGroup(HELP_GROUPS.network)
     .description("activate or replace modules on a running chain, by a plan that the validators sign");
   upgrade
     .command("sign")

@@ -4,6 +4,7 @@ import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import { answered, fetchJson, type NodeChoice, nodeOption, readAs, rpcOf } from "../../node/cli/node_option.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { blocksRoute } from "../../types/rpc/chain.ts";
 import { select } from "../../types/schema/index.ts";
@@ -22,6 +23,7 @@ interface WatchOptions extends NodeChoice {
 export function addWatch(program: Command): void {
   program
     .command("watch")
+    .helpGroup(HELP_GROUPS.chain)
     .description("follow the chain: a line for each final block")
     .option("--from <height>", "the first height; the newest block when left out")
     .option("--count <blocks>", "stop after this many blocks")

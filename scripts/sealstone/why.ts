@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import type { Ending } from "../../node/cli/commands.ts";
 import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
 import { statusRoute } from "../../types/rpc/status.ts";
 import { select } from "../../types/schema/index.ts";
@@ -18,6 +19,7 @@ const LOOK_INTERVAL_MS = 100;
 export function addWhy(program: Command, ending: Ending): void {
   program
     .command("why")
+    .helpGroup(HELP_GROUPS.chain)
     .description("is the chain final, and if not, why?")
     .option("--height <number>", "instead: why did this height take as long as it did, or why is it missing?")
     .addOption(nodeOption())
