@@ -33,13 +33,13 @@ export class StoreError extends Error {
   }
 }
 
-/** The error for an intact store of another format. docs/upgrading.md lists the formats and the releases that write them. */
+/** The error for an intact store of another format. docs/operate/releases.md lists the formats and the releases that write them. */
 export function storeFormatError(format: { readonly found: number; readonly read: readonly number[] }): StoreError {
   const { found } = format;
   const isLater = found > Math.max(...format.read);
   const message =
     `The store is of format ${found}, made by ${isLater ? "a later" : "an earlier"} release, and this release reads formats ${format.read.slice(0, -1).join(", ")} and ${format.read.at(-1)}. Nothing was changed. ` +
-    `It is the operator's move: start the release that made it${isLater ? "" : ", or run the migration that docs/upgrading.md names"}.`;
+    `It is the operator's move: start the release that made it${isLater ? "" : ", or run the migration that docs/operate/releases.md names"}.`;
   return new StoreError({ code: "unknownVersion", message });
 }
 

@@ -93,7 +93,7 @@ const RUN_OPTIONS = {
   application: {
     type: "string",
     value: "ledger|null|FILE",
-    about: "what executes; null only orders opaque bytes, and FILE is your own application, as in docs/applications.md (ledger)",
+    about: "what executes; null only orders opaque bytes, and FILE is your own application, as in docs/build/applications.md (ledger)",
   },
   ...MODULE_OPTION,
   "payload-bytes": {

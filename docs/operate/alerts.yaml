@@ -18,7 +18,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} serves no metrics: it is down, cannot be reached, or its disk is full."
-          action: Ask it for /v1/status. With 503 diskFull, see "A full disk" in node/OPERATING.md; without an answer, read its log.
+          action: Ask it for /v1/status. With 503 diskFull, see "A full disk" in docs/operate/node.md; without an answer, read its log.
       - alert: NoNodeAnswers
         expr: absent(sealstone_final_height)
         for: 1m
@@ -31,7 +31,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has stopped signing for safety."
-          action: Read its log and "Restored, emptied and copied directories" in node/OPERATING.md before you restart it.
+          action: Read its log and "Restored, emptied and copied directories" in docs/operate/node.md before you restart it.
       - alert: StateDiverged
         expr: sealstone_diverged == 1
         labels: { severity: page }
@@ -64,7 +64,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full, or will be in six hours. With a full one it stops signing."
-          action: Free some disk space, or lower "history" in its configuration (docs/operate/history.md).
+          action: Free some disk space, or lower "history" in its configuration (docs/operate/pruning.md).
       - alert: SlowDisk
         expr: rate(sealstone_store_sync_seconds_sum[5m]) / rate(sealstone_store_sync_seconds_count[5m]) > 0.02
         for: 10m

@@ -22,7 +22,7 @@ import type { NodeModuleEntry } from "../modules/entry.ts";
 import { loadStates } from "../modules/entry.ts";
 
 export const RUN_OPTIONS = {
-  config: { type: "string", value: "FILE", about: "the builder's configuration (node/OPERATING.md)" },
+  config: { type: "string", value: "FILE", about: "the builder's configuration (docs/operate/node.md)" },
   "passphrase-file": {
     type: "string",
     value: "FILE",

@@ -38,7 +38,7 @@ import { loadStates } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
-  config: { type: "string", value: "FILE", about: "the validator's configuration (node/OPERATING.md)" },
+  config: { type: "string", value: "FILE", about: "the validator's configuration (docs/operate/node.md)" },
   "passphrase-file": {
     type: "string",
     value: "FILE",
@@ -73,11 +73,11 @@ export const GENESIS_OPTIONS = {
     about:
       'needed unless --from-store is given: the assets, with the one that fees are paid in, and optionally application, parameters and balances; "parameters": { "sealingSuite": 1 } makes a chain that takes sealed transactions, for which all validators need one weight',
   },
-  application: { ...APPLICATION_OPTION, about: "your own application (docs/applications.md), which the new chain runs from its start" },
+  application: { ...APPLICATION_OPTION, about: "your own application (docs/build/applications.md), which the new chain runs from its start" },
   "from-store": {
     type: "string",
     value: "FILE",
-    about: "configuration of a stopped node: the new chain begins with the state in its store (docs/operate/new_chain.md)",
+    about: "configuration of a stopped node: the new chain begins with the state in its store (docs/operate/new-chain.md)",
   },
 } as const;
 

@@ -1,4 +1,4 @@
-/** Follows the ten-minute guide of docs/applications.md with the packed package. It runs the guide's own commands and applies its own
+/** Follows the ten-minute guide of docs/build/applications.md with the packed package. It runs the guide's own commands and applies its own
  *  diffs, so the page cannot drift from what works. */
 
 import { execFileSync } from "node:child_process";

@@ -56,7 +56,7 @@ const README = `# A Sealstone application
 Every validator must compute the same result. A handler may use only its input and its context: no
 clock, no random numbers, no network and no variable that outlives the call.
 
-The guide is \`node_modules/sealstone/docs/applications.md\`.
+The guide is \`node_modules/sealstone/docs/build/applications.md\`.
 `;
 
 export function addInit(program: Command): void {

@@ -1,4 +1,4 @@
-/** E38, E40: the network of release 35ac78c gets members, replaces a validator as docs/operate/members.md says, prunes, and restarts. Segments, the
+/** E38, E40: the network of release 35ac78c gets members, replaces a validator as docs/operate/validators.md says, prunes, and restarts. Segments, the
  *  distance between snapshots and what is kept below them are small here, or the chain would have to grow by thousands of heights. */
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";

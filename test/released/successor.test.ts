@@ -1,4 +1,4 @@
-/** E16, as docs/operate/new_chain.md says: the released network has lost its quorum, and a new validator goes on with its state. */
+/** E16, as docs/operate/new-chain.md says: the released network has lost its quorum, and a new validator goes on with its state. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

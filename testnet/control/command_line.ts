@@ -48,7 +48,7 @@ Keeps a testnet running, and does things to it from any terminal.
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
   stop 2, kill 2         end a validator in order; at once
-  restart 2              start it again, or anew; with --resume-signing after its store was emptied or put back (node/OPERATING.md)
+  restart 2              start it again, or anew; with --resume-signing after its store was emptied or put back (docs/operate/node.md)
   pause 1, resume 1      let a validator's process stand still, and go on
   backup 2               copy a validator's store as it is now
   wipe 2, rollback 2     of a validator that does not run: empty its store; put the copy back. "restart 2" shows what comes of it

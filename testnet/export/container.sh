@@ -12,7 +12,7 @@ while kill -0 "$validator" 2>/dev/null; do
   code=$?
 done
 [ "$code" -ne 129 ] && exit "$code"
-echo "this validator must not be started again before somebody has looked: see exit code 129 in node/OPERATING.md" >&2
+echo "this validator must not be started again before somebody has looked: see exit code 129 in docs/operate/node.md" >&2
 trap 'exit 129' TERM INT
 while :; do
   sleep 3600 &

@@ -73,7 +73,7 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
   if (applicationFile !== undefined) {
     const advice =
-      'make the genesis with "sealstone genesis --application FILE", and give each validator the same option (docs/applications.md)';
+      'make the genesis with "sealstone genesis --application FILE", and give each validator the same option (docs/build/applications.md)';
     throw usage(`export does not copy an application and its imports to other machines; ${advice}`);
   }
   const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));

@@ -68,7 +68,7 @@ const OPTIONS = {
 
 const HELP = helpOf(OPTIONS, {
   usage: "sealstone validator status|register|rotate|leave|approve|address|owner|bond|unbond --config FILE [options]",
-  about: "Changes the validator set. docs/operate/members.md shows how to add a member, replace a machine and change a key.",
+  about: "Changes the validator set. docs/operate/validators.md shows how to add a member, replace a machine and change a key.",
   examples: [
     "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # apply to join, with the address where peers reach it",
     "sealstone validator approve 3f…c2 --config v0/config.json                      # as an active validator's owner: vote to admit that member",

@@ -1,5 +1,5 @@
 /** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. Names and units:
- *  docs/operate/README.md. */
+ *  docs/operate/monitoring.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";

@@ -1,4 +1,4 @@
-/** The promise of docs/upgrading.md: releases run side by side, and a network is upgraded one node after the other. */
+/** The promise of docs/operate/releases.md: releases run side by side, and a network is upgraded one node after the other. */
 
 import type { ProcessScenario } from "./scenario.ts";
 
