@@ -16,6 +16,7 @@ import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
+import { createCodeNames } from "../types/transactions/result_codes.ts";
 import { BlockExecutor } from "./block_executor.ts";
 import { hasSystemAccounts } from "./genesis_state.ts";
 import { firstStateOf } from "./inherited_state.ts";
@@ -28,7 +29,6 @@ import { createLedgerQueries, type LedgerQueries } from "./queries.ts";
 import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
-import { createCodeNames } from "./transactions/result_codes.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction } from "./transactions/transaction_bytes.ts";
 

@@ -3,12 +3,12 @@
 
 import { assert } from "../../types/assert.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
+import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { accountKey, takesDeposits } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
-import { OPERATION_CODES as CODES } from "../transactions/result_codes.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { AMOUNT_WORDS, copyWords, isAmountZero, writeAmount } from "./amounts.ts";

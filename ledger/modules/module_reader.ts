@@ -3,8 +3,8 @@
 import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { describeCode } from "../transactions/result_codes.ts";
 import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { ModuleInstance } from "./module_instance.ts";
 import { tableReaderOf } from "./module_table.ts";

@@ -3,12 +3,12 @@
 
 import type { GroupResult, ParsedTransaction, SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { readAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { TRANSACTION_CODES } from "./result_codes.ts";
 import type { TransactionExecutor } from "./transaction_executor.ts";
 
 export class GroupExecutor {

@@ -6,6 +6,7 @@ import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
@@ -14,7 +15,6 @@ import type { Dispatch } from "../modules/dispatch.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { OPERATION_CODES as CODES } from "./result_codes.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
 

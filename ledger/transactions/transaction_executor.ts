@@ -7,6 +7,7 @@ import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
+import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "../bank/amounts.ts";
 import { StorageExecutor } from "../bank/storage_executor.ts";
@@ -19,7 +20,6 @@ import { isModuleAccount } from "../modules/module_bank.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { isAllOk, OperationExecutor } from "./operation_executor.ts";
-import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from "./result_codes.ts";
 import { PAYLOAD } from "./transaction_bytes.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 

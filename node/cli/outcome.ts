@@ -3,7 +3,7 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ExecutedStatus, type FollowResult, type Rpc, submitAndFollow } from "../../client/index.ts";
-import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
+import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../types/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { printResult } from "../command/options.ts";
 import { describeFailure } from "./node_option.ts";

@@ -4,9 +4,9 @@
  *
  *  Not checked with builders, because a bundle, which nobody can read, spends before the tail pays. Clients seal from separate accounts. */
 
-import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
+import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { feeOf } from "../workload/genesis.ts";

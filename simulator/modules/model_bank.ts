@@ -1,10 +1,10 @@
 /** A module's bank in the kernel's model (MK12). It collects all conditions that fail and takes the lowest code. */
 
 import type { BankCodeName, ObjectBank, WordBank } from "../../ledger/modules/interface.ts";
-import { OPERATION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { t } from "../../types/schema/index.ts";
+import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { isFunded } from "../workload/ledger_model_records.ts";
 import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import type { ModelCalls } from "./model_calls.ts";

@@ -4,11 +4,11 @@
 import { VectorCompositeType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { PendingOperation, WorkBounds } from "../../ledger/modules/interface.ts";
-import { describeCode, OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { describeCode, OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";

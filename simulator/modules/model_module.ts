@@ -4,10 +4,10 @@ import { ContainerType, ListCompositeType, VectorCompositeType } from "@chainsaf
 import { sha256 } from "../../crypto/hashes.ts";
 import type { BlockInfo, Handlers, ModuleContext, ModuleState, TableReader, WorkBounds } from "../../ledger/modules/interface.ts";
 import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
-import { OPERATION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { layOut, leaf } from "../workload/ledger_model_root.ts";
 import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";

@@ -1,9 +1,9 @@
 /** Converts a submitted transaction into what the model validates and executes, and classifies transactions that no client submitted. */
 
-import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { keygenSigningBytes, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
+import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { Submitted } from "./answers.ts";

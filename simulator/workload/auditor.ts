@@ -14,7 +14,7 @@
  *  reported as final, and drops with a reason what it accepted and has expired (promises.ts). Crashes excuse nothing, since clients
  *  retry. */
 
-import { createCodeNames } from "../../ledger/transactions/result_codes.ts";
+import { createCodeNames } from "../../types/transactions/result_codes.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";

@@ -1,8 +1,8 @@
 /** Correctly signed transactions that fail: one recipe for each reachable result code, and replays of every kind. They come from
  *  accounts of their own, so they do not disturb the nonces of ordinary traffic. */
 
-import type { OperationCodeName, TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
+import type { OperationCodeName, TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import { type Actor, type Client, FEE_ASSET, feeOf, RARE_ASSET, SECOND_ASSET, WHALE_AMOUNT } from "./genesis.ts";
 import type { Outcome } from "./simulated_client.ts";

@@ -1,6 +1,6 @@
 /** Pending transfers in the ledger model: how they are stored, posted, voided and expired. Shares only result codes with `ledger/`. */
 
-import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import { OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModelAccount, ModelLimits, ModelPending, ModelState, Parties } from "./ledger_model_records.ts";
 

@@ -1,6 +1,6 @@
 /** Nonces in the ledger model: which ones each sender has used, and why another is invalid. Shares only result codes with `ledger/`. */
 
-import { TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import { TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import type { ModelAccount, ModelSender, Terms } from "./ledger_model_records.ts";
 
 export class ModelSenders {

@@ -1,8 +1,8 @@
 /** Opening and closing accounts and assets in the ledger model, with their deposits, written from rules L23 and L24. Collects all
  *  conditions that fail. Shares only result codes with `ledger/`. */
 
-import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
+import { OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import {
   isFunded,

@@ -3,11 +3,11 @@
 
 import fc from "fast-check";
 import type { Ledger } from "../../ledger/ledger.ts";
-import { TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { ExecutableBlock, GroupResult, ParsedTransaction, StateSnapshot } from "../../types/application.ts";
 import type { Builder, BuiltBlock } from "../../types/blocks/builder.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, OPERATION_KINDS, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import {
   ALICE,

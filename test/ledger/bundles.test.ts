@@ -4,10 +4,10 @@
 import fc from "fast-check";
 import t from "tap";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 import {

@@ -4,12 +4,12 @@ import t from "tap";
 import { findGenesisError, type GENESIS_ADVICE } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { MarketsError } from "../../modules/markets/state/genesis_markets.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
 import {

@@ -5,9 +5,9 @@
 import fc from "fast-check";
 import t from "tap";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
 import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";

@@ -6,11 +6,11 @@ import t from "tap";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { ExecutableBlock, ParsedTransaction, SimulatedGroup, Simulation } from "../../types/application.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 import {

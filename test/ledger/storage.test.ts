@@ -8,11 +8,11 @@ import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { accountProofCodec, verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import { depthOf, recordRoot } from "../../ledger/proofs/state_root.ts";
 import { ZERO_ROOTS } from "../../ledger/tables/pair_hasher.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
 import {

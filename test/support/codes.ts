@@ -1,9 +1,9 @@
 /** The result codes of the kernel together with those of builders and members, for tests that cover all of them. */
 
-import * as kernel from "../../ledger/transactions/result_codes.ts";
 import { BUILDER_CODE_DESCRIPTIONS, BUILDER_CODES } from "../../modules/builders/codes.ts";
 import { MODULES } from "../../modules/index.ts";
 import { MEMBER_CODE_DESCRIPTIONS, MEMBER_CODES, REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../../modules/members/codes.ts";
+import * as kernel from "../../types/transactions/result_codes.ts";
 
 export const OPERATION_CODES = { ...kernel.OPERATION_CODES, ...BUILDER_CODES, ...MEMBER_CODES };
 export const TRANSACTION_CODES = { ...kernel.TRANSACTION_CODES, ...REPORT_CODES };

@@ -9,18 +9,18 @@ import { signOpen } from "../../../client/open.ts";
 import { builderRegister, builderUnbond, builderWithdraw } from "../../../client/operations.ts";
 import type { Rpc } from "../../../client/rpc.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
+import { withdrawableAt } from "../../../node/builder/standing.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
+import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import { type AccountId, Height } from "../../../types/ids.ts";
 import {
   createCodeNames,
   OPERATION_CODE_DESCRIPTIONS,
   type OperationCodeName,
   TRANSACTION_CODE_DESCRIPTIONS,
   type TransactionCodeName,
-} from "../../../ledger/transactions/result_codes.ts";
-import { withdrawableAt } from "../../../node/builder/standing.ts";
-import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
-import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
-import type { Genesis } from "../../../types/genesis.ts";
-import { type AccountId, Height } from "../../../types/ids.ts";
+} from "../../../types/transactions/result_codes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { builders } from "../api.ts";
 import { BUILDER_CODE_DESCRIPTIONS, type BuilderCodeName } from "../codes.ts";

@@ -2,13 +2,13 @@
  *  collects all conditions that fail. Shares only result codes with the implementation. */
 
 import type { LedgerLimits } from "../../../ledger/limits.ts";
-import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { isFunded, type ModelAccount } from "../../../simulator/workload/ledger_model_records.ts";
 import { layOut, type RootParts, record } from "../../../simulator/workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
 import { BUILDERS_MAX } from "../api.ts";
 import { BUILDER_CODES } from "../codes.ts";

@@ -7,7 +7,6 @@ import type { BlockContext, FeeHandler, OperationHandler } from "../../../ledger
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
-import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { amountAt } from "../../../ledger/transactions/transaction_cost.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
@@ -16,6 +15,7 @@ import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
+import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { BUILDER_CODES } from "../codes.ts";
 import { BUILDER, type BuilderStore } from "./builder_store.ts";

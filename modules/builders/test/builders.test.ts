@@ -5,7 +5,6 @@ import t from "tap";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { createNullApplication } from "../../../ledger/null_application.ts";
 import { verifyAccountProof } from "../../../ledger/proofs/account_proof.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../../ledger/transactions/result_codes.ts";
 import {
   ALICE,
   account,
@@ -25,6 +24,7 @@ import { holds } from "../../../test/support/property.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
 import { FIRST_RULES } from "../../../types/protocol_rules.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { buildersModelOf } from "../sim/model.ts";
 import { available, BOND_MIN, builderWorld, builtBy, isActiveAt, LIMITS, newWorld, register, unbond, withdraw } from "./builder_world.ts";

@@ -1,10 +1,10 @@
 /** The text output of the market commands. */
 
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
-import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../ledger/transactions/result_codes.ts";
 import { describeFailure } from "../../../node/cli/node_option.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../types/transactions/result_codes.ts";
 import { MARKET_CODE_DESCRIPTIONS } from "../codes.ts";
 
 /** Explains the minimum order value. */

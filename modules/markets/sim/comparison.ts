@@ -3,7 +3,6 @@
 
 import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
-import { createCodeNames } from "../../../ledger/transactions/result_codes.ts";
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
@@ -18,6 +17,7 @@ import { decodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { Side } from "../../../types/markets/markets.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
+import { createCodeNames } from "../../../types/transactions/result_codes.ts";
 import type { Operation, TransactionPayload } from "../../../types/transactions/transaction.ts";
 import { markets } from "../api.ts";
 import { marketsOf, marketsWithLimits } from "../state/index.ts";

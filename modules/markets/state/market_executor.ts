@@ -2,10 +2,10 @@
 
 import type { OperationHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
-import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET_ASSET } from "./market_layout.ts";

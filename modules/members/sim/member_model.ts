@@ -1,7 +1,6 @@
 /** An independent model of the table of members, written from E13, E14 and E21 to E23. It covers what scenarios use: admission by votes,
  *  valid key proofs, and a table that is not full. Shares only result codes with `state/`. */
 
-import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -18,6 +17,7 @@ import {
   type MembersParameters,
   sharesKey,
 } from "../../../types/members/members.ts";
+import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { memberBindingOf, type Validator, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import { MEMBER_CODES } from "../codes.ts";

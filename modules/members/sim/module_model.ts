@@ -4,7 +4,6 @@
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { epochStateCodec } from "../../../engine/replica/epochs/epoch_state.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { Field } from "../../../simulator/workload/ledger_model_root.ts";
 import type { ModelContext, ModuleModel } from "../../../simulator/workload/module_model.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
@@ -14,6 +13,7 @@ import { reportCodec } from "../../../types/members/member_report.ts";
 import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
 import { memberTableCodec } from "../../../types/members/member_table.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import { REPORT_CODES } from "../codes.ts";
 import { EpochModel } from "./epoch_model.ts";

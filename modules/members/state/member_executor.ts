@@ -1,12 +1,12 @@
 /** Executes the requests of members (E13, E14) after their fee is paid. Each request checks everything before it changes anything, in the
  *  order of the codes (L5). A request never changes the current validator set, only the input of the next selection. */
 
-import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, TimestampMs } from "../../../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
 import { type AdmissionVote, ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
+import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { isQuorum, type Validator } from "../../../types/votes/validator_set.ts";
 import { MEMBER_CODES } from "../codes.ts";
 import type { MemberBonds } from "./member_bonds.ts";

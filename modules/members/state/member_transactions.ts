@@ -4,7 +4,6 @@
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { fromHex, plainBytes } from "../../../types/bytes.ts";
@@ -12,6 +11,7 @@ import { type ChainId, Height } from "../../../types/ids.ts";
 import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
 import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { refusalFrom } from "../../../types/transactions/code_description.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { MemberSlashing } from "./member_slashing.ts";

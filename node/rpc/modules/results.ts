@@ -1,9 +1,9 @@
 /** Names the result codes of a receipt. A code from 128 belongs to the module of its operation, so naming it takes the transaction's content. */
 
-import { OPERATION_CODE_DESCRIPTIONS, OPERATION_CODES, TRANSACTION_CODE_DESCRIPTIONS } from "../../../ledger/transactions/result_codes.ts";
 import type { Height } from "../../../types/ids.ts";
 import { ERROR_CODE_FIRST } from "../../../types/modules/limits.ts";
 import { localErrorsOf, MODULE_CODE_DESCRIPTIONS } from "../../../types/modules/result_codes.ts";
+import { OPERATION_CODE_DESCRIPTIONS, OPERATION_CODES, TRANSACTION_CODE_DESCRIPTIONS } from "../../../types/transactions/result_codes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { type BlockContents, slotsOf, type TransactionContent } from "../../history/contents.ts";
 import { declarationsOf } from "../../modules/declarations.ts";

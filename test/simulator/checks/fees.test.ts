@@ -1,7 +1,6 @@
 /** M5 and M6 from the outside: each fault fires, the closest legal history is silent. */
 
 import t from "tap";
-import { TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { createFeesChecker, HIGH_FEE_MULTIPLE } from "../../../simulator/checks/fees.ts";
 import { KEYGEN_PER_VALIDATOR } from "../../../simulator/checks/pool.ts";
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
@@ -9,6 +8,7 @@ import { feeOf } from "../../../simulator/workload/genesis.ts";
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { AccountId, ChainId, TransactionHash } from "../../../types/ids.ts";
 import { Height, ZERO_HASH } from "../../../types/ids.ts";
+import { TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { firstViolation, NOTHING, SCENARIO, type Untimed, worldOf } from "./history.ts";
 
 const { cluster } = worldOf({ byzantineValidators: [3] });

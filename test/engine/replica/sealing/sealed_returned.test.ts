@@ -2,11 +2,11 @@
  *  chain goes on. Shares of three are kept back here, so that nobody has as many as it takes. */
 
 import t from "tap";
-import { TRANSACTION_CODES } from "../../../../ledger/transactions/result_codes.ts";
 import type { World } from "../../../../simulator/cluster/world.ts";
 import { Height } from "../../../../types/ids.ts";
 import { FIRST_RULES } from "../../../../types/protocol_rules.ts";
 import type { SealingSuite } from "../../../../types/sealing/sealing.ts";
+import { TRANSACTION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { type ClusterNode, TEST_CONFIG } from "../../../support/cluster.ts";
 import { createSealedCluster, type SealedCluster } from "../../../support/sealed_cluster.ts";
 

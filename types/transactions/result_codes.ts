@@ -4,11 +4,11 @@
  *  L5: when several conditions fail, the code with the lowest number is returned. Operation codes stay below 100, transaction codes are
  *  above, and 0 is success for both. */
 
-import type { Refusal } from "../../types/application.ts";
-import { assert } from "../../types/assert.ts";
-import type { ModuleApi } from "../../types/modules/declaration.ts";
-import { MODULE_CODES } from "../../types/modules/result_codes.ts";
-import { type CodeDescription, describe, refusalFrom } from "../../types/transactions/code_description.ts";
+import type { Refusal } from "../application.ts";
+import { assert } from "../assert.ts";
+import type { ModuleApi } from "../modules/declaration.ts";
+import { MODULE_CODES } from "../modules/result_codes.ts";
+import { type CodeDescription, describe, refusalFrom } from "./code_description.ts";
 
 export type { CodeDescription };
 
