@@ -79,13 +79,13 @@ export class BlockExecutor {
     const events = state.history && this.#appendHistory([...lane, ...receiptsOf(bundle), ...open]);
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
-    const builders = fees?.changes() ?? [];
+    const bidders = fees?.changes() ?? [];
     return {
       stateRoot: toHex<StateRoot>(state.root()),
       receipts: [...lane, ...open],
       ...(bundle === undefined ? {} : { bundle }),
       ...(paid === undefined || block.rules === 1 ? {} : { paid }),
-      ...(builders.length === 0 ? {} : { builders }),
+      ...(bidders.length === 0 ? {} : { bidders }),
       ...(events === undefined ? {} : { events }),
       ...declared,
     };

@@ -215,7 +215,7 @@ export function planOfManifest(
 function epochsIn(meta: Uint8Array): EpochDigests | undefined {
   const digestAt = (word: number): Uint8Array => meta.slice(4 * word, 4 * word + 32);
   const state = digestAt(META.epochs);
-  return state.some((byte) => byte !== 0) ? { state, members: digestAt(META.members) } : undefined;
+  return state.some((byte) => byte !== 0) ? { state, candidates: digestAt(META.members) } : undefined;
 }
 
 /** The state root that the chunks of a manifest reach. */

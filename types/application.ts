@@ -6,7 +6,7 @@ import type { Builder, BuiltBlock } from "./blocks/builder.ts";
 import type { Brand } from "./brand.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { Report } from "./members/member_report.ts";
-import type { MemberRequest, SignedSeatAnswer } from "./members/member_request.ts";
+import type { SignedSeatAnswer } from "./members/member_request.ts";
 import type { SlashRecord } from "./members/member_table.ts";
 import type { Member } from "./members/members.ts";
 import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
@@ -36,12 +36,14 @@ export interface ParsedTransaction {
   readonly sealed?: SealedEnvelope | undefined;
   /** Set when this is a message of the key generation. */
   readonly keygen?: SignedKeygenMessage | undefined;
-  /** Set when this is a request of a member's owner (E13). */
-  readonly member?: MemberRequest | undefined;
+  /** Set when it asks to change the candidates for the validator set (E13). A block holds only a few of these. */
+  readonly changesCandidates?: true | undefined;
   /** Set when this is the readiness proof of a validator of the next set (E2). */
   readonly seatAnswer?: SignedSeatAnswer | undefined;
-  /** Set when a validator submits evidence, or reports that it is back (E21, E23). */
-  readonly report?: Report | undefined;
+  /** Set when a validator submits evidence of double signing (E21), or of its own return after downtime (E23). */
+  readonly evidence?: Report | undefined;
+  /** What `parse` decoded and the application needs again later. The engine never reads it. */
+  readonly decoded?: unknown;
   /** This node's decryption share, if it was computed in advance. It is not part of `bytes`. */
   readonly ownShare?: OwnShare | undefined;
 }
@@ -113,7 +115,7 @@ export interface ExecutableBlock {
 export interface EpochUpdate {
   /** The hash of the epoch state after the block, 32 bytes. It becomes part of the application's state. */
   readonly digest: Uint8Array;
-  /** The members that are active from here on. Absent: the same as before. */
+  /** The candidates that are active from here on. Absent: the same as before. */
   readonly seated?: readonly AccountId[] | undefined;
   readonly seats: ValidatorSetUpdate;
 }
@@ -175,8 +177,8 @@ export interface ExecutionResult {
   readonly bundle?: readonly GroupResult[] | undefined;
   /** What the builder paid the proposer, its share included; absent where the proposer built the block, and under rules 1. */
   readonly paid?: bigint | undefined;
-  /** Builders whose record this block changed, each once, with what it was before; absent where there are none. */
-  readonly builders?: readonly BuilderChange[] | undefined;
+  /** The bidders whose record this block changed, each once, with what it was before; absent where there are none. */
+  readonly bidders?: readonly BidderChange[] | undefined;
   /** The block's entry in the history. Absent on a chain that keeps no history. */
   readonly events?: BlockEvents | undefined;
   /** MK13: the events of declared modules, in order; absent where there are none. */
@@ -193,9 +195,9 @@ export interface BlockEvents {
   readonly receiptsRoot: Uint8Array;
 }
 
-export interface BuilderChange {
+export interface BidderChange {
   readonly account: AccountId;
-  /** Undefined if the account was not a builder. */
+  /** Undefined if the account was not a bidder. */
   readonly before: Builder | undefined;
 }
 
@@ -241,7 +243,7 @@ export interface SnapshotPlan {
 /** E27: the SHA-256 hashes that commit the state to the part of a snapshot beside it: the epoch state, and the candidate table. */
 export interface EpochDigests {
   readonly state: Uint8Array;
-  readonly members: Uint8Array;
+  readonly candidates: Uint8Array;
 }
 
 /** In the smallest unit of the fee asset. */
@@ -260,7 +262,7 @@ export interface Queries {
   /** Whether an open transaction may take more than `spending` says, because only execution shows the amount (MK12). */
   hidesSpending(transaction: ParsedTransaction): boolean;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
-  builder(account: AccountId): Builder | undefined;
+  bidder(account: AccountId): Builder | undefined;
   /** Runs the groups on the current state and rolls everything back. */
   dryRun(simulation: Simulation): readonly SimulatedGroup[];
   /** The table is valid until the next `restore` of the application. */
@@ -275,7 +277,7 @@ export const EMPTY_QUERIES: Queries = {
   fees: () => NO_FEES,
   spending: () => 0n,
   hidesSpending: () => false,
-  builder: () => undefined,
+  bidder: () => undefined,
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
   missingModules: () => undefined,

@@ -38,7 +38,7 @@ export function candidatesOf(
     if (candidates.length >= limits.candidatesMax) break;
     if (transaction.sealed !== undefined || transaction.expiryHeight < height) continue;
     if (transaction.keygen !== undefined && ++keygenCount > limits.keygenMax) continue;
-    if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) continue;
+    if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) continue;
     const key = transaction.keygen === undefined ? nonceKeyOf(transaction) : transaction.hash;
     if (nonces.has(key)) continue;
     nonces.add(key);

@@ -66,7 +66,7 @@ function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBa
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
     if (refusal !== undefined) return refusal;
   }
-  if (transaction.report !== undefined) return admitReport(context, transaction, transaction.report);
+  if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
   if (transaction.seatAnswer !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;

@@ -77,7 +77,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const sealing = sealingOf({ ...options, ...membership });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
-  const builderOf = (account: AccountId) => application.query("builder", account);
+  const builderOf = (account: AccountId) => application.query("bidder", account);
   const builders = application.takesBids ? createBuilders({ ...options, ...recovered, builderOf, head: finalHead }) : undefined;
   holdPending({ parse, bodies, sealing, builders }, recovered, membership.domain);
   const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, sealing });

@@ -29,7 +29,7 @@ export interface BlockContext {
 /** The final state of the chain that a new genesis names as its origin (E16). */
 export interface Inheritance extends Pick<StateSnapshot, "manifest" | "chunks"> {
   /** The encoded candidate table, if the validator set of that chain could change. */
-  readonly members?: Uint8Array | undefined;
+  readonly candidates?: Uint8Array | undefined;
 }
 
 /** The inherited state is not the one that genesis names as its origin. */
@@ -114,5 +114,5 @@ export interface FeeHandler {
   /** Runs after the last transaction and before `endBlock`. Returns what the proposer was paid in all. */
   endBuilt(): bigint;
   /** The bidders whose records the last block changed. */
-  changes(): NonNullable<ExecutionResult["builders"]>;
+  changes(): NonNullable<ExecutionResult["bidders"]>;
 }

@@ -7,7 +7,7 @@ export const node: NodeModule<ModuleService & { readonly ledger: LedgerReader }>
   start: ({ ledger }) => ({ ledger }),
   account: {
     read({ service }, account) {
-      const record = service?.ledger.query("builder", account);
+      const record = service?.ledger.query("bidder", account);
       if (record === undefined) return { builder: null };
       const { bond, feeRecipient, endpoint = null, unbondingHeight = null, boxedUntil = null } = record;
       return { builder: { bond, feeRecipient, endpoint, unbondingHeight, boxedUntil } };

@@ -83,7 +83,7 @@ export function createBuilderParts(options: {
     get standing() {
       const { height } = application;
       const { isCatchingUp } = replica.status;
-      return standingOf({ record: application.query("builder", account), height, bondMin, isCatchingUp, ...linksOf(network), isOpen });
+      return standingOf({ record: application.query("bidder", account), height, bondMin, isCatchingUp, ...linksOf(network), isOpen });
     },
     get status() {
       return builder.status;
@@ -137,7 +137,7 @@ export function lastingRefusal(application: Pick<Application, "check">, transact
 const LASTING: ReadonlySet<string> = new Set<TransactionCodeName>(["wrongChain", "feeTooLow", "nonceTooOld", "nonceReplayed"]);
 
 function registeredOf(application: Application, account: AccountId): BuilderCore["registered"] {
-  const record = application.query("builder", account);
+  const record = application.query("bidder", account);
   if (record === undefined) return undefined;
   const { bond, feeRecipient, endpoint } = record;
   return { bond, feeRecipient, endpoint, isActive: record.isActiveAt(Height.next(application.height)) };
@@ -147,5 +147,5 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
  *  suspended or unbonding builder keeps its link until the bond is gone. */
 export function createBuilderCheck(application: Pick<Application, "query">, genesis: Genesis): (account: AccountId) => boolean {
   const { builderBondMin } = genesis.parameters;
-  return (account) => (application.query("builder", account)?.bond ?? -1n) >= builderBondMin;
+  return (account) => (application.query("bidder", account)?.bond ?? -1n) >= builderBondMin;
 }

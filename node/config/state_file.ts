@@ -1,4 +1,4 @@
-/** E16: the file next to a genesis that holds its initial state. It has a format line, then the members, the manifest and each page, each
+/** E16: the file next to a genesis that holds its initial state. It has a format line, then the candidates, the manifest and each page, each
  *  prefixed by its length in 4 bytes little-endian. It needs no checksum, because the ledger verifies all of it against the root in
  *  genesis. */
 
@@ -17,8 +17,8 @@ const PART_BYTES_MAX = 256 * 1024 * 1024;
 
 export const stateFileOf = (genesisFile: string): string => `${genesisFile}.state`;
 
-export async function writeStateFile(path: string, { members = membersCodec.encode([]), manifest, chunks }: Inheritance): Promise<void> {
-  const framed = [members, manifest, ...chunks.map(bytesOfChunk)].flatMap((part) => [
+export async function writeStateFile(path: string, { candidates = membersCodec.encode([]), manifest, chunks }: Inheritance): Promise<void> {
+  const framed = [candidates, manifest, ...chunks.map(bytesOfChunk)].flatMap((part) => [
     new Uint8Array(Uint32Array.of(part.length).buffer),
     part,
   ]);
@@ -35,9 +35,9 @@ export function readStateFile(path: string): Inheritance {
   try {
     file = openSync(path, "r");
     if (!bytesEqual(take(file, FORMAT.length), FORMAT)) throw new Error("it is no state of format 1");
-    const [members, manifest, ...chunks] = partsOf(file);
+    const [candidates, manifest, ...chunks] = partsOf(file);
     if (manifest === undefined) throw new Error("it ends too early");
-    return { members, manifest, chunks };
+    return { candidates, manifest, chunks };
   } catch (cause) {
     throw stateFailure(path, cause);
   } finally {

@@ -43,7 +43,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
     const application = await execute(store, old, config, modules);
     const candidates = application.query("candidates");
-    const state = { ...application.snapshot(), members: candidates.fromHeight === undefined ? undefined : candidates.encode() };
+    const state = { ...application.snapshot(), candidates: candidates.fromHeight === undefined ? undefined : candidates.encode() };
     const { height, root: stateRoot } = state;
     const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
     const { members } = withMembers(old, config.members);

@@ -119,7 +119,7 @@ export function createFakeBuilder(given: {
   const core = {
     account: account.id,
     get registered() {
-      const found = ledger.query("builder", account.id);
+      const found = ledger.query("bidder", account.id);
       return found === undefined ? undefined : { ...found, isActive: found.isActiveAt(next().height) };
     },
     get status() {

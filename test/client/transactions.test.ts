@@ -129,7 +129,7 @@ t.test("builderRegister, builderUnbond, builderWithdraw: a ledger that takes bui
   if (!parsed.ok) return t.fail("it is not taken");
   const block = { height: Height.of(1), rules: LATEST_RULES, timeMs: genesis.timeMs, transactions: [parsed.transaction], opened: [] };
   t.strictSame(target.execute(block).receipts[0]?.operationCodes.map(target.describeCode), ["ok", "ok", "ok", "bondLocked"]);
-  t.match(target.query("builder", alice.id), { bond: 57n, feeRecipient: alice.id, endpoint: { address: "192.168.1.2", port: 8_080 } });
+  t.match(target.query("bidder", alice.id), { bond: 57n, feeRecipient: alice.id, endpoint: { address: "192.168.1.2", port: 8_080 } });
   return undefined;
 });
 

@@ -158,7 +158,7 @@ function bundledGolden(): LedgerGolden["bundled"] {
     groups: bundle.map((group) =>
       group.isIncluded ? group.receipts.map(codesOf) : { position: group.position, failed: codesOf(group.failed) },
     ),
-    changedBuilders: (result.builders ?? []).map(({ account, before }) => `${account} ${before?.bond ?? "new"}`),
+    changedBuilders: (result.bidders ?? []).map(({ account, before }) => `${account} ${before?.bond ?? "new"}`),
   };
 }
 

@@ -60,7 +60,7 @@ export function builderText(builder: Builder | undefined): string {
 }
 
 export const buildersOf = (ledger: Ledger): ReadonlyMap<AccountId, string> =>
-  new Map(PEOPLE.map((id) => [id, builderText(ledger.query("builder", id))]));
+  new Map(PEOPLE.map((id) => [id, builderText(ledger.query("bidder", id))]));
 
 const party = fc.constantFrom(ALICE, BOB, CAROL, ISSUER, ERIN, VALIDATOR_ACCOUNT);
 const amount = fc.constantFrom(1n, 1n, 7n, 500n, 20_000n, 70_000n);

@@ -134,7 +134,7 @@ t.test("L21: bundles that no machine may hand over trip an assertion", async (t)
 t.test("L18: execute: says whose record it changed and what was said of them before, each once, by account", async (t) => {
   const world = bundleWorld();
   const changesOf = (result: ExecutionResult): unknown =>
-    (result.builders ?? []).map(({ account: id, before }) => [id, before?.bond, before?.isActiveAt(Height.of(3_000))]);
+    (result.bidders ?? []).map(({ account: id, before }) => [id, before?.bond, before?.isActiveAt(Height.of(3_000))]);
   const byAccount = (rows: readonly (readonly unknown[])[]): unknown =>
     [...rows].sort(([left], [right]) => ((left as string) < (right as string) ? -1 : 1));
   const execute = (plan: Parameters<LedgerWorld["block"]>[0]): ExecutionResult => world.ledger.execute(world.block(plan));
@@ -218,9 +218,9 @@ function runPlan(world: LedgerWorld, plan: BlockPlan): void {
   if ((result.paid ?? 0n) > plan.value) tally.shares++;
   for (const group of bundle) tally[group.isIncluded ? "included" : "failed"]++;
   const after = buildersOf(world.ledger);
-  const reported = new Map((result.builders ?? []).map(({ account: id, before }) => [id, builderText(before)]));
+  const reported = new Map((result.bidders ?? []).map(({ account: id, before }) => [id, builderText(before)]));
   tally.changes += reported.size;
-  if (reported.size !== (result.builders ?? []).length) throw new Error("a builder is told twice");
+  if (reported.size !== (result.bidders ?? []).length) throw new Error("a builder is told twice");
   for (const id of PEOPLE) {
     const isReported = reported.has(id);
     if (isReported && reported.get(id) !== builders.get(id)) throw new Error(`what was said of ${id} before is wrong`);

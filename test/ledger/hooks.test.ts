@@ -117,6 +117,6 @@ t.test("L29: query: an application without fees, bidders or candidates gives emp
   for (const application of [nothing, world.ledger]) {
     const { fromHeight, all, convictions, epochDigest } = application.query("candidates");
     t.strictSame([fromHeight, all, convictions, epochDigest], [undefined, [], [], undefined]);
-    t.equal(application.query("builder", ALICE), undefined);
+    t.equal(application.query("bidder", ALICE), undefined);
   }
 });

@@ -53,7 +53,13 @@ t.test("E16: createLedger: old members had bonds, their owners get all back, by 
   const next = { ...chain.genesis, balances: [], origin: { chainId: chain.chainId, height: last.height, stateRoot: last.root } };
   const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
   const begin = (members: Uint8Array | undefined) =>
-    createLedger({ genesis: next, modules: STATES, suites, chainId: chainIdOf(next), readInheritance: () => ({ ...last, members }) });
+    createLedger({
+      genesis: next,
+      modules: STATES,
+      suites,
+      chainId: chainIdOf(next),
+      readInheritance: () => ({ ...last, candidates: members }),
+    });
   const successor = begin(chain.ledger.query("candidates").encode());
   t.same(
     [MEMBER_BOND_ACCOUNT, idOf(1), idOf(2)].map((account) => successor.query("feeBalance", account)),

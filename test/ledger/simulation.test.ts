@@ -247,7 +247,7 @@ for (const rules of [1, 2] as const) {
       const world = bundleWorld({ rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
       for (const plan of plans) {
         const before = copyOf(world.ledger);
-        const payee = world.ledger.query("builder", BOB)?.feeRecipient as AccountId;
+        const payee = world.ledger.query("bidder", BOB)?.feeRecipient as AccountId;
         const groups = plan.groups.map((group, index) => ({
           payloads: group.map((transaction) => payloadOf(world, transaction)),
           isAllOrNone: plan.kinds[index] as boolean,

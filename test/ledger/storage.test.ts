@@ -240,9 +240,9 @@ t.test("L19 L24: a fee recipient or a proposer that closes its account: fees go 
   t.equal(funds(world, account("dave")), 0n, "whoever has the slot now gets nothing");
   t.equal(funds(world, FEE_ACCOUNT) - fees, 2n * FEE);
   t.equal(run(world, VALIDATOR_ACCOUNT, [close(BOB)]), TX.ok);
-  const bond = world.ledger.query("builder", BOB)?.bond;
+  const bond = world.ledger.query("bidder", BOB)?.bond;
   world.run([], 10, [], builtBy(BOB, { value: 70n }));
-  t.equal(world.ledger.query("builder", BOB)?.bond, bond);
+  t.equal(world.ledger.query("bidder", BOB)?.bond, bond);
   t.equal(world.ledger.root, world.model.root());
 });
 
@@ -272,7 +272,7 @@ t.test(
     const genesis = testGenesis({ ...DEPOSITS, builderBondMin: 1_000n, feeBurnPercent: 50, balances: [own] });
     const world = new LedgerWorld({ genesis, limits: LEDGER_LIMITS });
     world.run([world.payload(VALIDATOR_ACCOUNT, [register(VALIDATOR_ACCOUNT)])]);
-    const worth = (): bigint => funds(world, VALIDATOR_ACCOUNT) + (world.ledger.query("builder", VALIDATOR_ACCOUNT)?.bond ?? 0n);
+    const worth = (): bigint => funds(world, VALIDATOR_ACCOUNT) + (world.ledger.query("bidder", VALIDATOR_ACCOUNT)?.bond ?? 0n);
     const before = worth();
     const opening = Array.from({ length: 1_000 }, (_, index) => open(account(`filler ${index}`)));
     const block = world.block({ payloads: [world.payload(VALIDATOR_ACCOUNT, opening)], built: builtBy(VALIDATOR_ACCOUNT) });

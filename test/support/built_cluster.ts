@@ -94,7 +94,7 @@ export function createBuiltCluster(options: SealedClusterOptions): BuiltCluster 
   return Object.assign(cluster, {
     registerBuilder(): void {
       cluster.submit(0, open(BUILDER, registrationOf(userOf(BUILDER))));
-      const isKnown = ({ application }: ClusterNode): boolean => application.query("builder", userOf(BUILDER)) !== undefined;
+      const isKnown = ({ application }: ClusterNode): boolean => application.query("bidder", userOf(BUILDER)) !== undefined;
       assert(cluster.run({ forMs: 10_000, until: () => cluster.nodes.every(isKnown) }), "the builder is registered within 10 s");
     },
     transfer: (user: number, change: TransferChange = {}): Uint8Array =>
@@ -127,7 +127,7 @@ export function createBuiltCluster(options: SealedClusterOptions): BuiltCluster 
     push(node: ClusterNode, offered: OfferedBid): void {
       cluster.inject(node, { type: "bid", from: { type: "relay", peer: "builder" as PeerKey }, offered });
     },
-    bondAt: ({ application }: ClusterNode): bigint => application.query("builder", userOf(BUILDER))?.bond ?? 0n,
+    bondAt: ({ application }: ClusterNode): bigint => application.query("bidder", userOf(BUILDER))?.bond ?? 0n,
   } satisfies Omit<BuiltCluster, keyof SealedCluster | keyof Cluster>);
 }
 

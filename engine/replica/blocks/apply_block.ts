@@ -4,7 +4,7 @@
 
 import type {
   Application,
-  BuilderChange,
+  BidderChange,
   EpochUpdate,
   GroupResult,
   ParsedTransaction,
@@ -63,7 +63,7 @@ export interface AppliedBlock {
   readonly bundleTransactions: readonly ParsedTransaction[];
   readonly built: BuiltBlock | undefined;
   readonly bundle: readonly BundleGroup[] | undefined;
-  readonly changes: readonly BuilderChange[];
+  readonly changes: readonly BidderChange[];
 }
 
 /** Receipt codes of key generation messages. */
@@ -116,7 +116,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
     built: built && { ...built, value: result.paid ?? built.value },
     bundle: reported,
-    changes: result.builders ?? [],
+    changes: result.bidders ?? [],
   };
 }
 

@@ -196,10 +196,10 @@ export function areMessagesFew(transactions: readonly ParsedTransaction[]): bool
   let keygenCount = 0;
   let memberCount = 0;
   let reportCount = 0;
-  for (const { keygen, member, seatAnswer, report } of transactions) {
-    if (report !== undefined && ++reportCount > BLOCK_REPORTS_MAX) return false;
+  for (const { keygen, changesCandidates, seatAnswer, evidence } of transactions) {
+    if (evidence !== undefined && ++reportCount > BLOCK_REPORTS_MAX) return false;
     if (keygen !== undefined) keygenCount++;
-    if (member !== undefined || seatAnswer !== undefined) memberCount++;
+    if (changesCandidates || seatAnswer !== undefined) memberCount++;
   }
   return keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX && memberCount <= MEMBER_BLOCK_TRANSACTIONS_MAX;
 }

@@ -101,7 +101,7 @@ function isSoonLeader(context: Context, self: ValidatorIndex): boolean {
 
 /** Checks against our current state; B2 is checked again when the block is built. */
 function isAffordable({ application }: Context, bid: Bid): boolean {
-  const known = application.query("builder", bid.builder);
+  const known = application.query("bidder", bid.builder);
   return known?.isActiveAt(bid.height) === true && promiseOf(bid) <= known.bond;
 }
 

@@ -184,7 +184,7 @@ function selectTransactions(context: Context, effect: BuildEffect, lane: readonl
   function isWorthy(transaction: ParsedTransaction): boolean {
     const { hash, keygen } = transaction;
     if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax) return false;
-    if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
+    if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
     const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
     if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;

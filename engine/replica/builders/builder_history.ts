@@ -4,7 +4,7 @@
  *  The application answers only for its last height. Each executed block reports the previous value of every record that it changed, so
  *  earlier heights are answered by walking back. Both histories reach further back than the header of a built block may refer (B5). */
 
-import type { BuilderChange } from "../../../types/application.ts";
+import type { BidderChange } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { type Bid, promiseOf } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
@@ -23,7 +23,7 @@ export interface HistoryBlock {
 
 /** An executed block, with the builders whose records it changed. */
 export interface ExecutedHistoryBlock extends HistoryBlock {
-  readonly changes: readonly BuilderChange[];
+  readonly changes: readonly BidderChange[];
 }
 
 export interface BuilderHistory {

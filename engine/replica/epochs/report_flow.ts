@@ -79,7 +79,7 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
 
 /** The reports for a block that we propose. */
 export function reportsFor({ epochs }: Context, carried: Carried): readonly ParsedTransaction[] {
-  const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, report }) => report !== undefined && !carried.has(hash));
+  const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, evidence }) => evidence !== undefined && !carried.has(hash));
   return waiting.slice(0, BLOCK_REPORTS_MAX);
 }
 
@@ -88,7 +88,7 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
   const { epochs, application } = context;
   if (epochs === undefined || isBeforeMembers(application, application.height)) return;
   const { answers, reports, own } = epochs;
-  for (const [hash, waiting] of answers) if (waiting.report !== undefined && !application.check(waiting).ok) answers.delete(hash);
+  for (const [hash, waiting] of answers) if (waiting.evidence !== undefined && !application.check(waiting).ok) answers.delete(hash);
   for (const accusation of reports.found.values()) send(context, accusation);
   reports.found.clear();
   const member = application
@@ -113,7 +113,7 @@ function send(context: Context, content: ReportContent): void {
 
 function isHeld({ epochs }: Context, wanted: Omit<Report, "signature">): boolean {
   const subjectOf = ({ key, content }: typeof wanted): string => `${content.type} ${content.type === "back" ? key : accusedBy(content)}`;
-  return [...(epochs?.answers.values() ?? [])].some(({ report }) => report !== undefined && subjectOf(report) === subjectOf(wanted));
+  return [...(epochs?.answers.values() ?? [])].some(({ evidence }) => evidence !== undefined && subjectOf(evidence) === subjectOf(wanted));
 }
 
 const accusedBy = ({ evidence, set }: Accusation): string | undefined => set.validators[offenceOf(evidence).validator]?.ed25519PublicKey;

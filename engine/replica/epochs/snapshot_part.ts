@@ -32,7 +32,8 @@ function splitEpochPart(bytes: Uint8Array): EpochPart | undefined {
 /** For state sync: the validator set in this part. Undefined if the part does not match the digests. */
 export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): ValidatorSet | undefined {
   const part = splitEpochPart(bytes);
-  const isNamed = part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.members);
+  const isNamed =
+    part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.candidates);
   const decoded = isNamed ? epochStateCodec.decode(part.state) : undefined;
   return decoded?.ok === true ? decoded.value.set : undefined;
 }

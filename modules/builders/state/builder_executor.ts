@@ -10,7 +10,7 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { amountAt } from "../../../ledger/transactions/transaction_cost.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
-import type { BuilderChange, ExecutableBlock } from "../../../types/application.ts";
+import type { BidderChange, ExecutableBlock } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
@@ -72,7 +72,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     this.#builders.beginBlock();
   }
 
-  changes(): readonly BuilderChange[] {
+  changes(): readonly BidderChange[] {
     return this.#builders.changes(readAmount(this.#bondMin, 0));
   }
 

@@ -8,7 +8,7 @@ import { RecordIndex } from "../../../ledger/tables/record_index.ts";
 import { ID_WORDS, idText, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
-import type { BuilderChange } from "../../../types/application.ts";
+import type { BidderChange } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Builder } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, ZERO_HASH } from "../../../types/ids.ts";
@@ -136,7 +136,7 @@ export class BuilderStore implements Undoable {
   }
 
   /** The builders whose records changed since `beginBlock`, ascending by account. */
-  changes(bondMin: bigint): readonly BuilderChange[] {
+  changes(bondMin: bigint): readonly BidderChange[] {
     // A builder may have withdrawn and registered again in another slot. Its earlier record is then in the first slot.
     const before = new Map<AccountId, Uint32Array | undefined>();
     for (const [slot, then] of this.#before) {

@@ -56,7 +56,7 @@ function open({ state: ledger, genesis: { parameters } }: LegacyContext<bigint>,
         fees: executor,
         setContext: (context) => executor.setContext(context),
         queries: {
-          builder(account) {
+          bidder(account) {
             const slot = builders.find(idWords(account));
             return slot === 0 ? undefined : builders.describe(slot, bondMin);
           },

@@ -31,7 +31,7 @@ export const builtBy = (builder: AccountId, fields: Partial<BuiltBlock> = {}): B
 });
 export const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
 export const isActiveAt = (world: LedgerWorld, height: number): boolean | undefined =>
-  world.ledger.query("builder", BOB)?.isActiveAt(Height.of(height));
+  world.ledger.query("bidder", BOB)?.isActiveAt(Height.of(height));
 
 /** Bob is a builder, and Carol, who takes its fees, has an account. */
 export function builderWorld(): LedgerWorld {

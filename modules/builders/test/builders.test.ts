@@ -31,8 +31,8 @@ import { available, BOND_MIN, builderWorld, builtBy, isActiveAt, LIMITS, newWorl
 
 t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the terms and takes unbonding back", async (t) => {
   const world = builderWorld();
-  t.match(world.ledger.query("builder", BOB), { bond: 5_000n, feeRecipient: CAROL, endpoint: { address: "192.168.1.2", port: 8_080 } });
-  t.equal(world.ledger.query("builder", ALICE), undefined);
+  t.match(world.ledger.query("bidder", BOB), { bond: 5_000n, feeRecipient: CAROL, endpoint: { address: "192.168.1.2", port: 8_080 } });
+  t.equal(world.ledger.query("bidder", ALICE), undefined);
   t.equal(available(world, BUILDER_BOND_ACCOUNT), 5_000n);
   world.run([world.payload(BOB, [unbond])]);
   t.strictSame(
@@ -40,9 +40,9 @@ t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the
     [true, false],
     "the block after the one that unbonds is the last",
   );
-  t.match(world.ledger.query("builder", BOB), { unbondingHeight: 2, boxedUntil: undefined });
+  t.match(world.ledger.query("bidder", BOB), { unbondingHeight: 2, boxedUntil: undefined });
   world.run([world.payload(BOB, [register({ account: ALICE, amount: 7n, asset: 0, index: 0 })])]);
-  const builder = world.ledger.query("builder", BOB);
+  const builder = world.ledger.query("bidder", BOB);
   t.match(builder, { bond: 5_007n, feeRecipient: ALICE, endpoint: undefined, unbondingHeight: undefined });
   t.equal(builder?.isActiveAt(Height.of(10_000)), true);
   t.equal(world.ledger.root, world.model.root());
@@ -59,9 +59,9 @@ t.test("L10 L17: account proofs hold beside a table of builders, for bonds as fo
 
 t.test("L17: builderOf: a chain without builders and the null application have none", async (t) => {
   const world = new LedgerWorld();
-  t.same([world.ledger.takesBids, world.ledger.query("builder", ALICE)], [false, undefined]);
+  t.same([world.ledger.takesBids, world.ledger.query("bidder", ALICE)], [false, undefined]);
   const application = createNullApplication({ chainId: world.chainId });
-  t.same([application.takesBids, application.query("builder", ALICE)], [false, undefined]);
+  t.same([application.takesBids, application.query("bidder", ALICE)], [false, undefined]);
   const block = { height: Height.of(1), rules: FIRST_RULES, timeMs: TimestampMs.of(1), transactions: [], opened: [], built: builtBy(BOB) };
   t.throws(() => application.execute(block), { name: "AssertionError" });
   t.throws(() => world.ledger.execute({ ...block, timeMs: TimestampMs.of(world.model.timeMs) }), { name: "AssertionError" });
@@ -84,7 +84,7 @@ t.test("L17: BUILDER_BOND_ACCOUNT: nobody sends from it, whoever signs", async (
 t.test("L6 L17: linked chains take registration, unbonding and withdrawal back", async (t) => {
   const world = builderWorld();
   const linked = { flags: 1 };
-  const before = world.ledger.query("builder", BOB)?.bond;
+  const before = world.ledger.query("bidder", BOB)?.bond;
   const { receipts } = world.run([
     world.payload(BOB, [register({ ...linked, amount: 9n, account: ALICE }), { ...unbond, ...linked }, transfer(BOB, 1n)]),
     world.payload(ALICE, [register(linked), transfer(ALICE, 1n)]),
@@ -97,14 +97,14 @@ t.test("L6 L17: linked chains take registration, unbonding and withdrawal back",
       [failed, OP.sameAccount],
     ],
   );
-  t.equal(world.ledger.query("builder", BOB)?.bond, before);
-  t.equal(world.ledger.query("builder", BOB)?.feeRecipient, CAROL);
-  t.equal(world.ledger.query("builder", ALICE), undefined);
+  t.equal(world.ledger.query("bidder", BOB)?.bond, before);
+  t.equal(world.ledger.query("bidder", BOB)?.feeRecipient, CAROL);
+  t.equal(world.ledger.query("bidder", ALICE), undefined);
   world.run([world.payload(BOB, [unbond])]);
   for (let block = 0; block < 1_024; block++) world.run([]);
   const expiryHeight = Height.of(2_000);
   world.run([world.payload(BOB, [{ ...withdraw, ...linked }, transfer(BOB, 1n)], { expiryHeight })]);
-  t.equal(world.ledger.query("builder", BOB)?.bond, before);
+  t.equal(world.ledger.query("bidder", BOB)?.bond, before);
   const all = [{ ...withdraw, ...linked }, { ...register({ amount: 5_000n }), ...linked }, unbond];
   t.equal(world.run([world.payload(BOB, all, { expiryHeight })]).receipts[0]?.code, TX.ok, "out and in again in one chain");
   t.equal(isActiveAt(world, world.ledger.height + 2), false);
@@ -150,7 +150,7 @@ t.test(
       after.map((each, index) => each - (before[index] as bigint)),
       [100n, 16n + 13n, 0n, -700n],
     );
-    t.equal(world.ledger.query("builder", BOB)?.bond, 4_300n);
+    t.equal(world.ledger.query("bidder", BOB)?.bond, 4_300n);
     world.run([world.payload(ALICE, [transfer(BOB, 1n)])]);
     t.equal(available(world, CAROL) - (after[1] as bigint), 0n, "a block that its proposer built pays no builder");
     t.equal(world.ledger.root, world.model.root());
@@ -183,7 +183,7 @@ t.test("L19: accounts without room: the value stays in the bond, the fee goes to
   world.run([world.payload(ALICE, [register({ amount: HALF - 1_000n, account: BOB })])]);
   // Bob's credits end a little below 2^128.
   world.run([], 10, [], builtBy(ALICE, { value: HALF - 5_000n, proposer: BOB }));
-  t.equal(world.ledger.query("builder", ALICE)?.bond, 4_000n);
+  t.equal(world.ledger.query("bidder", ALICE)?.bond, 4_000n);
   const { receipts } = world.run([world.payload(BOB, [register({ amount: HALF + 1_000n })])], 10, [], builtBy(ALICE));
   t.strictSame(receipts[0]?.operationCodes, [OP.creditsOverflow], "the bond account has no room either");
   const room = 2n ** 128n - 1n - (world.model.account(BOB, FEE_ASSET)?.creditsPosted ?? 0n);
@@ -192,10 +192,10 @@ t.test("L19: accounts without room: the value stays in the bond, the fee goes to
   world.run([world.payload(ALICE, [transfer(BOB, room - 5n)])]);
   const before = available(world, FEE_ACCOUNT);
   world.run([world.payload(ALICE, [transfer(VALIDATOR_ACCOUNT, 1n)])], 10, [], builtBy(ALICE, { value: 6n, proposer: BOB }));
-  t.equal(world.ledger.query("builder", ALICE)?.bond, 4_000n, "the proposer has no room for 6");
+  t.equal(world.ledger.query("bidder", ALICE)?.bond, 4_000n, "the proposer has no room for 6");
   t.equal(available(world, FEE_ACCOUNT) - before, 13n, "the recipient has no room for 13");
   world.run([], 10, [], builtBy(ALICE, { value: 5n, proposer: BOB }));
-  t.equal(world.ledger.query("builder", ALICE)?.bond, 3_995n, "and room for 5");
+  t.equal(world.ledger.query("bidder", ALICE)?.bond, 3_995n, "and room for 5");
   t.equal(world.ledger.root, world.model.root());
 });
 
@@ -241,7 +241,7 @@ t.test("L20: three failures within 256 heights box the builder for 256; one more
       world.run([], 10, [], builtBy(BOB, { failed: height === first || height === 100 || height === last }));
     }
     const next = last + 1;
-    t.equal(world.ledger.query("builder", BOB)?.boxedUntil, isBoxed ? last + 256 : undefined);
+    t.equal(world.ledger.query("bidder", BOB)?.boxedUntil, isBoxed ? last + 256 : undefined);
     t.strictSame(
       [next, last + 256, last + 257].map((height) => isActiveAt(world, height)),
       [!isBoxed, !isBoxed, true],
@@ -326,7 +326,7 @@ function disagreement(world: LedgerWorld): string | undefined {
   const bonds = buildersModelOf(world.model).slots.reduce((sum, each) => sum + (each?.bond ?? 0n), 0n);
   if (available(world, BUILDER_BOND_ACCOUNT) < bonds) return "bonds without cover";
   for (const id of people) {
-    const [got, wanted] = [world.ledger.query("builder", id), buildersModelOf(world.model).get(id)];
+    const [got, wanted] = [world.ledger.query("bidder", id), buildersModelOf(world.model).get(id)];
     if (got?.bond !== wanted?.bond || got?.feeRecipient !== wanted?.recipient) return `builder ${id}`;
     for (const ahead of [1, 2, 200, 257, 2_000]) {
       const height = Height.of(world.ledger.height + ahead);
@@ -374,6 +374,6 @@ t.test("L12 L17: restore, random built blocks before and after: same root, same 
 });
 
 function terms(ledger: LedgerWorld["ledger"], id: AccountId): unknown {
-  const builder = ledger.query("builder", id);
+  const builder = ledger.query("bidder", id);
   return builder === undefined ? null : [builder.bond.toString(), builder.feeRecipient, builder.endpoint];
 }

@@ -46,7 +46,7 @@ function createWorld(
     },
     async account(query) {
       const answer = await plain.account(query);
-      const builder = change.tellsBuilders === false ? undefined : (ledger.query("builder", query.account) ?? "none");
+      const builder = change.tellsBuilders === false ? undefined : (ledger.query("bidder", query.account) ?? "none");
       const reported = builder === undefined || builder === "none" ? builder : { ...builder, unbondingHeight: builder.unbondingHeight };
       return answer.ok ? { ok: true, value: { ...answer.value, builder: reported, ...change.record } } : answer;
     },
@@ -79,7 +79,7 @@ function createWorld(
         ledger.execute({ height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000 + height), transactions: [], opened: [] });
       }
     },
-    builderOf: (account) => ledger.query("builder", account.id),
+    builderOf: (account) => ledger.query("bidder", account.id),
   };
 }
 

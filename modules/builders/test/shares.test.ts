@@ -20,7 +20,7 @@ const TIP = 50_000n;
 const VALUE = 1n;
 /** Four fifths of the tip. */
 const share = { amount: (TIP * 4n) / 5n, gain: TIP };
-const bond = (world: LedgerWorld): bigint => world.ledger.query("builder", BOB)?.bond ?? 0n;
+const bond = (world: LedgerWorld): bigint => world.ledger.query("bidder", BOB)?.bond ?? 0n;
 
 /** Bob's bond is enough, and what he builds is paid to Carol. */
 function newWorld(): LedgerWorld {

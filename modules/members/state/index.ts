@@ -40,7 +40,7 @@ function open(context: Context): ModuleStore {
   return {
     tables: [],
     matchesConfiguration: () => ledger.meta.get(META.switchMark) === markAt(ledger.meta.height),
-    inherit: ({ members }) => returnInheritedBonds(ledger, members, genesis.parameters.feeAsset),
+    inherit: ({ candidates }) => returnInheritedBonds(ledger, candidates, genesis.parameters.feeAsset),
     start: () => (activation === undefined ? INACTIVE : start(context, activation, markAt)),
   };
 }

@@ -51,14 +51,14 @@ export const REQUESTS_OFF: TransactionHandler = {
   },
 };
 
-function requestOf({ member }: ParsedTransaction): MemberRequest {
-  assert(member !== undefined, "the transaction was parsed as a request");
-  return member;
+function requestOf({ changesCandidates, decoded }: ParsedTransaction): MemberRequest {
+  assert(changesCandidates === true, "the transaction was parsed as a request");
+  return decoded as MemberRequest;
 }
 
-function reportOf({ report }: ParsedTransaction): Report {
-  assert(report !== undefined, "the transaction was parsed as a report");
-  return report;
+function reportOf({ evidence }: ParsedTransaction): Report {
+  assert(evidence !== undefined, "the transaction was parsed as a report");
+  return evidence;
 }
 
 export function parseMemberRequest(given: Uint8Array): ParseResult {
@@ -69,7 +69,16 @@ export function parseMemberRequest(given: Uint8Array): ParseResult {
   const { sender, nonce, expiryHeight } = request;
   return {
     ok: true,
-    transaction: { hash: hashTransaction(bytes), bytes, sender, nonce, expiryHeight, operationCount: 1, member: request },
+    transaction: {
+      hash: hashTransaction(bytes),
+      bytes,
+      sender,
+      nonce,
+      expiryHeight,
+      operationCount: 1,
+      changesCandidates: true,
+      decoded: request,
+    },
     signature: { publicKey: fromHex(sender), message: memberRequestSigningBytes(request), signature },
   };
 }
@@ -83,7 +92,7 @@ export function parseReport(given: Uint8Array, chainId: ChainId): ParseResult {
   const expiryHeight = Height.of(Number.MAX_SAFE_INTEGER);
   return {
     ok: true,
-    transaction: { hash: hashTransaction(bytes), bytes, sender: "", nonce: 0, expiryHeight, operationCount: 1, report },
+    transaction: { hash: hashTransaction(bytes), bytes, sender: "", nonce: 0, expiryHeight, operationCount: 1, evidence: report },
     signature: { publicKey: fromHex(report.key), message: reportSigningBytes(report), signature: report.signature },
   };
 }

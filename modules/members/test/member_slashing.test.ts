@@ -131,6 +131,6 @@ t.test("E23: absent after 8 lost turns and absenceHeights, never by time; back b
 });
 
 t.test("E21: areMessagesFew: a block holds at most four reports", async (t) => {
-  const blockOf = (count: number) => new Array<ParsedTransaction>(count).fill({ report: reports[0] } as ParsedTransaction);
+  const blockOf = (count: number) => new Array<ParsedTransaction>(count).fill({ evidence: reports[0] } as ParsedTransaction);
   t.same([4, 5].map(blockOf).map(areMessagesFew), [true, false]);
 });

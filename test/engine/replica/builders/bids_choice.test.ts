@@ -156,7 +156,7 @@ function registerTwo(cluster: BuiltCluster): void {
     cluster.submit(0, cluster.sign(user, { nonce: 9, operations: [registrationOf(userOf(user))] }));
   }
   const isKnown = ({ application }: ClusterNode): boolean =>
-    [6, 7].every((user) => application.query("builder", userOf(user)) !== undefined);
+    [6, 7].every((user) => application.query("bidder", userOf(user)) !== undefined);
   if (!cluster.run({ forMs: 5_000, until: () => cluster.nodes.every(isKnown) })) throw new Error("the two are registered");
 }
 
@@ -256,7 +256,7 @@ t.test(
   "E2, E13: no bid is taken that would spoil the block by requests of members, or that leaves out the answer of a newcomer",
   async (t) => {
     const tailOf = (count: number) => [{ value: 1, hashes: Array.from({ length: count }, (_, index) => nameOf(`${index}`)) }];
-    const requests = { transaction: { member: {} as ParsedTransaction["member"] } };
+    const requests = { transaction: { changesCandidates: true } as const };
     t.equal(lookUpsFor(tailOf(MEMBER_BLOCK_TRANSACTIONS_MAX), () => false, requests).value, 1n);
     t.equal(lookUpsFor(tailOf(MEMBER_BLOCK_TRANSACTIONS_MAX + 1), () => false, requests).value, undefined);
     const answer = { hash: nameOf("1"), seatAnswer: {} } as ParsedTransaction;
@@ -282,7 +282,7 @@ function leaderAtFive() {
     builders: { auction, domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
     epochContext: { self: 0 },
     config: { takesBids: true },
-    application: { query: createQuery(() => ({ builder: () => builder })) },
+    application: { query: createQuery(() => ({ bidder: () => builder })) },
     consensus: { view: View.of(7), leaderOf: () => 0 },
     blocks: {
       execution: { final: { height: Height.of(2), blockHash: named<BlockHash>("final") } },

@@ -62,7 +62,7 @@ export function partIn(set: ValidatorSet, members = 8): Uint8Array {
 export const planIn = (set: ValidatorSet): SnapshotPlan => ({
   names: [],
   isChunk: () => true,
-  epochs: { state: sha256(stateIn(set)), members: sha256(Uint8Array.of(8)) },
+  epochs: { state: sha256(stateIn(set)), candidates: sha256(Uint8Array.of(8)) },
 });
 
 /** Of the first epoch, and of the third. */
