@@ -28,7 +28,7 @@ const DEADLINE_MS = 240_000;
 
 /** The code blocks of the guide, in order. */
 export function guideBlocks(): GuideBlock[] {
-  const page = readFileSync(join(PROJECT_ROOT, "docs", "applications.md"), "utf8");
+  const page = readFileSync(join(PROJECT_ROOT, "docs", "build", "applications.md"), "utf8");
   const guide = page.split(/^## /m).find((section) => section.startsWith("In ten minutes"));
   assert(guide !== undefined, "the page has the guide");
   return [...guide.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = "", text = ""]) => ({ language, text }));
