@@ -110,5 +110,6 @@ export {
 } from "./operations.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
+export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export type { Checkpoint } from "./validator_sets.ts";

@@ -16,7 +16,8 @@ export const parseAccount = (text: string): AccountId | undefined => parseHash<A
 /** The account of a seed file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
 export async function readAccount(seedFile: string | undefined): Promise<Account> {
   const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
-  if (text === undefined) throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED");
+  if (text === undefined)
+    throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED; on a testnet, --from 0 will do");
   const digits = parseAccount(text.trim());
   if (digits === undefined) throw usageFailure(`${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits`);
   return accountOfKeys({ ed25519Seed: fromHex(digits) });

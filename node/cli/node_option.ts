@@ -13,8 +13,10 @@ import {
   type RpcFailure,
 } from "../../client/index.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
+import { DEFAULT_URL } from "../../client/testnet.ts";
 import type { Schema } from "../../types/schema/index.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
+import { defaultNodeUrl } from "../command/testnet_registry.ts";
 
 export interface NodeChoice {
   readonly node: string;
@@ -24,7 +26,9 @@ export const REQUEST_DEADLINE_MS = 10_000;
 
 /** Each command needs its own instance, because a Commander option belongs to one command. */
 export const nodeOption = (): Option =>
-  new Option("--node <url>", "address of a validator, builder or full node").env("SEALSTONE_NODE").default("http://127.0.0.1:8080");
+  new Option("--node <url>", "address of a validator, builder or full node")
+    .env("SEALSTONE_NODE")
+    .default(defaultNodeUrl(), `the running testnet, or else ${DEFAULT_URL}`);
 
 /** Throws CommandFailure "usage" for an invalid address. */
 export function rpcOf({ node }: NodeChoice): Rpc {

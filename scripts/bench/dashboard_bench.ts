@@ -6,7 +6,7 @@ import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
 import { loadPage } from "../../node/dashboard/files.ts";
-import { startTestnet, type Testnet } from "../../testnet/index.ts";
+import { startTestnet, type Testnet } from "../entries/testnet.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 import { finalityOf, medianMs } from "./rpc_bench.ts";
 

@@ -4,7 +4,7 @@ import { Agent, get } from "node:http";
 import { connect, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { HISTOGRAM_BOUNDS_MS } from "../../node/rpc/readers/histogram.ts";
-import { startTestnet, type Testnet } from "../../testnet/index.ts";
+import { startTestnet, type Testnet } from "../entries/testnet.ts";
 
 const CONNECTIONS = 32;
 const READ_MS = 4_000;

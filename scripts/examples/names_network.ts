@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { accountFromSeed, createClient } from "../../client/index.ts";
-import { startTestnet } from "../../testnet/index.ts";
+import { startTestnet } from "../entries/testnet.ts";
 import { application } from "./names.ts";
 
 console.log("starting four validators");

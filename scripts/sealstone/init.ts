@@ -133,7 +133,6 @@ function replaceFile(path: string, text: string): void {
 function exampleText(name: string): string {
   return readFileSync(join(PROJECT_ROOT, "scripts", "examples", name), "utf8")
     .replace(/"\.\.\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
-    .replace('"../../testnet/index.ts"', '"sealstone/testnet"')
     .replace('"../../client/index.ts"', '"sealstone"');
 }
 

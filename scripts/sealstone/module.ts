@@ -4,7 +4,6 @@
 import { Command } from "commander";
 import { createClient } from "../../client/index.ts";
 import { createRouteCaller } from "../../client/route_caller.ts";
-import { readAccount } from "../../node/cli/account.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import {
   answered,
@@ -16,6 +15,7 @@ import {
   nodeOption,
   REQUEST_DEADLINE_MS,
 } from "../../node/cli/node_option.ts";
+import { readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { asksForHelp, printResult } from "../../node/command/options.ts";
@@ -107,8 +107,8 @@ function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, op
   return {
     api,
     reader: memberOf(createClient(connection).use(api)) as ModuleSession["reader"],
-    async send(operation, { seedFile, sealed }) {
-      return createClient({ ...connection, account: await readAccount(seedFile) }).send([operation], { sealed });
+    async send(operation, { sealed, ...signer }) {
+      return createClient({ ...connection, account: await readSigner({ ...signer, node: options.node }) }).send([operation], { sealed });
     },
   };
 }

@@ -5,6 +5,7 @@ import type { Failure, ModuleOperation, OperationResult, TableClient } from "../
 import type { EventMethod, QueryMethod } from "../../client/modules/interface.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
+import { fromOption } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, EXIT_CODES, type FailureCode, usageFailure } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -15,7 +16,10 @@ import { type Field, type Scalar, t } from "../../types/schema/index.ts";
 export interface ModuleSession {
   readonly api: ModuleApi;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
-  send(operation: ModuleOperation, how: { readonly seedFile?: string; readonly sealed?: true }): Promise<OperationResult>;
+  send(
+    operation: ModuleOperation,
+    how: { readonly seedFile?: string; readonly from?: string; readonly sealed?: true },
+  ): Promise<OperationResult>;
 }
 
 /** A field with one of these names gets the flag `--field-NAME`. */
@@ -52,6 +56,7 @@ function addOperation(
     .command(operation.name)
     .description(`operation: (${namesOf(operation.fields)}); waits until it is final`)
     .option("--seed-file <file>", "the account that signs and pays the fee (otherwise SEALSTONE_SEED)")
+    .addOption(fromOption())
     .option("--sealed", "nobody can read the operation before its position is final");
   const input = addFields(command, operation.fields, { isRequired: true });
   command.action(async (how: Parameters<ModuleSession["send"]>[1]) => {

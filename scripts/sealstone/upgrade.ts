@@ -7,10 +7,11 @@ import { createRouteCaller } from "../../client/route_caller.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
-import { readAccount } from "../../node/cli/account.ts";
+
 import type { Ending } from "../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
+import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { printResult } from "../../node/command/options.ts";
@@ -65,6 +66,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
     .argument("<files...>", "the signature files; with the plan file among them, they must be signatures of that plan")
     .option("--seed-file <file>", "any account, which pays the fee (otherwise SEALSTONE_SEED)")
+    .addOption(fromOption())
     .option(...APPLICATION)
     .addOption(nodeOption())
     .action(async (files: readonly string[], options: SubmitOptions) => {
@@ -122,7 +124,7 @@ async function show(files: readonly string[], options: NodeChoice & WithApplicat
 }
 
 async function submit(files: readonly string[], options: SubmitOptions): Promise<number> {
-  const account = await readAccount(options.seedFile);
+  const account = await readSigner(options);
   const list = await fetchModules(options);
   const { signed, report } = await readProposal(files, list, options);
   const { signedWeight, neededWeight } = report.signatures;

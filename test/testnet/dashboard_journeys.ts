@@ -8,8 +8,8 @@ import process from "node:process";
 import type { BrowserContext, Page } from "playwright-core";
 import type { Test } from "tap";
 import { openBrowser } from "../../scripts/bench/chromium.ts";
+import type { Testnet } from "../../scripts/entries/testnet.ts";
 import { openDashboard } from "../../testnet/dashboard/server.ts";
-import type { Testnet } from "../../testnet/index.ts";
 import { executable } from "./example_page.ts";
 
 const PHONE = { width: 390, height: 844 };

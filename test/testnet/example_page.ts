@@ -10,7 +10,7 @@ import type { Test } from "tap";
 import { createRpc } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { findChromium, openBrowser } from "../../scripts/bench/chromium.ts";
-import type { Testnet, TestnetAccount } from "../../testnet/index.ts";
+import type { Testnet, TestnetAccount } from "../../scripts/entries/testnet.ts";
 import { toHex } from "../../types/bytes.ts";
 
 /** Page and program, as whoever copies them has them. */

@@ -2,7 +2,7 @@
 
 import type { Test } from "tap";
 import { createRpc } from "../../client/index.ts";
-import type { Testnet } from "../../testnet/index.ts";
+import type { Testnet } from "../../scripts/entries/testnet.ts";
 import { description, findError } from "../node/rpc/described.ts";
 
 /** Answered otherwise than with one piece of JSON. */

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { accountFromSeed, createGateway, createLightClient, createRpc, createTrader, transfer } from "../../client/index.ts";
-import { startTestnet } from "../../testnet/index.ts";
+import { startTestnet } from "../../scripts/entries/testnet.ts";
 
 t.setTimeout(120_000);
 

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import type { Test } from "tap";
 import { accountFromSeed, createRpc, Height, signOpen, submitAndFollow, transfer } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import type { Testnet, TestnetAccount } from "../../testnet/index.ts";
+import type { Testnet, TestnetAccount } from "../../scripts/entries/testnet.ts";
 
 /** What the snippets say, and the testnet that they are given. */
 interface Shared {

@@ -45,7 +45,7 @@ t.test(
   "startTestnet: under --input-type, as a flag and in NODE_OPTIONS",
   { skip: OWN_RUNTIME !== "node" && "a flag of Node" },
   async (t) => {
-    const program = `const { startTestnet } = await import("./testnet/index.ts");
+    const program = `const { startTestnet } = await import("./scripts/entries/testnet.ts");
     const testnet = await startTestnet({ validators: 2 });
     console.log(testnet.urls.length);
     await testnet.stop();`;

@@ -4,12 +4,12 @@
  *  TN9: a process is ended only if its command line names the testnet's directory, since its pid may have been reused. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
 import { runningMs } from "../running_time.ts";
 
 export interface TestnetDirectory {
@@ -125,12 +125,9 @@ export function removeDirectory(directory: TestnetDirectory): void {
 
 /** The user's own directory for testnets. One that another user created in advance is refused. */
 function rootDirectory(): string {
-  const { uid } = userInfo();
-  const path = join(tmpdir(), `sealstone-testnets-${uid}`);
+  const path = registryPath();
   mkdirSync(path, { recursive: true, mode: 0o700 });
-  const found = lstatSync(path);
-  const isOwn = found.isDirectory() && (process.platform === "win32" || (found.uid === uid && (found.mode & 0o077) === 0));
-  if (isOwn) return path;
+  if (isPrivateDirectory(path)) return path;
   throw new CommandFailure("environment", `${path} must be a directory that belongs to you alone (mode 0700); remove it, or set TMPDIR`);
 }
 

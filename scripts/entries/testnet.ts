@@ -5,20 +5,20 @@ import { join, resolve } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { createRpc } from "../client/rpc.ts";
-import { chainIdOf } from "../crypto/hashes.ts";
-import { CommandFailure } from "../node/command/failure.ts";
-import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
-import { readGenesis } from "../node/config/genesis_file.ts";
-import type { AccountId, ChainId } from "../types/ids.ts";
-import type { ProcessAct } from "./control/commands.ts";
-import { claimDirectory, testnetDirectoryOf } from "./control/directories.ts";
-import { keepTestnet } from "./control/keeper.ts";
-import type { LiveStatus } from "./control/status.ts";
-import { readAccounts } from "./kept_network.ts";
-import { runningMs } from "./running_time.ts";
+import { createRpc } from "../../client/rpc.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
+import { readGenesis } from "../../node/config/genesis_file.ts";
+import type { ProcessAct } from "../../testnet/control/commands.ts";
+import { claimDirectory, testnetDirectoryOf } from "../../testnet/control/directories.ts";
+import { keepTestnet } from "../../testnet/control/keeper.ts";
+import type { LiveStatus } from "../../testnet/control/status.ts";
+import { readAccounts } from "../../testnet/kept_network.ts";
+import { runningMs } from "../../testnet/running_time.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
 
-export type { LiveStatus } from "./control/status.ts";
+export type { LiveStatus } from "../../testnet/control/status.ts";
 
 export interface TestnetOptions {
   /** The number of validators, 1 to 16. Defaults to 4. */
