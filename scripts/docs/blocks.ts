@@ -1,0 +1,104 @@
+/** Reads the code blocks of a Markdown page, with the markers that say how each one is run. README.md in this folder lists the markers. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+
+const BLOCK_MARKERS = ["file", "continue", "background", "fails", "output", "skip", "tested-by"] as const;
+type MarkerName = (typeof BLOCK_MARKERS)[number];
+
+export interface Block {
+  /** The line of the opening fence, counted from 1. */
+  readonly line: number;
+  readonly language: string;
+  readonly text: string;
+  /** The text after each marker's colon, or "" if it has none. */
+  readonly markers: Readonly<Partial<Record<MarkerName, string>>>;
+}
+
+export interface Page {
+  readonly path: string;
+  /** In the order of the page. A `setup` marker appears as an `sh` block. */
+  readonly blocks: readonly Block[];
+  readonly usesSharedTestnet: boolean;
+  /** The page installs the packed package itself, so the package check runs it. */
+  readonly installsPackage: boolean;
+  readonly ports: readonly number[];
+  /** Wrong markers, and blocks that nothing covers, as `path:line message`. */
+  readonly errors: readonly string[];
+}
+
+export type Action = "shell" | "script" | "diff" | "file" | "output" | "none";
+
+const ACTIONS: Readonly<Record<string, Action>> = { sh: "shell", js: "script", ts: "script", diff: "diff", text: "none", mermaid: "none" };
+const MARKERS_WITH_TEXT: readonly MarkerName[] = ["file", "background", "skip", "tested-by"];
+export const NUMBERS_VARY = "numbers vary";
+
+/** A marker, or a fenced block. Both may be indented, as in a list. */
+const PART =
+  /^ *<!--\s*(?<name>[a-z-]+)(?::\s*(?<value>.*?))?\s*-->|^(?<indent> *)(?<fence>`{3,}|~{3,})(?<language>\S*)[^\n]*\n(?<text>.*?)^ *\k<fence> *$/gms;
+
+/** README.md and every page under docs/, relative to the project. */
+export function manualPages(): string[] {
+  const files = readdirSync(join(PROJECT_ROOT, "docs"), { recursive: true, encoding: "utf8" });
+  const pages = files.filter((file) => file.endsWith(".md") && !file.startsWith(".")).map((file) => `docs/${file.split(sep).join("/")}`);
+  return ["README.md", ...pages.sort()];
+}
+
+/** `path` is relative to the project. */
+export const readPage = (path: string): Page => parsePage(path, readFileSync(resolve(PROJECT_ROOT, path), "utf8"));
+
+/** For tests that a `tested-by` marker names. */
+export const blocksOf = (path: string): readonly Block[] => readPage(path).blocks;
+
+export function parsePage(path: string, markdown: string): Page {
+  const source = markdown.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
+  const page = { path, blocks: [] as Block[], usesSharedTestnet: false, installsPackage: false, ports: [] as number[] };
+  const errors: string[] = [];
+  let markers: Partial<Record<MarkerName, string>> = {};
+  for (const match of source.matchAll(PART)) {
+    const { name, value = "", indent = "", language = "", text = "" } = match.groups ?? {};
+    const line = source.slice(0, match.index).split("\n").length;
+    const report = (message: string): void => void errors.push(`${path}:${line} ${message}`);
+    const blockMarker = BLOCK_MARKERS.find((each) => each === name);
+    if (name === undefined) {
+      const block = { line, language, text: text.replace(new RegExp(`^${indent}`, "gm"), ""), markers };
+      const error = findError(block, page.blocks);
+      if (error !== undefined) report(error);
+      page.blocks.push(block);
+      markers = {};
+    } else if (blockMarker !== undefined) {
+      if (/^\s*(<!--|```|~~~)/.test(source.slice(match.index + match[0].length))) markers[blockMarker] = value;
+      else report(`"${name}" must stand directly before a code block`);
+    } else if (name === "setup" && value !== "") page.blocks.push({ line, language: "sh", text: `${value}\n`, markers: {} });
+    else if (name === "testnet" && value === "shared") page.usesSharedTestnet = true;
+    else if (name === "package" && value === "installed") page.installsPackage = true;
+    else if (name === "ports" && /^\d{4,5}( \d{4,5})*$/.test(value)) page.ports.push(...value.split(" ").map(Number));
+    else report(`${match[0].trim()} is not a marker; scripts/docs/README.md lists them`);
+  }
+  return { ...page, errors };
+}
+
+/** What the runner does with a block. Undefined if nothing covers it. */
+export function actionOf({ language, markers }: Block): Action | undefined {
+  if (markers.skip !== undefined || markers["tested-by"] !== undefined) return "none";
+  if (markers.file !== undefined) return "file";
+  if (markers.output !== undefined) return "output";
+  return Object.hasOwn(ACTIONS, language) ? ACTIONS[language] : undefined;
+}
+
+function findError(block: Block, before: readonly Block[]): string | undefined {
+  const { language, markers } = block;
+  const action = actionOf(block);
+  const earlier = before.map(actionOf);
+  const empty = MARKERS_WITH_TEXT.find((name) => markers[name] === "");
+  if (empty !== undefined) return `"${empty}" needs a text after a colon`;
+  if (action === undefined) return `nothing runs this ${language || "unlabelled"} block: mark it with file, output, skip or tested-by`;
+  if (action === "output" && markers.output !== "" && markers.output !== NUMBERS_VARY) return `"output" takes only "${NUMBERS_VARY}"`;
+  if (action === "output" && !earlier.includes("shell") && !earlier.includes("script")) return "no block has run before this output";
+  if (action === "script" && markers.continue !== undefined && !earlier.includes("script")) return "there is no script to continue";
+  if (action === "diff" && !block.text.startsWith("--- ")) return "a diff starts with --- FILE";
+  if (language === "text" && action === "none" && markers.skip === undefined && /^(\$ )?npx sealstone /m.test(block.text))
+    return "commands belong in an sh block";
+  return undefined;
+}

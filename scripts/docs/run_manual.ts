@@ -1,0 +1,95 @@
+/** Runs the code blocks of several pages, two pages at a time. Pages that only need a running testnet take turns on one. */
+
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import process from "node:process";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../node/command/run.ts";
+import { GATE_ENVIRONMENT } from "../gate/environment.ts";
+import { runBounded } from "../gate/processes.ts";
+import { actionOf, type Page, parsePage } from "./blocks.ts";
+import { linkPackage } from "./project.ts";
+import { runPage } from "./run_page.ts";
+import { createSandbox, portReplacer, type Sandbox } from "./sandbox.ts";
+
+export interface ManualRun {
+  /** The executable on which every command runs. */
+  readonly node: string;
+  /** The packed package. With it, pages start in an empty folder and install it themselves, with the real npm. */
+  readonly packed?: string | undefined;
+  readonly print: (line: string) => void;
+  /** Also prints each block that ran, with its output. */
+  readonly isVerbose?: boolean | undefined;
+}
+
+const SHARED_TESTNET = parsePage("the shared testnet", "```sh\nnpx sealstone testnet up --markets 1 --load 0\n```\n");
+const NPM_SETTINGS = { npm_config_audit: "false", npm_config_fund: "false", npm_config_prefer_offline: "true" };
+const PAGES_AT_A_TIME = 2;
+
+/** Returns the number of pages that failed. */
+export async function runManual(pages: readonly Page[], { node, packed, print, isVerbose }: ManualRun): Promise<number> {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "manual-")));
+  const tools = packed === undefined ? linkPackage(folder, node) : dirname(node);
+  // In an installed project npx finds the command. `yes=false` keeps it from fetching a package of that name instead.
+  const variables = {
+    ...GATE_ENVIRONMENT,
+    ...NPM_SETTINGS,
+    npm_config_yes: "false",
+    PATH: `${tools}${delimiter}${process.env.PATH ?? ""}`,
+  };
+  const open = new Set<{ close(): Promise<void> }>();
+  let failed = 0;
+
+  async function using<Resource extends { close(): Promise<void> }>(resource: Resource, use: (resource: Resource) => Promise<unknown>) {
+    open.add(resource);
+    await use(resource).finally(() => resource.close());
+    open.delete(resource);
+  }
+
+  async function run(page: Page, sandbox: Sandbox): Promise<void> {
+    const startedMs = performance.now();
+    const replacePorts = await portReplacer(page.ports, sandbox);
+    const localize = (text: string): string => replacePorts(text).replace(/\S*sealstone-\S*\.tgz/g, (shown) => packed ?? shown);
+    await using(sandbox.open(), async (terminal) => {
+      const failure = await runPage(page, { terminal, localize, trace: isVerbose === true ? print : undefined });
+      const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1).padStart(6);
+      print(`${failure === undefined ? "ok    " : "not ok"} ${seconds} s  ${page.path}`);
+      if (failure === undefined) return;
+      failed++;
+      print(failure.trimEnd().replace(/^/gm, "         "));
+    });
+  }
+
+  async function runGroup(group: readonly Page[]): Promise<void> {
+    await using(await createSandbox(folder, variables), async (sandbox) => {
+      for (const page of group) await run(page, sandbox);
+    });
+  }
+
+  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  async function interrupt(): Promise<void> {
+    for (const resource of [...open].reverse()) await resource.close();
+    remove();
+    process.exit(INTERRUPTED_EXIT_CODE);
+  }
+  const onSignal = (): void => void interrupt();
+  for (const signal of END_SIGNALS) process.once(signal, onSignal);
+  try {
+    await runBounded(
+      groupsOf(pages).map((group) => () => runGroup(group)),
+      PAGES_AT_A_TIME,
+    );
+    return failed;
+  } finally {
+    for (const signal of END_SIGNALS) process.off(signal, onSignal);
+    remove();
+  }
+}
+
+/** The pages of one group share a sandbox. */
+function groupsOf(pages: readonly Page[]): (readonly Page[])[] {
+  const runnable = pages.filter(({ blocks, errors }) => errors.length > 0 || blocks.some((block) => actionOf(block) !== "none"));
+  const sharing = runnable.filter((page) => page.usesSharedTestnet);
+  const alone = runnable.filter((page) => !page.usesSharedTestnet).map((page) => [page]);
+  return sharing.length === 0 ? alone : [[SHARED_TESTNET, ...sharing], ...alone];
+}

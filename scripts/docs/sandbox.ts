@@ -1,0 +1,71 @@
+/** What keeps a page apart from other pages and from the user's own testnets: a temporary directory, which also holds the testnet
+ *  registry, and free ports in place of those that the page shows. */
+
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { canBind, chooseFreePorts } from "../../testnet/ports.ts";
+import { openTerminal, quote, type Terminal, waitUntil } from "./terminal.ts";
+
+export interface Sandbox {
+  /** The port that stands for DEFAULT_PORT. */
+  readonly defaultPort: number;
+  /** Opens a terminal in a new, empty project. */
+  open(): Terminal;
+  /** Stops the testnets that are still up. */
+  close(): Promise<void>;
+}
+
+export const DEFAULT_PORT = 8080;
+/** A replaced port stands for this many, so that each node of a network can have the next one. */
+const PORTS_IN_RANGE = 10;
+const DOWN = `node ${quote(join(PROJECT_ROOT, "scripts", "testnet.ts"))} down`;
+
+/** The first ports of all ranges that this process has handed out. Their owners may not listen yet. */
+const reserved = new Set<number>();
+
+/** `folder` must have a short path, because a testnet's control socket lies below it. */
+export async function createSandbox(folder: string, variables: Readonly<Record<string, string>>): Promise<Sandbox> {
+  const temporary = mkdtempSync(join(folder, "t"));
+  const defaultPort = await choosePortRange();
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(SEALSTONE_|INIT_CWD$|npm_(config_(prefix|local_prefix|global)|package_|lifecycle_))/i.test(name),
+  );
+  const env = { ...Object.fromEntries(inherited), ...variables, TMPDIR: temporary, SEALSTONE_TESTNET_PORT: String(defaultPort) };
+  function open(): Terminal {
+    const scratch = mkdtempSync(join(folder, "page-"));
+    const cwd = join(scratch, "project");
+    mkdirSync(cwd);
+    return openTerminal({ cwd, scratch, env });
+  }
+  async function close(): Promise<void> {
+    const terminal = open();
+    const each = `for path in ${quote(temporary)}/sealstone-testnets-*/*/; do [ -d "$path" ] || continue`;
+    const job = terminal.shell(`${each}; ${DOWN} --name "$(basename "$path")" || true; done\n`, { isDetached: false });
+    await waitUntil(() => job.exitCode !== undefined);
+    await terminal.close();
+  }
+  return { defaultPort, open, close };
+}
+
+/** Maps each port that a page shows to a free one, and returns the function that replaces them in a text. */
+export async function portReplacer(shown: readonly number[], { defaultPort }: Sandbox): Promise<(text: string) => string> {
+  const replacements = new Map<string, string>();
+  for (const first of new Set([DEFAULT_PORT, ...shown])) {
+    const free = first === DEFAULT_PORT ? defaultPort : await choosePortRange();
+    for (let offset = 0; offset < PORTS_IN_RANGE; offset++) replacements.set(String(first + offset), String(free + offset));
+  }
+  return (text) => text.replace(/(?<![\w.])\d{4,5}\b/g, (number) => replacements.get(number) ?? number);
+}
+
+async function choosePortRange(): Promise<number> {
+  for (;;) {
+    const [port = 0] = await chooseFreePorts(1);
+    const first = port - (port % PORTS_IN_RANGE);
+    if (reserved.has(first)) continue;
+    reserved.add(first);
+    const areFree = await Promise.all(Array.from({ length: PORTS_IN_RANGE }, (_, offset) => canBind(first + offset)));
+    if (areFree.every(Boolean)) return first;
+  }
+}
