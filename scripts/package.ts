@@ -37,7 +37,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const nodeMajor = options.node === undefined ? undefined : integerOf(options.node, { name: "--node", min: 24, max: 99, fallback: 0 });
   await buildPackage();
-  if (options.check === true) checkPackage(nodeMajor);
+  if (options.check === true) await checkPackage(nodeMajor);
   return EXIT_CODES.ok;
 }
 

@@ -32,7 +32,7 @@ export async function createSandbox(folder: string, variables: Readonly<Record<s
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(SEALSTONE_|INIT_CWD$|npm_(config_(prefix|local_prefix|global)|package_|lifecycle_))/i.test(name),
   );
-  const env = { ...Object.fromEntries(inherited), ...variables, TMPDIR: temporary, SEALSTONE_TESTNET_PORT: String(defaultPort) };
+  const env = { ...Object.fromEntries(inherited), ...variables, TMPDIR: temporary, SEALSTONE_PORT: String(defaultPort) };
   function open(): Terminal {
     const scratch = mkdtempSync(join(folder, "page-"));
     const cwd = join(scratch, "project");

@@ -9,9 +9,10 @@ import { gzipSync } from "node:zlib";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { findRuntime, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
+import { manualPages, readPage } from "../docs/blocks.ts";
+import { runManual } from "../docs/run_manual.ts";
 import { findNpm } from "../gate/npm.ts";
 import { TARGET } from "./build.ts";
-import { followGuide } from "./guide.ts";
 
 const DEADLINE_MS = 240_000;
 const PAGE_BYTES_MAX = 150_000;
@@ -25,7 +26,7 @@ if (!status.ok || status.value.finalHeight < 1 || accountFromSeed(generateSeed()
 `;
 
 /** `nodeMajor` is the version of Node to install and run it on, by default the project's. Throws CommandFailure "crash" with the cause. */
-export function checkPackage(nodeMajor: number | undefined): void {
+export async function checkPackage(nodeMajor: number | undefined): Promise<void> {
   const npm = findNpm();
   const node = findRuntime("node");
   assert(npm !== undefined && node !== undefined, "npm makes and installs the package, and brings Node along");
@@ -54,12 +55,22 @@ export function checkPackage(nodeMajor: number | undefined): void {
     run(runtime, [installed, "testnet", "--duration", "3", "--load", "20"]);
     writeFileSync(join(folder, "program.mjs"), PROGRAM);
     run(runtime, [join(folder, "program.mjs")]);
-    followGuide({ packed: join(folder, packed), npm, node: runtime, environmentOf: environment });
+    await runInstallingPages({ packed: join(folder, packed), node: runtime });
   } catch (error) {
     throw new CommandFailure("crash", `the package does not work by itself: ${messageOf(error)}`);
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+/** Runs the pages of the manual that install the package themselves. */
+async function runInstallingPages(given: { readonly packed: string; readonly node: string }): Promise<void> {
+  const pages = manualPages()
+    .map(readPage)
+    .filter((page) => page.installsPackage);
+  assert(pages.length > 0, "a page of the manual installs the package");
+  const failed = await runManual(pages, { ...given, print: (line) => void process.stderr.write(`${line}\n`) });
+  if (failed > 0) throw new Error("a page of the manual fails with it");
 }
 
 /** Bounds the compressed size of what a browser loads. */

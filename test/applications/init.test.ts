@@ -1,11 +1,12 @@
-/** `sealstone init`. The long gate installs and runs the project from the packed package (scripts/package/guide.ts). */
+/** `sealstone init`. The long gate installs and runs the project from the packed package (scripts/package/check.ts). */
 
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { loadApplication } from "../../node/modules/application_file.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
+import { applyDiff } from "../../scripts/docs/run_page.ts";
 import { createTestChain } from "../../scripts/entries/engine.ts";
-import { applyDiff, guideBlocks } from "../../scripts/package/guide.ts";
 import { initProject } from "../../scripts/sealstone/init.ts";
 import { createFolder } from "./folder.ts";
 
@@ -19,7 +20,7 @@ t.test("init: writes the guide's project, in which the guide's change of a rule 
   t.same(next, [`cd '${folder}'`, "npm install", "npm run test", "npm run network"]);
   t.match(JSON.parse(read(folder, "package.json")), { name: "my-names", type: "module", dependencies: { sealstone: /^file:/ } });
   for (const name of files.filter((each) => each.endsWith(".ts"))) t.notMatch(read(folder, name), /from "\.\./, name);
-  const blocks = guideBlocks();
+  const blocks = blocksOf("docs/build/applications.md");
   t.ok(read(folder, "names.ts").endsWith(blocks.find(({ language }) => language === "ts")?.text ?? "?"));
   for (const { language, text } of blocks) if (language === "diff") applyDiff(folder, text);
   const { application } = await loadApplication(join(folder, "names.ts"));

@@ -6,8 +6,8 @@ import t from "tap";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { application as names } from "../../scripts/examples/names.ts";
-import { guideBlocks } from "../../scripts/package/guide.ts";
 import { parseExportOptions } from "../../testnet/export/options.ts";
 import { MODULES } from "../support/modules.ts";
 import { parseOptions } from "../support/testnet.ts";
@@ -18,7 +18,10 @@ const source = (keys: string): string =>
   `${IMPORT}\nexport const application = defineApplication({ name: "small", operations: {}, execute: {}, ${keys} });\n`;
 
 t.test("loadApplication: the guide's example loads as it is written, from a folder without the package", async (t) => {
-  const file = createFolder(t).write("names.ts", guideBlocks().find(({ language }) => language === "ts")?.text ?? "");
+  const file = createFolder(t).write(
+    "names.ts",
+    blocksOf("docs/build/applications.md").find(({ language }) => language === "ts")?.text ?? "",
+  );
   const loaded = await loadApplication(file);
   t.same(loaded.api.bytes, names.bytes);
   t.match(genesisPlanOf(loaded), { name: "names", sequence: 0, height: 0, modules: [{ id: 255, version: 1 }] });

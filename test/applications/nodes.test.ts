@@ -17,8 +17,8 @@ import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { createNetwork } from "../../p2p/network.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { application } from "../../scripts/examples/names.ts";
-import { guideBlocks } from "../../scripts/package/guide.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../testnet/network_files.ts";
@@ -29,7 +29,7 @@ import { createFolder } from "./folder.ts";
 
 t.setTimeout(300_000);
 
-const SOURCE = guideBlocks().find(({ language }) => language === "ts")?.text ?? "";
+const SOURCE = blocksOf("docs/build/applications.md").find(({ language }) => language === "ts")?.text ?? "";
 
 const runScript = (script: string, ...args: string[]) =>
   promisify(execFile)(process.execPath, scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, script), args), { cwd: PROJECT_ROOT });
