@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { DEFAULT_URL } from "../../client/testnet.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { TRANSCRIPT_VARIABLE } from "./terminal.ts";
 
@@ -24,14 +25,21 @@ const AS_ON_TERMINAL = `import { fstatSync, statSync } from "node:fs";
 const [output, transcript] = [fstatSync(1), statSync(process.env.${TRANSCRIPT_VARIABLE})];
 if (output.dev === transcript.dev && output.ino === transcript.ino) process.stdout.isTTY = true;`;
 
+/** The SDK reads no environment, so its requests to the default address are sent to the port that stands for it. */
+const MOVED_DEFAULT_PORT = `const { fetch } = globalThis;
+const moved = (url) => url.replace(${JSON.stringify(DEFAULT_URL)}, "http://127.0.0.1:" + process.env.SEALSTONE_PORT);
+globalThis.fetch = (to, init) => fetch(to instanceof Request ? to : moved(String(to)), init);
+`;
+
 /** Writes the package into `folder`, which every project lies below. Returns a directory for the front of the PATH. */
 export function linkPackage(folder: string, node: string): string {
   const { version, bin, exports } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Manifest;
   const [home, commands, tools] = [join(folder, "node_modules", "sealstone"), join(folder, "node_modules", ".bin"), join(folder, "bin")];
   for (const directory of [home, commands, tools]) mkdirSync(directory, { recursive: true });
+  writeFileSync(join(home, "default_port.js"), MOVED_DEFAULT_PORT);
   const entries = Object.entries(exports).map(([name, target], index) => {
     if (typeof target === "string") return [name, target];
-    writeFileSync(join(home, `${index}.js`), `export * from ${sourceOf(target.default)};\n`);
+    writeFileSync(join(home, `${index}.js`), `import "./default_port.js";\nexport * from ${sourceOf(target.default)};\n`);
     return [name, `./${index}.js`];
   });
   writeFileSync(

@@ -4,6 +4,7 @@
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { DEFAULT_URL } from "../../client/testnet.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { canBind, chooseFreePorts } from "../../testnet/ports.ts";
 import { openTerminal, quote, type Terminal, waitUntil } from "./terminal.ts";
@@ -17,7 +18,7 @@ export interface Sandbox {
   close(): Promise<void>;
 }
 
-export const DEFAULT_PORT = 8080;
+const DEFAULT_PORT = Number(new URL(DEFAULT_URL).port);
 /** A replaced port stands for this many, so that each node of a network can have the next one. */
 const PORTS_IN_RANGE = 10;
 const DOWN = `node ${quote(join(PROJECT_ROOT, "scripts", "testnet.ts"))} down`;
