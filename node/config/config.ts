@@ -145,11 +145,19 @@ const STRATEGY_NAMES = Object.keys(STRATEGIES) as [StrategyName, ...StrategyName
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
 
 const builder = strict({
-  strategy: z.enum(STRATEGY_NAMES, { error: `must be one of ${STRATEGY_NAMES.join(", ")}` }).default("plain"),
+  strategy: z
+    .enum(STRATEGY_NAMES, { error: `must be one of ${STRATEGY_NAMES.join(", ")}` })
+    .default("plain")
+    .describe("`plain` bids 80% of its gain on a block. `aggressive` bids 90 to 99%, and more after each loss."),
   endpoint: strict({
-    address: z.string({ error: "must be an IPv4 address" }).regex(IPV4, { error: "must be an IPv4 address such as 203.0.113.7" }),
-    port: integer(1, 65_535),
-  }).optional(),
+    address: z
+      .string({ error: "must be an IPv4 address" })
+      .regex(IPV4, { error: "must be an IPv4 address such as 203.0.113.7" })
+      .describe("A public IPv4 address."),
+    port: integer(1, 65_535).describe("The RPC port at that address."),
+  })
+    .optional()
+    .describe("Where searchers reach this builder's RPC. It is published when the builder registers."),
 });
 
 /** The default for newly generated configurations. */
@@ -160,17 +168,22 @@ const HISTORY_GB_MIN = 0.25;
 const blockHashError = { error: "must be the hash of a block, as `sealstone checkpoint` prints it" };
 const boundariesHashError = { error: "must be a hash, as `sealstone checkpoint` prints it" };
 const checkpoint = strict({
-  height: integer(1, Number.MAX_SAFE_INTEGER),
+  height: integer(1, Number.MAX_SAFE_INTEGER).describe("The height of the trusted block."),
   hash: z
     .string(blockHashError)
     .regex(/^[0-9a-f]{64}$/, blockHashError)
-    .transform((hash) => hash as BlockHash),
-  epoch: integer(0, Number.MAX_SAFE_INTEGER).transform(Epoch.of).optional(),
+    .transform((hash) => hash as BlockHash)
+    .describe("The hash of that block, in hex."),
+  epoch: integer(0, Number.MAX_SAFE_INTEGER)
+    .transform(Epoch.of)
+    .optional()
+    .describe("The epoch of that block. Give it together with `boundariesHash`."),
   boundariesHash: z
     .string(boundariesHashError)
     .regex(/^[0-9a-f]{64}$/, boundariesHashError)
     .transform((hash) => hash as BoundariesHash)
-    .optional(),
+    .optional()
+    .describe("The hash of all validator set changes up to that epoch, in hex."),
 })
   .refine(({ epoch, boundariesHash }) => (epoch === undefined) === (boundariesHash === undefined), {
     error: 'must have both "epoch" and "boundariesHash", as `sealstone checkpoint` prints them',
@@ -178,28 +191,48 @@ const checkpoint = strict({
   .transform((named): Checkpoint => ({ ...named, height: Height.of(named.height) }));
 
 export const configSchema = strict({
-  genesis: path("the genesis file"),
-  keyFile: path("the key file"),
+  genesis: path("the genesis file").describe("The path of the genesis file."),
+  keyFile: path("the key file").describe("The path of the encrypted key file. Never run two processes with the same key."),
   passphraseEnv: z
     .string({ error: "must be the name of an environment variable" })
     .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "must be the name of an environment variable (letters, digits, _)" })
-    .default(PASSPHRASE_ENV),
-  dataDirectory: path("a directory of this validator's own"),
-  counterFile: path("a file outside the data directory").optional(),
+    .default(PASSPHRASE_ENV)
+    .describe("The environment variable that holds the key file's passphrase. `--passphrase-file` takes precedence."),
+  dataDirectory: path("a directory of this validator's own").describe(
+    "The directory for blocks, snapshots and the record of what this node has signed.",
+  ),
+  counterFile: path("a file outside the data directory")
+    .optional()
+    .describe("A file on another disk, from which the node detects that its data directory was wiped or rolled back."),
   listen: addresses(
     1,
     ownAddress.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_ADVICE }),
-  ),
-  announce: addresses(0, ownAddress).default([]),
+  ).describe("The multiaddrs on which peers connect, such as `/ip4/0.0.0.0/tcp/4001`. Append `/ws` for WebSocket."),
+  announce: addresses(0, ownAddress)
+    .default([])
+    .describe("The multiaddrs that peers are told in place of `listen`. Set them behind NAT or a proxy."),
   peers: z
-    .array(strict({ validator: integer(0, VALIDATORS_MAX - 1).optional(), addresses: addresses(1) }), {
-      error: 'must be a list of { "validator": index, "addresses": [multiaddr] }',
-    })
+    .array(
+      strict({
+        validator: integer(0, VALIDATORS_MAX - 1)
+          .optional()
+          .describe("The peer's index in the genesis. Leave it out for a full node, and where the validator set can change."),
+        addresses: addresses(1).describe("The peer's multiaddrs."),
+      }),
+      {
+        error: 'must be a list of { "validator": index, "addresses": [multiaddr] }',
+      },
+    )
     .max(VALIDATORS_MAX, { error: `must list at most ${VALIDATORS_MAX} peers` })
-    .default([]),
+    .default([])
+    .describe("The nodes that this one dials and stays connected to."),
   rpc: strict({
-    host: z.string({ error: "must be an address to listen on" }).min(1).default("127.0.0.1"),
-    port: integer(0, 65_535),
+    host: z
+      .string({ error: "must be an address to listen on" })
+      .min(1)
+      .default("127.0.0.1")
+      .describe("The address to listen on. Put a proxy in front of a public one."),
+    port: integer(0, 65_535).describe("The port to listen on. 0 picks a free one."),
     origins: z
       .array(
         z.string().refine(isOrigin, { error: 'must be "*" or the origin of a page, such as "https://wallet.example", without a path' }),
@@ -208,39 +241,81 @@ export const configSchema = strict({
         },
       )
       .max(64, { error: "must list at most 64 origins" })
-      .default([]),
-    history: z.boolean({ error: "must be true or false" }).default(true),
-    dashboard: z.boolean({ error: "must be true or false" }).default(false),
+      .default([])
+      .describe("The web origins that CORS allows, such as `https://wallet.example`, or `*` for all."),
+    history: z
+      .boolean({ error: "must be true or false" })
+      .default(true)
+      .describe("Keeps and serves the indexes of account history, orders and trades."),
+    dashboard: z.boolean({ error: "must be true or false" }).default(false).describe("Serves the dashboard at `/`."),
     archives: z
       .array(z.url({ protocol: /^https?$/, error: 'must be the URL of an RPC, such as "https://archive.example"' }).max(256))
       .max(8, { error: "must list at most 8 archives" })
-      .optional(),
-  }),
-  log: strict({ level: z.enum(LOG_LEVELS, { error: `must be one of ${LOG_LEVELS.join(", ")}` }).default("info") }).default({
-    level: "info",
-  }),
-  proposeDelayMs: integer(0, 10_000).optional(),
-  newRulesFromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
-  returnedLanes: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), toHeight: integer(1, Number.MAX_SAFE_INTEGER) })
+      .optional()
+      .describe("URLs of archive nodes. A client that asks for pruned history is referred to them."),
+  }).describe("The HTTP server for the RPC, health checks and metrics."),
+  log: strict({
+    level: z
+      .enum(LOG_LEVELS, { error: `must be one of ${LOG_LEVELS.join(", ")}` })
+      .default("info")
+      .describe("The least severe level that is logged."),
+  })
+    .default({
+      level: "info",
+    })
+    .describe("The log, which goes to standard error as JSON lines."),
+  proposeDelayMs: integer(0, 10_000)
+    .optional()
+    .describe("The minimum time from the start of a view to this validator's proposal. By default it follows the measured cost of views."),
+  newRulesFromHeight: integer(1, Number.MAX_SAFE_INTEGER)
+    .optional()
+    .describe("From this height on, this validator supports switching a chain from protocol rules 1 to rules 2."),
+  returnedLanes: strict({
+    fromHeight: integer(1, Number.MAX_SAFE_INTEGER).describe("The first of these heights."),
+    toHeight: integer(1, Number.MAX_SAFE_INTEGER).describe("The last of these heights."),
+  })
     .refine(({ fromHeight, toHeight }) => toHeight >= fromHeight && toHeight - fromHeight < RETURNED_HEIGHTS_MAX, {
       error: `toHeight must be fromHeight or above it, by less than ${RETURNED_HEIGHTS_MAX}`,
     })
-    .optional(),
+    .optional()
+    .describe(
+      "Emergency only: heights whose sealed transactions can never be decrypted, and are returned unopened. It must be equal on all nodes.",
+    ),
   // A configuration from before this key existed keeps all history.
   history: z
     .union([z.literal("all"), z.number().min(HISTORY_GB_MIN).max(1_000_000)], {
       error: `must be "all" or how many GB of history to keep, ${HISTORY_GB_MIN} or more`,
     })
-    .default("all"),
-  markets: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...marketsSchema.shape }).optional(),
-  members: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...membersSchema.shape })
+    .default("all")
+    .describe("How many GB of history to keep before old blocks are pruned. `all` makes an archive node."),
+  markets: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER).describe("The first height with markets."), ...marketsSchema.shape })
+    .optional()
+    .describe("Activates markets on a chain that began without them. It must be equal on all nodes."),
+  members: strict({
+    fromHeight: integer(1, Number.MAX_SAFE_INTEGER).describe("The first height at which the validator set can change."),
+    ...membersSchema.shape,
+  })
     .transform(({ fromHeight, ...parameters }): Activation<MembersParameters> => ({ fromHeight, parameters }))
-    .optional(),
-  checkpoint: z.union([z.literal("genesis"), checkpoint], { error: 'must be what `sealstone checkpoint` prints, or "genesis"' }).optional(),
-  observer: z.boolean({ error: "must be true or false" }).default(false),
-  bids: z.boolean({ error: "must be true or false" }).default(true),
-  builder: builder.optional(),
-  signatureWorkers: integer(0, 64).optional(),
+    .optional()
+    .describe("Activates validator set changes on a chain that began with a fixed set. It must be equal on all nodes."),
+  checkpoint: z
+    .union([z.literal("genesis"), checkpoint], { error: 'must be what `sealstone checkpoint` prints, or "genesis"' })
+    .optional()
+    .describe(
+      "A trusted final block for state sync, as `sealstone checkpoint` prints it. `genesis` trusts all past validator sets instead.",
+    ),
+  observer: z
+    .boolean({ error: "must be true or false" })
+    .default(false)
+    .describe("Makes this a full node, which follows the chain and serves the RPC but signs nothing."),
+  bids: z
+    .boolean({ error: "must be true or false" })
+    .default(true)
+    .describe("Accepts builders' bids for the blocks that this validator proposes."),
+  builder: builder.optional().describe("Makes this node a builder, which bids with the key file's account."),
+  signatureWorkers: integer(0, 64)
+    .optional()
+    .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
 });
 
 /** The file's content, as a tool that writes configurations produces it. */

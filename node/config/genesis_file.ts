@@ -55,27 +55,29 @@ const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
 
 /** The public description of one validator. The `genesis` command assembles a set of these. */
 export const validatorSchema = strict({
-  blsPublicKey: hex(48),
-  blsPossession: hex(96),
-  ed25519PublicKey: hex(32),
-  sealingPublicKey: hex(32),
-  weight: integer(1, WEIGHT_MAX),
+  blsPublicKey: hex(48).describe("The BLS key that signs votes."),
+  blsPossession: hex(96).describe("The proof of possession of that key."),
+  ed25519PublicKey: hex(32).describe("The key that identifies the validator to its peers. It is also its account."),
+  sealingPublicKey: hex(32).describe("The key to which the validator's shares are encrypted during DKG."),
+  weight: integer(1, WEIGHT_MAX).describe("The voting weight. The encrypted mempool needs equal weights."),
 });
 
 export type ValidatorJson = z.output<typeof validatorSchema>;
 
-const application = z.enum(["ledger", "null"], { error: 'must be "ledger" or "null"' });
-const timeMs = integer(0, Number.MAX_SAFE_INTEGER);
+const application = z
+  .enum(["ledger", "null"], { error: 'must be "ledger" or "null"' })
+  .describe("What executes transactions. `null` only orders opaque bytes.");
+const timeMs = integer(0, Number.MAX_SAFE_INTEGER).describe("The time of genesis, in ms since 1970. A template defaults to now.");
 const parameterFields = {
-  deltaMsMin: integer(1, 600_000),
-  deltaMsMax: integer(1, 600_000),
-  heartbeatMs: integer(10, 86_400_000),
-  feeAsset: uint32,
-  feePerTransaction: uint32,
-  feePerOperation: uint32,
-  sealingSuite: integer(0, 1),
-  keygenWindowMs: integer(100, 3_600_000),
-  builderBondMin: amount,
+  deltaMsMin: integer(1, 600_000).describe("The lower bound of the adaptive message delay, from which view timeouts are derived."),
+  deltaMsMax: integer(1, 600_000).describe("The upper bound of that delay."),
+  heartbeatMs: integer(10, 86_400_000).describe("An idle chain makes a block this often."),
+  feeAsset: uint32.describe("The asset in which fees, deposits and bonds are paid."),
+  feePerTransaction: uint32.describe("The fee of a transaction, in the smallest unit of the fee asset."),
+  feePerOperation: uint32.describe("The additional fee of each operation, in the same unit."),
+  sealingSuite: integer(0, 1).describe("1 enables the encrypted mempool (sealed transactions), and 0 disables it."),
+  keygenWindowMs: integer(100, 3_600_000).describe("How long the DKG waits for unresponsive validators, in block time."),
+  builderBondMin: amount.describe("The minimum bond of a builder. 0 disables builders."),
 };
 const rulesError = `must be a whole number from ${FIRST_RULES} to ${LATEST_RULES}; a chain of later rules needs a later release`;
 const laterParameterFields = {
@@ -83,10 +85,11 @@ const laterParameterFields = {
     .int({ error: rulesError })
     .min(FIRST_RULES, { error: rulesError })
     .max(LATEST_RULES, { error: rulesError })
-    .transform((rules) => rules as ProtocolRules),
-  accountDeposit: amount,
-  assetDeposit: amount,
-  feeBurnPercent: integer(0, 100),
+    .transform((rules) => rules as ProtocolRules)
+    .describe("The version of the protocol rules at the first block. Deposits and fee burning need rules 2."),
+  accountDeposit: amount.describe("The deposit for opening an account. One in the fee asset takes twice that."),
+  assetDeposit: amount.describe("The deposit for registering an asset."),
+  feeBurnPercent: integer(0, 100).describe("The percentage of each fee that is burned."),
 };
 const deltaRule = ({ deltaMsMin, deltaMsMax }: Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">) => deltaMsMin <= deltaMsMax;
 const deltaError = { error: "deltaMsMin must not exceed deltaMsMax" };
@@ -117,20 +120,47 @@ export const DEFAULT_PARAMETERS: ChainParameters = {
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
 
-const assets = z.array(strict({ asset: uint32, decimals: integer(0, 38), issuer: hex(32) })).max(GENESIS_ASSETS_MAX);
-const balances = z.array(strict({ account: hex(32), asset: uint32, amount })).max(GENESIS_BALANCES_MAX);
+const assets = z
+  .array(
+    strict({
+      asset: uint32.describe("The number of the asset."),
+      decimals: integer(0, 38).describe("Digits after the decimal point. With 6, one unit is 1000000 smallest units."),
+      issuer: hex(32).describe("The account that can issue any amount of the asset."),
+    }),
+  )
+  .max(GENESIS_ASSETS_MAX)
+  .describe("The assets that exist from the start. A ledger needs at least its fee asset.");
+const balances = z
+  .array(
+    strict({
+      account: hex(32).describe("The owner."),
+      asset: uint32.describe("The number of an asset in `assets`."),
+      amount: amount.describe("The balance, in the smallest unit of the asset."),
+    }),
+  )
+  .max(GENESIS_BALANCES_MAX)
+  .describe("The accounts that are open and funded from the start.");
 
 const PPM = 1_000_000;
 const ppm = integer(-PPM, PPM);
 const marketsFields = {
-  venue: hex(32),
-  subaccountFee: amount,
-  orderUnitsMin: uint32,
-  bandPpm: integer(1, PPM - 1),
+  venue: hex(32).describe("The account that admits assets and opens markets. Its subaccount 0 receives the trading fees."),
+  subaccountFee: amount.describe("The fee for opening a subaccount, in the fee asset. It must be above 0."),
+  orderUnitsMin: uint32.describe("The minimum value of a new order, in units of the quote asset."),
+  bandPpm: integer(1, PPM - 1).describe("How far a taker may trade from the first price that it matches, in millionths."),
   feeLevels: z
-    .array(strict({ fromUnits: integer(0, Number.MAX_SAFE_INTEGER), takerPpm: ppm, makerPpm: ppm }))
+    .array(
+      strict({
+        fromUnits: integer(0, Number.MAX_SAFE_INTEGER).describe(
+          "The 30-day volume from which this tier applies, in units of the quote asset.",
+        ),
+        takerPpm: ppm.describe("The taker fee, in millionths of the traded value."),
+        makerPpm: ppm.describe("The maker fee, in millionths. A negative one is a rebate."),
+      }),
+    )
     .min(1)
-    .max(FEE_LEVELS_MAX),
+    .max(FEE_LEVELS_MAX)
+    .describe("The fee tiers, in ascending order of volume. The first begins at 0."),
 };
 /** The file must state every value: with defaults, a later release could read it as a different chain. */
 export const marketsSchema = strict(marketsFields);
@@ -144,41 +174,52 @@ const DEFAULT_MARKETS = { subaccountFee: 10_000n, ...DEFAULT_MARKET_FIGURES };
 
 const timeSpan = integer(1, 10 * 365 * 86_400_000);
 const membersFields = {
-  epochMsMin: timeSpan,
-  answerMs: timeSpan,
-  absentMs: timeSpan,
-  voiceMs: timeSpan,
-  seatsMax: integer(4, VALIDATORS_MAX / 2),
-  evidenceMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs),
-  jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs),
-  finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent),
+  epochMsMin: timeSpan.describe("The minimum duration of an epoch. The validator set changes only between epochs."),
+  answerMs: timeSpan.describe("The time that the next validator set has to prove that it is ready."),
+  absentMs: timeSpan.describe("How long a member is left out of the set after downtime or a missing readiness proof."),
+  voiceMs: timeSpan.describe("The lifetime of an admission vote."),
+  seatsMax: integer(4, VALIDATORS_MAX / 2).describe("The maximum number of active validators."),
+  evidenceMs: timeSpan
+    .default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs)
+    .describe("How long after its epoch evidence of double signing is accepted."),
+  jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs).describe("How long a slashed member is jailed and cannot apply again."),
+  finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent).describe("The percentage of the bond that slashing takes."),
   // Leaders that missed their turns during a halt are skipped for a few hundred heights afterwards.
-  absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
-  bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
-  epochRules2FromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
+  absenceHeights: integer(1_024, 2 ** 40)
+    .default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights)
+    .describe("For how many heights a validator may miss its turns as leader before it counts as absent."),
+  bondMin: amount
+    .refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" })
+    .optional()
+    .describe("The minimum bond for becoming a validator, in the fee asset. Without it, the validators vote on admission."),
+  epochRules2FromHeight: integer(1, Number.MAX_SAFE_INTEGER)
+    .optional()
+    .describe("The first height under epoch rules 2. The chain id does not cover it, so a running chain can set it."),
 };
 
 export const membersSchema = strict(membersFields);
 
 const parametersError = `must be at most ${PARAMETERS_BYTES_MAX} bytes in lower-case hex`;
 const plannedModule = strict({
-  id: integer(1, MODULE_ID_MAX),
-  version: integer(1, MODULE_VERSION_MAX),
-  declaration: hex(32),
+  id: integer(1, MODULE_ID_MAX).describe("The module's id."),
+  version: integer(1, MODULE_VERSION_MAX).describe("The version that is activated."),
+  declaration: hex(32).describe("The hash of that version's declaration."),
   parameters: z
     .string({ error: parametersError })
-    .refine((text) => (tryFromHex(text)?.length ?? Infinity) <= PARAMETERS_BYTES_MAX, { error: parametersError }),
+    .refine((text) => (tryFromHex(text)?.length ?? Infinity) <= PARAMETERS_BYTES_MAX, { error: parametersError })
+    .describe("The module's encoded parameters, in hex."),
 });
 const zero = z.literal(0, { error: "must be 0 in a genesis" });
 /** UP8: the upgrade plan that activates modules from genesis on. */
 const planSchema = strict({
-  name: chainName,
-  sequence: zero,
-  height: zero,
+  name: chainName.describe("A label for the plan."),
+  sequence: zero.describe("The number of the plan."),
+  height: zero.describe("The activation height."),
   modules: z
     .array(plannedModule)
     .max(PLAN_MODULES_MAX)
-    .refine((modules) => modules.every(({ id }, index) => id > (modules[index - 1]?.id ?? 0)), { error: "must ascend by id" }),
+    .refine((modules) => modules.every(({ id }, index) => id > (modules[index - 1]?.id ?? 0)), { error: "must ascend by id" })
+    .describe("The modules to activate, in ascending order of id."),
 });
 
 const planFromJson = (json: z.output<typeof planSchema>): UpgradePlan => ({
@@ -194,18 +235,28 @@ const planToJson = ({ name, modules }: UpgradePlan): z.input<typeof planSchema> 
 });
 
 export const genesisSchema = strict({
-  name: chainName,
+  name: chainName.describe("The name of the chain: 1 to 64 printable ASCII characters."),
   application,
   timeMs,
-  epoch: integer(0, Number.MAX_SAFE_INTEGER),
-  parameters: parametersSchema,
-  validators: z.array(validatorSchema).min(1).max(VALIDATORS_MAX),
+  epoch: integer(0, Number.MAX_SAFE_INTEGER).describe("The number of the first epoch."),
+  parameters: parametersSchema.describe("Timing, fees and optional features."),
+  validators: z
+    .array(validatorSchema)
+    .min(1)
+    .max(VALIDATORS_MAX)
+    .describe("The first validator set, as `sealstone keygen` prints each entry. A validator's position is its index."),
   assets,
   balances,
-  origin: strict({ chainId: hex(32), height: integer(1, Number.MAX_SAFE_INTEGER), stateRoot: hex(32) }).optional(),
-  markets: marketsSchema.optional(),
-  members: membersSchema.optional(),
-  plan: planSchema.optional(),
+  origin: strict({
+    chainId: hex(32).describe("The id of the earlier chain."),
+    height: integer(1, Number.MAX_SAFE_INTEGER).describe("Its last height."),
+    stateRoot: hex(32).describe("Its state root after that height."),
+  })
+    .optional()
+    .describe("The chain whose final state this one starts with. `sealstone genesis --from-store` sets it."),
+  markets: marketsSchema.optional().describe("Enables order books."),
+  members: membersSchema.optional().describe("Enables validator set changes and slashing. In a template, `{}` takes all defaults."),
+  plan: planSchema.optional().describe("Modules that are active from the start. `sealstone genesis --application` sets it."),
 });
 
 /** What an operator may decide before the validators are known. Everything has a default. */
