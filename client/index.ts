@@ -1,11 +1,26 @@
 /** The SDK as one module: `import { createRpc, signOpen } from "sealstone"`. */
 
+export { symbols } from "../types/assets/symbols.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
 export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
 export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
 export type { BuilderAnswer, BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 export { type BundleFlaw, groupOf, type PrepareBundleResult, type PreparedBundle, prepareBundle, tipTransfer } from "./bundles.ts";
+export {
+  type AssetInfo,
+  type Catalog,
+  findAsset,
+  findMarket,
+  formatGrains,
+  formatPrice,
+  formatSize,
+  type MarketInfo,
+  parseGrains,
+  parsePrice,
+  parseSize,
+  type TradedAsset,
+} from "./catalog.ts";
 export type { ChainTrust } from "./certified_header.ts";
 export { type ChainEvent, type FollowEventsOptions, followEvents } from "./events.ts";
 export {
@@ -43,6 +58,7 @@ export type {
   MarketList,
   OrderStatus,
   SubaccountAnswer,
+  TickerAnswer,
   TradeParty,
 } from "./market_answers.ts";
 export {
@@ -62,6 +78,7 @@ export {
   setAgent,
   withdraw,
 } from "./market_operations.ts";
+export { type OrderPreview, previewOrder } from "./market_preview.ts";
 export {
   type MarketProofFlaw,
   type ProvenEvent,
@@ -112,4 +129,5 @@ export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
+export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";

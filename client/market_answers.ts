@@ -2,7 +2,16 @@
  *  see market_proof.ts. Prices are in ticks, sizes in lots, and money is in grains. */
 
 import type { Height } from "../types/ids.ts";
-import { bookRoute, candlesRoute, fillsRoute, marketEvent, marketsRoute, orderRoute, subaccountRoute } from "../types/markets/routes.ts";
+import {
+  bookRoute,
+  candlesRoute,
+  fillsRoute,
+  marketEvent,
+  marketsRoute,
+  orderRoute,
+  subaccountRoute,
+  type tickerRoute,
+} from "../types/markets/routes.ts";
 import type { InputOf } from "../types/rpc/route.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import { type CertifiedAccount, certifiedOf } from "./answers.ts";
@@ -14,24 +23,29 @@ const OWNER = ["owner?", "subaccount?", "id", "layer?"] as const;
 const PARTY = [...OWNER, "fee", "left"] as const;
 const FILL = [...POSITION, "price", "size", "taker", { buyer: PARTY, seller: PARTY }] as const;
 const ORDER = ["status", "why?", "market", "side", "filledSize", "averagePrice?", "fees", "openSize", "height", "index"] as const;
+const OPEN_ORDER = ["market", "id", "side", "price", "size", "tillMs", "place", "placedMs?"] as const;
 
 const marketList = select(marketsRoute.response, ["height", { markets: MARKET }, "assets"]);
 const candles = select(candlesRoute.response, ["candles"]);
 const subaccount = select(subaccountRoute.response, [
   "height",
   { holdings: ["asset", "free", "reserved"] },
-  "orders",
+  "timeMs?",
+  { orders: OPEN_ORDER },
   "cancelAfter",
   "quoteNumber",
 ]);
-const orderStatus = select(orderRoute.response, ORDER);
+const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?"]);
+const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks"]);
 const fillsPage = select(fillsRoute.response, ["toHeight", { fills: FILL }, "next?"]);
 const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state"]);
 
 export type MarketList = Infer<typeof marketList>;
 /** The least value of a new order, price · size · tickValue, is `orderValueMin`. `bid` and `ask` are the best prices. */
 export type ListedMarket = MarketList["markets"][number];
-export type BookAnswer = Infer<typeof bookRoute.response>;
+/** `timeMs` is the time of the block at `height`. A node of release 0.2.0 does not report it. */
+export type BookAnswer = Infer<typeof book>;
+export type TickerAnswer = Infer<typeof tickerRoute.response>;
 export type Candle = Infer<typeof candles>["candles"][number];
 export type CandleSpan = InputOf<typeof candlesRoute>["span"];
 /** The status of an order, also after its end. `height` and `index` name its last event, which `marketEvent` proves. */
@@ -53,7 +67,7 @@ export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancel
 }
 
 export const marketListOf = marketList.read;
-export const bookOf = bookRoute.response.read;
+export const bookOf = book.read;
 export const candlesOf = (json: unknown): readonly Candle[] | undefined => candles.read(json)?.candles;
 export const orderStatusOf = orderStatus.read;
 export const fillsPageOf = fillsPage.read;

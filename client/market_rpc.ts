@@ -21,6 +21,7 @@ import {
   orderStatusOf,
   type SubaccountAnswer,
   subaccountOf,
+  type TickerAnswer,
 } from "./market_answers.ts";
 
 interface CallOptions {
@@ -32,6 +33,8 @@ export interface MarketRpc {
   markets(options?: CallOptions): Promise<Answer<MarketList>>;
   /** `depth` is the number of price levels per side, 20 by default. */
   book(query: { readonly market: number; readonly depth?: number | undefined }, options?: CallOptions): Promise<Answer<BookAnswer>>;
+  /** The last price, the best prices, and the trades of the last 24 hours. */
+  ticker(query: { readonly market: number }, options?: CallOptions): Promise<Answer<TickerAnswer>>;
   /** The latest candles in order, or those that begin before `beforeMs`. An interval without a trade has no candle. */
   candles(
     query: {
@@ -69,6 +72,7 @@ export function createMarketRpc(get: Get): MarketRpc {
   return {
     markets: (options) => get(pathOf(routes.marketsRoute, {}), marketListOf, options),
     book: (query, options) => get(pathOf(routes.bookRoute, query), bookOf, options),
+    ticker: (query, options) => get(pathOf(routes.tickerRoute, query), routes.tickerRoute.response.read, options),
     candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
     subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number }), subaccountOf, options),
     order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),

@@ -29,6 +29,7 @@ import {
 } from "./answers.ts";
 import { acceptedBundleOf, type BuilderAnswer, type BundleStatus, builderOf, bundleStatusOf } from "./bundle_answers.ts";
 import { encodeBundleRequest, type PreparedBundle } from "./bundles.ts";
+import { type Catalog, fetchCatalog } from "./catalog.ts";
 import { noteRules } from "./chain_rules.ts";
 import { type GenesisAnswer, genesisAnswerOf } from "./genesis.ts";
 import { type HistoryPage, historyPageOf } from "./history.ts";
@@ -63,6 +64,8 @@ export interface Rpc extends MarketRpc {
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
     options?: CallOptions,
   ): Promise<Answer<HistoryPage>>;
+  /** All assets and markets with their symbols and decimals. */
+  catalog(options?: CallOptions): Promise<Answer<Catalog>>;
   status(options?: CallOptions): Promise<Answer<NodeStatus>>;
   /** Compare the chain id, which is the hash of the genesis, with the one that you trust. */
   genesis(options?: CallOptions): Promise<Answer<GenesisAnswer>>;
@@ -108,6 +111,7 @@ export function createRpc(options: RpcOptions): Rpc {
     },
     history: ({ account, before, count }, { signal } = {}) =>
       call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),
+    catalog: (options) => fetchCatalog(call, options),
     status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height }, { read: certifiedBlockOf, signal }),

@@ -4,9 +4,9 @@
 import "./codecs.ts";
 
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
-import type { Side } from "../types/markets/markets.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
+import { priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
 import { createSender, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
 
 /** emptyBook: the other side of the book is empty. */
@@ -30,9 +30,6 @@ export interface Trader {
   ): Promise<TradeResult>;
 }
 
-const SLIPPAGE_PPM = 10_000;
-const PRICE_MAX = 2 ** 30 - 1;
-
 export function createTrader(options: TraderOptions): Trader {
   const { rpc } = options;
   const sender = createSender(options);
@@ -49,7 +46,7 @@ export function createTrader(options: TraderOptions): Trader {
       if (!book.ok) return unanswered(book.failure);
       const [best] = order.side === "buy" ? book.value.asks : book.value.bids;
       if (best === undefined) return unsent("emptyBook");
-      return send([placeOrder({ ...order, mode: "immediateOrCancel", price: beyond(order.side, best.price, slippagePpm) })], how);
+      return send([placeOrder({ ...order, mode: "immediateOrCancel", price: priceBeyond(order.side, best.price, slippagePpm) })], how);
     },
   };
 }
@@ -59,9 +56,4 @@ function mayTake(operation: Operation): boolean {
   if (operation.kind !== MARKET_OPERATION_KINDS.place) return false;
   const decoded = decodeMarketOperation(operation);
   return decoded?.type === "place" && decoded.mode !== "postOnly";
-}
-
-function beyond(side: Side, price: number, ppm: number): number {
-  const width = Math.ceil((price * ppm) / 1_000_000);
-  return side === "buy" ? Math.min(PRICE_MAX, price + width) : Math.max(1, price - width);
 }

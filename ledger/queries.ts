@@ -1,5 +1,6 @@
 /** The reads and proofs that the ledger's `query` answers beside the engine's `Queries` (L29). None of them changes the state. */
 
+import type { GenesisAsset } from "../types/genesis.ts";
 import type { AccountId, StateRoot } from "../types/ids.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
@@ -12,6 +13,10 @@ export interface LedgerQueries {
   account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
   /** The same with a proof against the current root, which is most of its cost. */
   accountProof(key: { readonly account: AccountId; readonly asset: number }): AccountAnswer;
+  /** Up to `count` registered assets by ascending number, from the number `from` on. */
+  assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[];
+  /** The time of the last executed block. */
+  timeMs(): number;
   /** The state as it is now, for proofs against its root at any later time. It is cheap; see `RecordTable.freeze`. */
   frozenState(): FrozenAccounts;
   /** What the account can pay as fees. It is 0 if the account is not open, and negative for an issuer that has overdrawn it. */
@@ -31,6 +36,8 @@ export function createLedgerQueries(
   return {
     account: (key) => readAccount(current().state, key, feeAsset),
     accountProof: (key) => queryAccount(current().state, key, feeAsset),
+    assets: (page) => current().state.assets.list(page),
+    timeMs: () => current().state.meta.timeMs,
     frozenState() {
       const { state, root } = current();
       return freezeAccounts(state, root);

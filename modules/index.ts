@@ -8,6 +8,7 @@ import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
+import { symbols } from "./symbols/api.ts";
 
 export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
 
@@ -33,5 +34,10 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./builders/node.ts"),
     sim: () => import("./builders/sim/index.ts"),
     commands: () => import("./builders/commands/index.ts"),
+  },
+  {
+    api: symbols,
+    state: () => import("./symbols/state/index.ts"),
+    node: () => import("./symbols/node.ts"),
   },
 ];

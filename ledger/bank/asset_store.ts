@@ -1,9 +1,10 @@
 /** Registered assets: number → issuer and decimals. Few and rarely changed; a Map of numbers finds their slots. A closed asset leaves a record of
  *  zeroes, and the lowest of those is taken first (L24). */
 
+import type { GenesisAsset } from "../../types/genesis.ts";
 import { TABLE_DEPTHS } from "../limits.ts";
 import type { HashBatch } from "../tables/hash_batch.ts";
-import { ASSET, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
+import { ASSET, ID_WORDS, idText, RECORD_WORDS } from "../tables/record_layout.ts";
 import { RecordTable, recordOffset } from "../tables/record_table.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { copyWords } from "./amounts.ts";
@@ -37,6 +38,19 @@ export class AssetStore implements Undoable {
 
   slotOf(asset: number): number {
     return this.#slots.get(asset) ?? 0;
+  }
+
+  /** The asset must be registered. */
+  describe(asset: number): GenesisAsset {
+    const slot = this.slotOf(asset);
+    const issuer = idText<GenesisAsset["issuer"]>(this.table.words(slot), recordOffset(slot) + ASSET.issuer);
+    return { asset, decimals: this.#field(slot, ASSET.decimals), issuer };
+  }
+
+  /** Up to `count` assets by ascending number, from the number `from` on. */
+  list({ from, count }: { readonly from: number; readonly count: number }): readonly GenesisAsset[] {
+    const numbers = Uint32Array.from(this.#slots.keys()).filter((asset) => asset >= from);
+    return Array.from(numbers.sort().subarray(0, count), (asset) => this.describe(asset));
   }
 
   add(options: { readonly asset: number; readonly decimals: number; readonly issuer: Uint32Array; readonly issuerSlot: number }): void {

@@ -80,6 +80,9 @@ export interface ObjectBank {
   pay(movement: { readonly to: AccountId; readonly amount: bigint; readonly asset?: number }): void;
   /** `pay` that returns the code of a failure and lets the handler go on: for a payout to an account that may have been closed. */
   tryPay(movement: { readonly to: AccountId; readonly amount: bigint; readonly asset?: number }): "ok" | BankCodeName;
+  /** Opens the module's account in an asset unless it is open, and returns the asset's decimals. The issuer can no longer close the
+   *  asset then (L24). */
+  open(account: { readonly asset: number }): { readonly decimals: number };
   /** What an account can spend; 0 if it is not open. */
   balanceOf(query: { readonly account: AccountId; readonly asset?: number }): bigint;
 }

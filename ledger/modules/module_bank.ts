@@ -99,6 +99,13 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
   return {
     account,
     feeAsset,
+    open({ asset }) {
+      movement.encode({ account, asset, amount: 0n });
+      frame.spendToWrite(BANK_WORK);
+      if (!assets.has(asset)) frame.abort(CODES.assetNotFound);
+      if (find(ownId, 0, asset) === 0) openOwn(state, frame, key);
+      return { decimals: assets.describe(asset).decimals };
+    },
     takeWords,
     tryPayWords,
     take: ({ amount, asset = feeAsset }) => takeWords(asset, movement.encode({ account, asset, amount }), AMOUNT_AT),
@@ -114,6 +121,15 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
       return slot === 0 ? 0n : decodeAccountRecord(accounts.table.record(slot)).available;
     },
   };
+}
+
+function openOwn(state: LedgerState, frame: Frame, key: Uint32Array): void {
+  if (state.isAccountTableFull) frame.abort(CODES.accountTableFull);
+  try {
+    state.openAccount(key, { isIssuer: false });
+  } catch (error) {
+    frame.halt(error);
+  }
 }
 
 const MODULE_ID_PREFIX = idWords(moduleAccountOf(0)).subarray(0, ID_WORDS - 1);

@@ -7,7 +7,7 @@ import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
-import type { Genesis } from "../../types/genesis.ts";
+import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
@@ -87,6 +87,8 @@ export interface NodeCore {
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   /** Undefined where the application has no accounts. */
   account(query: { readonly account: AccountId; readonly asset: number }): AccountResponse | undefined;
+  /** Up to `count` assets by ascending number, from the number `from` on. Undefined where the application has none. */
+  assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[] | undefined;
   /** Undefined on a chain whose validator set cannot change. */
   readonly epochs?: EpochsCore | undefined;
   /** Decodes the transactions of a block. Undefined where the application has no accounts. */

@@ -95,6 +95,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     heightOf: (hash) => store.heightOf(hash),
     account: (query) =>
       ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) }),
+    assets: (page) => ledger?.query("assets", page),
     get epochs() {
       return parts.epochs && epochsCoreOf(parts.epochs, parts);
     },

@@ -54,6 +54,14 @@ export function createModelBank(options: BankOptions): ObjectBank & WordBank {
     take,
     tryPay,
     pay: (movement) => orAbort(tryPay(movement)),
+    open({ asset }) {
+      requireValid("bank.open", t.u32.check(asset));
+      calls.requireWritable();
+      calls.spend(WORK);
+      const decimals = ledger.storage.decimalsOf(asset) ?? calls.abort(OPERATION_CODES.assetNotFound);
+      if (ledger.storage.account(account, asset) === undefined) ledger.storage.open({ id: account, asset });
+      return { decimals };
+    },
     balanceOf({ account: id, asset = feeAsset }) {
       requireValid("bank.balanceOf", t.account.check(id) ?? t.u32.check(asset));
       calls.spend(WORK);

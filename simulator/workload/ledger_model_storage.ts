@@ -52,6 +52,10 @@ export class ModelStorage {
     return this.#assets.has(asset);
   }
 
+  decimalsOf(asset: number): number | undefined {
+    return this.#model.state.assets.find((each) => each?.asset === asset)?.decimals;
+  }
+
   open({ id, asset, isIssuer = false, depositor = 0 }: NewAccount): ModelAccount {
     const { state, senders, parameters } = this.#model;
     const slot = slotFor(state.accounts);

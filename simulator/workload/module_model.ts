@@ -50,6 +50,7 @@ export interface ModelContext {
   readonly storage: {
     account(id: string, asset: number): ModelAccount | undefined;
     hasAsset(asset: number): boolean;
+    decimalsOf(asset: number): number | undefined;
     open(account: { readonly id: string; readonly asset: number }): ModelAccount;
   };
   /** Posts a transfer without checking it. A rollback undoes it. */

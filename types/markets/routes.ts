@@ -46,6 +46,7 @@ const why = t.literal(...(Object.keys(GONE_REASONS) as GoneReason[]));
 const span = t.literal("1s", "1m", "1h", "1d");
 const tillMs = wholeMs.describe("when it expires, in ms since 1970; 0: never");
 const place = count.describe("in the queue: at one price the lower one trades first");
+const stateTimeMs = wholeMs.describe("the time of the block at `height`, in ms since 1970");
 const toHeight = height.describe("the last height that is indexed");
 
 const terms = {
@@ -93,8 +94,36 @@ export const bookRoute = defineRoute({
   summary: "An order book",
   parameters: { market: marketParameter, depth: pageSize(BOOK_DEPTH_MAX, 20, "depth") },
   advice: "for example /v1/markets/1/book?depth=10",
-  response: t.object({ height, market, bids: levels, asks: levels }).named("Book"),
+  response: t.object({ height, timeMs: stateTimeMs, market, bids: levels, asks: levels }).named("Book"),
   errors: NO_MARKET,
+});
+
+const ofDay = (what: string) => t.nullable(ticks).describe(`${what} of the 24 hours, in ticks; null: they had no trade`);
+
+export const tickerRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets/:market/ticker",
+  summary: "The last price, the best prices, and the trades of the last 24 hours",
+  parameters: { market: marketParameter },
+  advice: "for example /v1/markets/1/ticker",
+  response: t
+    .object({
+      height,
+      timeMs: stateTimeMs,
+      market,
+      last: t.nullable(ticks).describe("the price of the last trade, however old, in ticks; null: this node has seen none"),
+      bid: t.nullable(ticks),
+      ask: t.nullable(ticks),
+      fromMs: wholeMs.describe("the start of the 24 hours, rounded up to a minute"),
+      open: ofDay("the first price"),
+      high: ofDay("the highest price"),
+      low: ofDay("the lowest price"),
+      change: t.nullable(signed).describe("last - open, in ticks"),
+      volume: count.describe("lots traded in the 24 hours"),
+      trades: count,
+    })
+    .named("Ticker"),
+  errors: NO_HISTORY,
 });
 
 const candle = t.object({ startMs: timestamp, open: ticks, high: ticks, low: ticks, close: ticks, size: lots, trades: count });
@@ -181,7 +210,8 @@ const holding = t.object({
   volume: count.describe("grains traded in the current 30 days"),
   volumeBefore: count.describe("grains traded in the 30 days before"),
 });
-const openOrder = t.object({ market, id: count, side, price: ticks, size: lots, tillMs, place });
+const placedMs = t.nullable(wholeMs).describe("when it entered the book, in ms since 1970; null: before this node's history");
+const openOrder = t.object({ market, id: count, side, price: ticks, size: lots, tillMs, place, placedMs });
 
 export const subaccountRoute = defineRoute({
   method: "GET",
@@ -192,6 +222,7 @@ export const subaccountRoute = defineRoute({
   response: t
     .object({
       height,
+      timeMs: stateTimeMs,
       owner: t.account,
       number: count,
       slot: count.describe("its index in the ledger"),
@@ -228,6 +259,7 @@ export const orderRoute = defineRoute({
       openSize: count.describe("lots that are open, or were when the order ended"),
       ...position,
       timeMs: wholeMs,
+      placedMs: wholeMs.describe("the time of the first of its events that this node has"),
     })
     .named("OrderOutcome"),
   errors: NO_HISTORY,

@@ -11,6 +11,7 @@ import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height, TimestampMs } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
+import { placesIn } from "./event_scan.ts";
 
 export interface MarketBlock {
   readonly height: Height;
@@ -70,11 +71,16 @@ const SCHEMA = `${SETTINGS};
     market INTEGER NOT NULL, span INTEGER NOT NULL, start INTEGER NOT NULL, open INTEGER NOT NULL, high INTEGER NOT NULL, low INTEGER NOT NULL,
     close INTEGER NOT NULL, size INTEGER NOT NULL, trades INTEGER NOT NULL, PRIMARY KEY (market, span, start)) WITHOUT ROWID;`;
 
+/** One row for each block in which orders entered a book. It is created at every start, because the files of release 0.2.0 lack it. */
+const PLACES = `CREATE TABLE IF NOT EXISTS places (
+    last INTEGER PRIMARY KEY, first INTEGER NOT NULL, height INTEGER NOT NULL, time_ms INTEGER NOT NULL)`;
+
 export class MarketEvents extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
     super(database);
+    database.exec(PLACES);
     this.#statements = prepareStatements(database);
   }
 
@@ -91,6 +97,8 @@ export class MarketEvents extends ChainDatabase {
   #insert({ height, timeMs, events, eventsRoot, receiptsRoot, names, trades }: WrittenBlock): void {
     const { insertBlock, insertSlot, addTrades } = this.#statements;
     insertBlock.run(height, timeMs, eventsRoot, receiptsRoot, events);
+    const places = placesIn(events);
+    if (places !== undefined) this.#statements.insertPlaces.run(places.last, places.first, height, timeMs);
     for (const { slot, owner, number } of names) insertSlot.run(slot, height, owner, number);
     for (const { market, open, high, low, close, size, trades: count } of trades) {
       for (const span of Object.values(CANDLE_SPANS_MS))
@@ -127,6 +135,12 @@ export class MarketEvents extends ChainDatabase {
     return row && { owner: row.owner as AccountId, number: Number(row.number) };
   }
 
+  /** When the order with this time priority entered the book. Undefined: this node lacks that block. */
+  placedMsOf(place: number): number | undefined {
+    const row = this.#statements.findPlace.get(place);
+    return row !== undefined && Number(row.first) <= place ? Number(row.time_ms) : undefined;
+  }
+
   /** The last candles that start before `beforeMs`, the oldest first. A span without a trade has none. */
   candles(query: { readonly market: number; readonly span: CandleSpan; readonly beforeMs: number; readonly count: number }): Candle[] {
     const { market, span, beforeMs, count } = query;
@@ -148,6 +162,7 @@ export class MarketEvents extends ChainDatabase {
     if (below <= this.first) return false;
     const first = Height.of(Math.min(below, this.first + FORGOTTEN_AT_ONCE));
     this.#statements.forgetSeconds.run(first - 1);
+    this.#statements.forgetPlaces.run(first);
     // Proofs of the first heights need the roots of all that share a kept node with them.
     this.#statements.forgetEvents.run(this.first, first);
     this.#statements.forget.run(first - (first % 2 ** KEPT_LEVELS));
@@ -161,6 +176,12 @@ function prepareStatements(database: DatabaseSync) {
   return {
     insertBlock: prepare("INSERT INTO blocks VALUES (?, ?, ?, ?, ?)"),
     insertSlot: prepare("INSERT OR REPLACE INTO slots VALUES (?, ?, ?, ?)"),
+    insertPlaces: prepare("INSERT OR REPLACE INTO places VALUES (?, ?, ?, ?)"),
+    findPlace: prepare("SELECT first, time_ms FROM places WHERE last >= ? ORDER BY last LIMIT 1"),
+    // Heights ascend with the key, so this reads only the rows that it deletes, and one more.
+    forgetPlaces: prepare(
+      "DELETE FROM places WHERE last < coalesce((SELECT last FROM places WHERE height >= ? ORDER BY last LIMIT 1), 1 << 62)",
+    ),
     addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
       high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
       trades = trades + excluded.trades`),

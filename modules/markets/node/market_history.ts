@@ -13,6 +13,7 @@ import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
+import { type DayOfTrades, dayOfTrades } from "./ticker.ts";
 
 export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   /** The first known height. */
@@ -32,6 +33,10 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   trades(owner: AccountId, wanted: { readonly before: EventPosition | undefined; readonly count: number }): readonly StreamedEvent[];
   /** Undefined: there was no such order, as far as this node knows. */
   order(name: OrderName): OrderOutcome | undefined;
+  /** The 24 hours up to `timeMs`, which is the time of the last executed block. */
+  day(query: { readonly market: number; readonly timeMs: number }): DayOfTrades;
+  /** For each of these time priorities, when its order entered the book. Undefined: this node lacks that block. */
+  placedTimes(places: readonly number[]): readonly (number | undefined)[];
   /** Proves an event against a state whose history has `historyCount` entries. Undefined: there is no such event, or this node lacks heights. */
   prove(position: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
   /** The same for a receipt. `receipts` are all of that height, in the order of execution. */
@@ -110,7 +115,22 @@ export function createMarketHistory(parts: {
     trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(eventsAtPosition),
     order: (name) => outcomeOf(name, eventsOf(name)),
     candles: (query) => events.candles(query),
+    ...currentReadsOf(events, recorder),
     ...proversOf(events, recorder),
+  };
+}
+
+/** These are shown beside the newest state, so the queued blocks are written first. */
+function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "day" | "placedTimes"> {
+  return {
+    day(query) {
+      recorder.flush();
+      return dayOfTrades(events, query);
+    },
+    placedTimes(places) {
+      if (places.length > 0) recorder.flush();
+      return places.map((place) => events.placedMsOf(place));
+    },
   };
 }
 

@@ -24,6 +24,8 @@ export interface OrderOutcome {
   readonly height: Height;
   readonly index: number;
   readonly timeMs: number;
+  /** The time of its first event. */
+  readonly placedMs: number;
 }
 
 /** One event as it concerns one order. */
@@ -59,6 +61,7 @@ export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): Ord
     height,
     index,
     timeMs,
+    placedMs: (steps.at(-1) ?? newest).timeMs,
   };
 }
 

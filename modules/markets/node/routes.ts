@@ -15,6 +15,7 @@ import {
   marketsRoute,
   orderRoute,
   subaccountRoute,
+  tickerRoute,
 } from "../../../types/markets/routes.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
@@ -55,9 +56,16 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
     serveMarkets(marketsRoute, (_, { reader }, height) => listMarkets(reader, height)),
-    serveMarkets(bookRoute, (input, { reader }, height) => {
+    serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
-      return book === undefined ? failureResponse(NO_MARKET) : { height, ...book };
+      return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
+    }),
+    serveMarkets(tickerRoute, ({ market }, { reader, timeMs, history }, height) => {
+      if (history === undefined) return failureResponse(NO_HISTORY);
+      const book = reader.book({ market, depth: 1 });
+      if (book === undefined) return failureResponse(NO_MARKET);
+      const best = { bid: book.bids[0]?.price ?? null, ask: book.asks[0]?.price ?? null };
+      return { height, timeMs, market, ...best, ...history.day({ market, timeMs }) };
     }),
     serveMarkets(candlesRoute, ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
@@ -100,13 +108,16 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const { serves, rights, market, tillMs } = agent;
       return { height, serves, rights, market: market === ALL_MARKETS ? null : market, tillMs };
     }),
-    serveMarkets(subaccountRoute, ({ id: owner, number }, { reader, certified }, height) => {
+    serveMarkets(subaccountRoute, ({ id: owner, number }, { reader, timeMs, certified, history }, height) => {
       const subaccount = reader.subaccount({ owner, number });
       if (subaccount === undefined) return failureResponse(NO_SUBACCOUNT);
       const proof = certified?.markets.proveSubaccount({ owner, number });
       const proven = certified &&
         proof && { proof: subaccountProofCodec.encode(proof), header: certified.header, certificate: certified.certificate };
-      return { height, ...subaccount, orders: reader.openOrders({ owner, number }), ...(proven ?? NOT_PROVEN) };
+      const open = reader.openOrders({ owner, number });
+      const times = history?.placedTimes(open.map(({ place }) => place));
+      const orders = open.map((order, index) => ({ ...order, placedMs: times?.[index] ?? null }));
+      return { height, timeMs, ...subaccount, orders, ...(proven ?? NOT_PROVEN) };
     }),
     serveMarkets(orderRoute, ({ id: owner, number, order: id }, { history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);

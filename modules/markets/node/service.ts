@@ -45,6 +45,8 @@ export interface ReceiptHistory {
 export interface CurrentMarkets extends ReceiptHistory {
   /** The state after the last executed block. */
   readonly reader: MarketsReader;
+  /** The time of that block. */
+  readonly timeMs: number;
   /** Undefined: no header has named a state with markets since the start. */
   readonly certified: (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
@@ -103,7 +105,8 @@ export function startMarkets(context: ServiceContext): MarketsService {
       const reader = marketsOf(ledger);
       const state = context.certified();
       const markets = state && frozenMarketsOf(state.frozen);
-      return reader && { reader, certified: state && markets && { ...state, markets }, history: openIfDue()?.history };
+      const certified = state && markets && { ...state, markets };
+      return reader && { reader, timeMs: ledger.query("timeMs"), certified, history: openIfDue()?.history };
     },
   };
 }

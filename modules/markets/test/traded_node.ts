@@ -80,7 +80,8 @@ export class TradedNode {
     if (reader === undefined || markets === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
-    return { reader, certified: { frozen, markets, header: blockHeaderCodec.encode(named), certificate }, history: this.history };
+    const certified = { frozen, markets, header: blockHeaderCodec.encode(named), certificate };
+    return { reader, timeMs: ledger.query("timeMs"), certified, history: this.history };
   }
 
   /** As `appOf` takes them. */

@@ -119,6 +119,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     contents: createContents({ chainId: hex("01") as ChainId, sealing: undefined }),
     ...NO_HISTORY,
     account: (query) => ({ ...query, ...NO_ACCOUNT }),
+    assets: () => [],
     describeCode: (code) => `code${code}`,
     isFailedContent: (code) => code === 9,
     sealing: () => ({ type: "off" }),

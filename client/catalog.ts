@@ -1,0 +1,222 @@
+/** The assets and markets of a chain with their symbols and decimals, and conversions between decimals and the ledger's whole numbers.
+ *  A catalog is plain data and loads no codec. It is what one node reports (CL6); the tables of the module `symbols` have proofs. */
+
+import { assetsRoute } from "../types/assets/routes.ts";
+import type { AccountId } from "../types/ids.ts";
+import type { FeeLevel, MarketState } from "../types/markets/markets.ts";
+import { marketsRoute } from "../types/markets/routes.ts";
+import { meantHint } from "../types/near.ts";
+import { genesisRoute } from "../types/rpc/chain.ts";
+import type { ResponseOf } from "../types/rpc/route.ts";
+import { LIST_MAX } from "../types/rpc/values.ts";
+import { t } from "../types/schema/index.ts";
+import { type Answer, malformed } from "./http.ts";
+import type { CallRoute } from "./route_caller.ts";
+import { type Decimal, formatSteps, formatUnits, InputError, parseSteps, type Step, stepOfDecimals } from "./units.ts";
+
+export interface AssetInfo {
+  readonly asset: number;
+  /** Such as "USD". An asset without a symbol is called "asset 1". */
+  readonly symbol: string;
+  readonly isNamed: boolean;
+  readonly decimals: number;
+  readonly issuer: AccountId;
+}
+
+/** An asset that the venue has admitted. The markets count it in grains of 10^`grainDigits` smallest units (X1). */
+export interface TradedAsset extends AssetInfo {
+  readonly grainDigits: number;
+  /** The grains in which the minimum order and the fee tiers count; 0 if no prices are in this asset. */
+  readonly unit: number;
+}
+
+/** What converts the prices and sizes of a market. */
+export interface MarketTerms {
+  readonly base: TradedAsset;
+  readonly quote: TradedAsset;
+  /** Grains of `base` in a lot. */
+  readonly lot: number;
+  /** Grains of `quote` that a lot is worth at one tick. */
+  readonly tickValue: number;
+}
+
+export interface MarketInfo extends MarketTerms {
+  readonly market: number;
+  /** Such as "ETH/USD". If a later market has the same pair, this one is "ETH/USD#1". Without symbols it is "market 1". */
+  readonly symbol: string;
+  readonly state: MarketState;
+  /** The step of prices in `quote`, the step of sizes in `base`, and the least value of an order in `quote`. */
+  readonly tickSize: string;
+  readonly lotSize: string;
+  readonly minimum: string;
+  /** `minimum` in grains. */
+  readonly orderValueMin: number;
+  readonly feeLevels: readonly FeeLevel[];
+  /** The best prices when the catalog was read, in ticks. */
+  readonly bid: number | undefined;
+  readonly ask: number | undefined;
+}
+
+export interface Catalog {
+  readonly feeAsset: number;
+  /** Every asset of the ledger, by ascending number. */
+  readonly assets: readonly AssetInfo[];
+  /** Both are empty on a chain without markets. */
+  readonly traded: readonly TradedAsset[];
+  readonly markets: readonly MarketInfo[];
+}
+
+type AssetList = Pick<ResponseOf<typeof assetsRoute>, "feeAsset" | "assets">;
+type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels">;
+
+/** A message lists so many of the known names. */
+const NAMES_SHOWN = 8;
+
+/** Reads the catalog from one node. `rpc.catalog()` does the same. */
+export async function fetchCatalog(
+  call: CallRoute,
+  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+): Promise<Answer<Catalog>> {
+  // The markets are read first: an asset that they list cannot be closed, so the later list has it too.
+  const markets = await call(marketsRoute, {}, { signal });
+  if (!markets.ok && !isNotFound(markets)) return markets;
+  const assets = await fetchAssets(call, signal);
+  return assets.ok ? { ok: true, value: catalogOf(assets.value, markets.ok ? markets.value : undefined) } : assets;
+}
+
+/** Joins the responses of `/v1/assets` and `/v1/markets`. It leaves out a market whose assets are not listed. */
+export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketList | undefined): Catalog {
+  const assets = listed.map(({ symbol, ...asset }) => ({ ...asset, symbol: symbol ?? `asset ${asset.asset}`, isNamed: symbol !== null }));
+  const byNumber = new Map(assets.map((asset) => [asset.asset, asset]));
+  const traded = (list?.assets ?? []).flatMap(({ asset, grainDigits, unit }) => {
+    const known = byNumber.get(asset);
+    return known === undefined ? [] : { ...known, grainDigits, unit };
+  });
+  const tradedByNumber = new Map(traded.map((asset) => [asset.asset, asset]));
+  const newest = new Map(list?.markets.map(({ base, quote, market }) => [`${base}/${quote}`, market]));
+  const markets = (list?.markets ?? []).flatMap(({ market, lot, tickValue, state, orderValueMin, bid, ask, ...pair }): MarketInfo[] => {
+    const [base, quote] = [tradedByNumber.get(pair.base), tradedByNumber.get(pair.quote)];
+    if (base === undefined || quote === undefined || lot === 0 || tickValue === 0) return [];
+    const terms = { base, quote, lot, tickValue };
+    const suffix = newest.get(`${base.asset}/${quote.asset}`) === market ? "" : `#${market}`;
+    const symbol = base.isNamed && quote.isNamed ? `${base.symbol}/${quote.symbol}${suffix}` : `market ${market}`;
+    const shown = { tickSize: formatPrice(terms, 1), lotSize: formatSize(terms, 1), minimum: formatGrains(quote, orderValueMin) };
+    const best = { bid: bid ?? undefined, ask: ask ?? undefined };
+    return [{ market, symbol, state, ...terms, ...shown, orderValueMin, feeLevels: list?.feeLevels ?? [], ...best }];
+  });
+  return { feeAsset, assets, traded, markets };
+}
+
+/** Finds an asset by its symbol in any case, or by its number. Throws InputError. */
+export function findAsset({ assets }: Pick<Catalog, "assets">, name: string | number): AssetInfo {
+  const text = String(name).trim().toUpperCase();
+  const number = numberIn(text, "ASSET");
+  const found = assets.find(({ asset, symbol }) => asset === number || symbol === text);
+  if (found !== undefined) return found;
+  const symbols = assets.flatMap(({ symbol, isNamed }) => (isNamed ? symbol : []));
+  throw unknown("asset", text, symbols.length > 0 ? symbols : assets.map(({ symbol }) => symbol));
+}
+
+/** Like `findAsset`, for an asset that the venue has admitted. */
+export function findTradedAsset(catalog: Pick<Catalog, "assets" | "traded">, name: string | number): TradedAsset {
+  const { asset, symbol } = findAsset(catalog, name);
+  const found = catalog.traded.find((each) => each.asset === asset);
+  if (found === undefined) throw new InputError(`${symbol} is not traded: the venue has not admitted it to its markets`);
+  return found;
+}
+
+/** Finds a market by its symbol in any case, also written as "ETH-USD", or by its number. Throws InputError. */
+export function findMarket({ markets }: Pick<Catalog, "markets">, name: string | number): MarketInfo {
+  const text = String(name).trim().toUpperCase();
+  const number = numberIn(text, "MARKET");
+  const pair = text.replace("-", "/");
+  const found = markets.find(({ market, symbol }) => market === number || symbol === pair || `${symbol}#${market}` === pair);
+  if (found !== undefined) return found;
+  const symbols = markets.map(({ symbol }) => symbol);
+  throw unknown("market", text, symbols);
+}
+
+/** Smallest units with the symbol, such as "1.5 USD". */
+export const formatAmount = ({ decimals, symbol }: AssetInfo, units: bigint): string => `${formatUnits(units, decimals)} ${symbol}`;
+
+/** A price in ticks as a decimal in the quote asset. An average, which may lie between ticks, gets up to two more decimals. */
+export function formatPrice(terms: MarketTerms, ticks: number): string {
+  const step = tickOf(terms);
+  if (Number.isInteger(ticks)) return formatSteps(BigInt(ticks), step);
+  const finer = formatSteps(BigInt(Math.round(100 * ticks)), { ...step, denominator: 100n * step.denominator });
+  return finer.includes(".") ? finer.replace(/\.?0{1,2}$/, "") : finer;
+}
+
+/** A size in lots as a decimal in the base asset. */
+export const formatSize = (terms: MarketTerms, lots: number): string => formatSteps(BigInt(lots), lotOf(terms));
+
+/** Grains as a decimal in their asset. */
+export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: number | bigint): string =>
+  formatUnits(BigInt(grains) * 10n ** BigInt(grainDigits), decimals);
+
+/** The three inverses throw InputError, which names the nearest valid values. */
+export const parsePrice = (terms: MarketTerms, price: Decimal): number => parseCount(price, tickOf(terms), "the price", 2 ** 30);
+export const parseSize = (terms: MarketTerms, size: Decimal): number => parseCount(size, lotOf(terms), "the size", 2 ** 32);
+export const parseGrains = (asset: TradedAsset, amount: Decimal): number => parseCount(amount, grainOf(asset), "the amount", 2 ** 52);
+
+/** X1, X2: a count from 1 and below `end`. */
+export function parseCount(value: Decimal, step: Step, what: string, end: number): number {
+  const count = parseSteps(value, step, what);
+  if (count === 0n) throw new InputError(`${what} must be at least ${formatSteps(1n, step)}`);
+  if (count >= end) throw new InputError(`${what} must be at most ${formatSteps(BigInt(end - 1), step)}`);
+  return Number(count);
+}
+
+export const grainOf = ({ decimals, grainDigits }: Pick<TradedAsset, "decimals" | "grainDigits">): Step => ({
+  ...stepOfDecimals(decimals),
+  numerator: 10n ** BigInt(grainDigits),
+});
+
+export function lotOf({ base, lot }: Pick<MarketTerms, "base" | "lot">): Step {
+  const { numerator, denominator } = grainOf(base);
+  return { numerator: numerator * BigInt(lot), denominator };
+}
+
+export function tickOf(terms: MarketTerms): Step {
+  const [grain, lot] = [grainOf(terms.quote), lotOf(terms)];
+  return { numerator: BigInt(terms.tickValue) * grain.numerator * lot.denominator, denominator: grain.denominator * lot.numerator };
+}
+
+const numberIn = (text: string, word: string): number => Number(new RegExp(`^(?:${word} )?(\\d+)$`).exec(text)?.[1]);
+
+function unknown(kind: "asset" | "market", text: string, names: readonly string[]): InputError {
+  const typed = text.slice(0, 64);
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
+  const known = names.length === 0 ? `it has no ${kind}s` : `it has ${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
+  return new InputError(`the chain has no ${kind} ${JSON.stringify(typed)}${meantHint(typed, names)}; ${known}`);
+}
+
+const isNotFound = (answer: Answer<unknown>): boolean =>
+  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404;
+
+async function fetchAssets(call: CallRoute, signal: AbortSignal | undefined): Promise<Answer<AssetList>> {
+  const assets: AssetList["assets"][number][] = [];
+  for (let from = 0; assets.length < LIST_MAX; ) {
+    const page = await call(assetsRoute, { from }, { signal });
+    if (!page.ok) return isNotFound(page) ? call(genesisRoute, {}, { read: genesisAssetsOf, signal }) : page;
+    const { feeAsset, next } = page.value;
+    assets.push(...page.value.assets);
+    if (next === null) return { ok: true, value: { feeAsset, assets } };
+    if (page.value.assets.length === 0) break;
+    from = next;
+  }
+  return malformed("the node's list of assets does not end");
+}
+
+const genesisAssets = t.object({
+  genesis: t.object({
+    parameters: t.object({ feeAsset: t.u32 }),
+    assets: t.list(t.object({ asset: t.u32, decimals: t.u8, issuer: t.account }), LIST_MAX),
+  }),
+});
+
+/** A node of release 0.2.0 has no list of assets, but its genesis has those that the chain began with. */
+function genesisAssetsOf(json: unknown): AssetList | undefined {
+  const genesis = genesisAssets.read(json)?.genesis;
+  return genesis && { feeAsset: genesis.parameters.feeAsset, assets: genesis.assets.map((asset) => ({ ...asset, symbol: null })) };
+}
