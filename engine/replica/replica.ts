@@ -289,7 +289,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
   }
 }
 
-/** Every vote and timeout takes our list for the next view along. SL3: no share leaves with a commit vote (docs/decisions/0023). */
+/** Every vote and timeout takes our list for the next view along. SL3: no share leaves with a commit vote. */
 function castVote(context: Context, { ballot, isResend }: Extract<ConsensusEffect, { type: "castVote" }>): void {
   if (context.blocks.hasDiverged) return;
   context.outbox.effects.push({ type: "signVote", ballot, isResend });

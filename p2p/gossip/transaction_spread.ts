@@ -1,5 +1,5 @@
 /** Chooses how transactions are sent. While every subscribed peer has a direct link and no link is missing between live validators, they
- *  use the direct links, in the turn's single write, at a fraction of the cost of gossip (docs/decisions/0013). Between validators they
+ *  use the direct links, in the turn's single write, at a fraction of the cost of gossip. Between validators they
  *  have their own stream (D7). Once a full node subscribes, or a missing link must be bypassed, they are gossiped to all.
  *
  *  A full node sends no faster than validators accept from one, so that its clients cannot make it look like a flooder. */

@@ -1,6 +1,6 @@
 /** Validity: every final block is consistent with its parent and with execution, is signed by its proposer, and has a body that matches
  *  its root and was stored before finality. With the ledger, no honest leader orders a transaction twice, and no leader orders an expired
- *  one. R2, R14, R15; the execution lag is that of docs/decisions/0005. */
+ *  one. R2, R14, R15; R2 also bounds the execution lag. */
 
 import type { Block, BlockHeader } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
@@ -18,7 +18,7 @@ import { holderOf, holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
-/** Copied from docs/decisions/0005, not imported from the product. */
+/** Copied from R2, not imported from the product. */
 const LAG_MAX = 64;
 /** The distance between common heights (E26), copied from the specification. */
 const COMMON_APART = 4_096;

@@ -1,5 +1,5 @@
 # Commit votes are lost for more than 64 views while transactions keep coming. The unfinalized chain exceeds the execution lag allowed for
-# blocks with transactions (docs/decisions/0005), continues with empty blocks, and is then finalized all at once.
+# blocks with transactions (R2), continues with empty blocks, and is then finalized all at once.
 version: 1
 name: unfinished_chain
 seed: 53
