@@ -5,7 +5,7 @@ import { EXIT_CODES } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../node/command/runtimes.ts";
-import { type Check, type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
+import { type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
 import { endAllProcesses, runBounded } from "./gate/processes.ts";
 import { filesOf, type Gate } from "./gate/split.ts";
 import { type FileResult, findTestFiles, runTestFile } from "./gate/test_files.ts";
@@ -77,7 +77,6 @@ async function runGate(options: Options): Promise<number> {
   const { gate } = options;
   const named = listChecks(deno).filter((check) => (isWhole && options.filters.length === 0) || groups.includes(check.group));
   const checks = named.filter((check) => gate === undefined || check.gate === gate);
-  await runChecks(checks, options.jobs);
   const files = findTestFiles(options.filters);
   const runtimes = (["node", "deno"] as const)
     .filter((name) => isWhole || options.only.includes(name))
@@ -87,7 +86,9 @@ async function runGate(options: Options): Promise<number> {
     of === undefined ? files : filesOf(of, runtimes.length === 1 && isWhole ? "node" : name, files);
   const jobs = runtimes.flatMap((runtime) => filesOn(runtime.name).map((file) => () => runAndReport(runtime, file)));
   if (jobs.length > 0) await providePrebuild();
-  const results = await runBounded(jobs, options.jobs);
+  // One queue, so that no core idles while the last check runs.
+  const queue = [...checks.map((check) => async () => void reportCheck(await runCheck(check))), ...jobs];
+  const results = (await runBounded<FileResult | undefined>(queue, options.jobs)).filter((result) => result !== undefined);
   reportSkips(results);
   if (gate === "quick") {
     const counts = runtimes.map(({ name }) => `${filesOn(name, "long").length} of ${files.length} test files on ${name}`);
@@ -113,14 +114,6 @@ function requireRuntime(name: RuntimeName, deno: Runtime | undefined): Runtime |
     print(`not ok  ${name} was not found: npm ci installs it`);
   }
   return runtime;
-}
-
-async function runChecks(checks: readonly Check[], jobs: number): Promise<void> {
-  const runAndReportCheck = async (check: Check): Promise<void> => reportCheck(await runCheck(check));
-  await runBounded(
-    checks.map((check) => () => runAndReportCheck(check)),
-    jobs,
-  );
 }
 
 function reportCheck({ check, process: result }: CheckResult): void {
