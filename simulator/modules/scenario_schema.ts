@@ -1,8 +1,9 @@
 /** The key `modules` of a scenario file. */
 
 import * as z from "zod";
-import { integer, listOf, milliseconds, oneOf, strict, text, validatorIndex } from "../scenario/fields.ts";
+import { flag, integer, listOf, oneOf, renamed, strict, text, validatorIndex } from "../scenario/fields.ts";
 import { type ModulesPlan, PLAN_DEFECTS } from "../scenario/manifest.ts";
+import { duration } from "../scenario/quantities.ts";
 
 const PHASE_MS_MAX = 3_600_000;
 const LIST_MAX = 32;
@@ -13,13 +14,16 @@ const choices = listOf(strict({ ...named, parameters: z.record(z.string(), z.jso
   max: LIST_MAX,
 });
 
-const upgrade = strict({
-  atMs: milliseconds(PHASE_MS_MAX).default(0),
-  heightsAhead: integer(1, 1_000_000).default(12),
-  modules: choices,
-  defect: oneOf(PLAN_DEFECTS).exactOptional(),
-  isAwaited: z.boolean({ error: "must be true or false" }).default(true),
-});
+const upgrade = renamed(
+  {
+    at: duration(PHASE_MS_MAX).default(0),
+    heightsAhead: integer(1, 1_000_000).default(12),
+    modules: choices,
+    defect: oneOf(PLAN_DEFECTS).exactOptional(),
+    isAwaited: flag.default(true),
+  },
+  { at: "atMs" },
+).transform(({ at, ...step }) => ({ atMs: at, ...step }));
 
 export const modulesSchema: z.ZodType<ModulesPlan> = strict({
   perSecond: integer(0, 100_000).default(20),

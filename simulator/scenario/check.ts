@@ -150,7 +150,7 @@ function faultMistakes({ when, action, forMs }: Fault, path: string, scenario: S
     ...actionMistakes(action, `${path}.action`, nodesOf(action, scenario)),
   ];
   if (action.type === "lateStart" && !(when.on === "time" && when.atMs === 0)) {
-    mistakes.push({ path: `${path}.when`, message: "lateStart begins with the run: must be { on: time, atMs: 0 }" });
+    mistakes.push({ path: `${path}.when`, message: "lateStart begins with the run: must be at time 0" });
   }
   if ((action.type === "reset" || action.type === "halfOpen") && forMs !== undefined)
     mistakes.push({ path: `${path}.forMs`, message: `a ${action.type} is over at once: must be left out` });

@@ -1,82 +1,171 @@
-/** The shapes of triggers and fault actions in a scenario file. */
+/** The one reader of faults (vocabulary.ts), for scenario files, the command line and code. It accepts every former spelling, and its
+ *  result has the present names, with times in milliseconds. */
 
 import * as z from "zod";
 import {
+  either,
+  flag,
   integer,
   listOf,
-  milliseconds,
-  millisecondsRange,
   oneOf,
-  probability,
+  oneOrMore,
+  renamed,
   strict,
+  tag,
   VALIDATOR_INDEX_MAX,
   validatorIndex,
   variants,
 } from "./fields.ts";
-import { MESSAGE_KINDS } from "./manifest.ts";
+import { MESSAGE_KINDS, STRATEGIES } from "./manifest.ts";
+import { bytesPerSecond, duration, durationRange, probability, wholeDuration } from "./quantities.ts";
 
 const TIME_MS_MAX = 3_600_000;
 const DELAY_MS_MAX = 600_000;
 
 export const SAVE_CONTENTS = ["proposal", "vote", "commit", "timeout", "admission", "finality", "block", "shares", "boundary"] as const;
 
+/** The former names of faults, by their present names. */
+const FORMER_FAULT_NAMES = { kill: "crash", restart: "upgrade" } as const;
+
 const count = integer(1, 1_000_000);
 const viewOrHeight = integer(0, Number.MAX_SAFE_INTEGER);
-const kind = oneOf(MESSAGE_KINDS);
-const validators = listOf(validatorIndex, { what: "validators", min: 1, max: VALIDATOR_INDEX_MAX + 1 });
-const ends = { from: validators, to: validators };
+const kind = oneOf(MESSAGE_KINDS).meta({ id: "messageKind" });
 const one = { validator: validatorIndex };
-const hidden = z.boolean({ error: "must be true or false" });
+const nth = count.default(1).describe("Which occurrence counts, from 1.");
+const somewhere = { validator: validatorIndex.exactOptional().describe("Wait for this validator. Default: the first to get there.") };
 
-export const triggerSchema = variants("on", [
-  strict({ on: z.literal("time"), atMs: milliseconds(TIME_MS_MAX) }),
-  strict({ on: z.literal("height"), height: viewOrHeight, validator: validatorIndex.exactOptional() }),
-  strict({ on: z.literal("view"), view: viewOrHeight, validator: validatorIndex.exactOptional() }),
-  strict({ on: z.literal("closing"), nth: count.default(1) }),
-  strict({ on: z.literal("leader"), ...one, nth: count.default(1) }),
-  strict({ on: z.literal("save"), ...one, content: oneOf(SAVE_CONTENTS), edge: oneOf(["before", "after"]), nth: count.default(1) }),
-]);
+const triggerSchema = variants("on", [
+  strict({ on: tag("time"), atMs: duration(TIME_MS_MAX) }).describe('At a time. The key "at" of a fault says the same.'),
+  strict({ on: tag("height"), height: viewOrHeight, ...somewhere }).describe("When this height is final."),
+  strict({ on: tag("view"), view: viewOrHeight, ...somewhere }).describe("When this view begins."),
+  strict({ on: tag("closing"), nth }).describe("When a block is proposed that would close an epoch."),
+  strict({ on: tag("leader"), ...one, nth }).describe("When a view begins that this validator leads."),
+  strict({ on: tag("save"), ...one, content: oneOf(SAVE_CONTENTS), edge: oneOf(["before", "after"]), nth }).describe(
+    "Just before or after this validator writes such content to disk.",
+  ),
+]).meta({ id: "trigger" });
 
-const message = strict({
-  from: validatorIndex,
-  to: validatorIndex,
-  kind,
-  view: viewOrHeight.default(0),
-  nth: integer(0, 1_000_000_000).default(0),
+const everybody = z.literal("all", { error: "must be a validator, a list of validators, or all" });
+const some = oneOrMore(validatorIndex, { what: "validators", min: 1, max: VALIDATOR_INDEX_MAX + 1 });
+const validators = either([everybody, some], (value) => (typeof value === "number" || Array.isArray(value) ? some : everybody)).meta({
+  id: "validators",
+  description: "A validator's index, a list of indices, or all.",
 });
+const links = { from: validators, to: validators, bothWays: flag.default(false).describe("Also affects the opposite direction.") };
+const kinds = oneOrMore(kind, { what: `kinds of messages (${MESSAGE_KINDS.join(", ")})`, max: MESSAGE_KINDS.length });
+const messages = { ...links, kinds: kinds.default([]).describe("Affects only these kinds of messages. Default: all.") };
+const chance = { chance: probability.describe("The probability for each message: 0.3 or 30%.") };
+const delay = duration(DELAY_MS_MAX).meta({ id: "delay" });
+const delays = durationRange(DELAY_MS_MAX).meta({ id: "delayRange" });
 
-export const actionSchema = variants("type", [
-  strict({
-    type: z.literal("partition"),
-    groups: listOf(listOf(validatorIndex, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 }), { what: "groups of validators", max: 64 }),
+const group = listOf(validatorIndex, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
+const groups = listOf(group, { what: "groups of validators", max: 64 });
+const unsynced = oneOf(["kept", "lost", "torn"])
+  .default("lost")
+  .describe("What happens to writes that were not synced. On real processes lost is the same as kept: the operating system has them.");
+const rollback = {
+  saves: count.exactOptional().describe("The number of writes that the store loses. Default: 1."),
+  hidesCounter: flag.exactOptional().describe("Also rolls the write counter back, so that the validator cannot notice by itself."),
+};
+const combined = {
+  loss: probability.default(0),
+  duplicate: probability.default(0),
+  reorder: probability.default(0),
+  reorderMs: delay.default(0),
+  extraDelayMs: delays.default([0, 0]),
+};
+const scripted = {
+  message: strict({
+    from: validatorIndex,
+    to: validatorIndex,
+    kind,
+    view: viewOrHeight.default(0),
+    nth: integer(0, 1_000_000_000).default(0),
   }),
-  strict({ type: z.literal("cut"), ...ends }),
-  strict({
-    type: z.literal("link"),
-    ...ends,
-    kinds: listOf(kind, { what: `kinds of messages (${MESSAGE_KINDS.join(", ")})`, max: MESSAGE_KINDS.length }).default([]),
-    loss: probability.default(0),
-    duplicate: probability.default(0),
-    reorder: probability.default(0),
-    reorderMs: milliseconds(DELAY_MS_MAX).default(0),
-    extraDelayMs: millisecondsRange(DELAY_MS_MAX).default([0, 0]),
-  }),
-  strict({ type: z.literal("bandwidth"), ...ends, bytesPerSecond: integer(1, 1_000_000_000) }),
-  strict({ type: z.literal("stall"), ...ends }),
-  strict({ type: z.literal("reset"), ...ends }),
-  strict({ type: z.literal("halfOpen"), ...ends }),
-  strict({ type: z.literal("freeze"), ...ends }),
-  strict({ type: z.literal("message"), message, delaysMs: listOf(milliseconds(DELAY_MS_MAX), { what: "delays in ms", max: 16 }) }),
-  strict({ type: z.literal("crash"), ...one, unsynced: oneOf(["kept", "lost", "torn"]).default("lost") }),
-  strict({ type: z.literal("pause"), ...one }),
-  strict({ type: z.literal("upgrade"), ...one }),
-  strict({ type: z.literal("lateStart"), ...one }),
-  strict({ type: z.literal("wipe"), ...one }),
-  strict({ type: z.literal("diskFull"), ...one }),
-  strict({ type: z.literal("slowDisk"), ...one, syncMs: millisecondsRange(60_000) }),
-  strict({ type: z.literal("bitFlip"), ...one }),
-  strict({ type: z.literal("truncate"), ...one }),
-  strict({ type: z.literal("rollback"), ...one, saves: count.default(1), hidesCounter: hidden.exactOptional() }),
-  strict({ type: z.literal("clockSkew"), ...one, offsetMs: integer(-600_000, 600_000) }),
-  strict({ type: z.literal("clockDrift"), ...one, partsPerMillion: integer(-500_000, 500_000) }),
-]);
+  delaysMs: listOf(delay, { what: "delays", max: 16 }),
+};
+
+type Shape = Readonly<Record<string, z.ZodType>>;
+
+/** All faults, each with the fields of `extra` behind its own. */
+function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Record<string, string>> = {}) {
+  function fault<const Name extends string, Fields extends Shape>(name: Name, about: string, fields: Fields, formerly = {}) {
+    const formerNames = Object.entries(FORMER_FAULT_NAMES).flatMap(([present, former]) => (present === name ? [former] : []));
+    const shape = { type: tag(name, formerNames).describe(about), ...fields, ...extra };
+    return renamed<{ type: ReturnType<typeof tag<Name>> } & Fields & Extra>(shape, { ...formerly, ...formerExtra } as never);
+  }
+  return variants("type", [
+    fault("partition", "Only validators that share a group reach each other.", { groups }),
+    fault("cut", "All messages are lost.", links),
+    fault("delay", "Messages take longer.", { ...messages, by: delays }, { by: "extraDelayMs" }),
+    fault("drop", "Some messages are lost.", { ...messages, ...chance }, { chance: "loss" }),
+    fault("duplicate", "Some messages arrive twice.", { ...messages, ...chance }),
+    fault("reorder", "Some messages are overtaken by later ones.", { ...messages, ...chance, by: delay }, { by: "reorderMs" }),
+    fault("link", "Delay, drop, duplicate and reorder in one fault.", { ...messages, ...combined }),
+    fault("bandwidth", "Limits the bandwidth of each link.", { ...links, bytesPerSecond }),
+    fault("stall", "Messages wait until the fault ends.", links),
+    fault("reset", "The connections break, and are made again.", links),
+    fault("halfOpen", 'The connections are lost at "from", and "to" does not notice.', links),
+    fault("freeze", "The connections stay open, and nothing flows.", links),
+    fault("kill", "Kills the process. It starts again when the fault ends.", { ...one, unsynced }),
+    fault("stop", "Shuts the validator down cleanly. It starts again when the fault ends.", one),
+    fault("restart", "Shuts the validator down cleanly and starts it again, as a rolling upgrade does.", one),
+    fault("pause", "Suspends the process.", one),
+    fault("lateStart", "The validator starts only when the fault ends.", one),
+    fault("wipe", "Deletes the store. The validator then follows the chain and signs nothing.", one),
+    fault("bitFlip", "Flips one bit in the store. The validator must refuse to start.", one),
+    fault("truncate", "Cuts the end off the store. The validator must refuse to start.", one),
+    fault("rollback", "Replaces the store with an older state.", { ...one, ...rollback }),
+    fault("diskFull", "The disk has no free space.", one),
+    fault("slowDisk", "Each durable write takes this long.", { ...one, by: durationRange(60_000) }, { by: "syncMs" }),
+    fault("clockSkew", "The clock is ahead, or behind.", { ...one, by: wholeDuration(-DELAY_MS_MAX, DELAY_MS_MAX) }, { by: "offsetMs" }),
+    fault("clockDrift", "The clock runs fast, or slow. Simulator only.", { ...one, partsPerMillion: integer(-500_000, 500_000) }),
+    fault("message", "Sets the delay of each copy of one message. The shrinker writes this. Simulator only.", scripted),
+  ]);
+}
+
+/** A fault without its timing. */
+export const faultSchema = faultsWith({});
+export type ReadFault = z.output<typeof faultSchema>;
+
+const time = duration(TIME_MS_MAX).meta({ id: "time" });
+const timing = {
+  at: time.optional().describe("When the fault begins. Default: at the start."),
+  when: triggerSchema.optional().describe('The event that begins the fault, instead of "at".'),
+  for: time.optional().describe("How long the fault lasts. Default: until the fault phase ends."),
+};
+
+const flatSchema = faultsWith(timing, { at: "atMs", for: "forMs" })
+  .refine(({ at, when }) => at === undefined || when === undefined, { error: 'give either "at" or "when", not both', path: ["at"] })
+  .meta({ not: { required: ["at", "when"] } })
+  .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, ...fault }) => ({ when, fault: fault as ReadFault, forMs }));
+
+const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: timing.for }, { for: "forMs" })
+  .meta({ description: "The former layout of a fault.", doNotSuggest: true })
+  .transform(({ when, action, for: forMs }) => ({ when, fault: action, forMs }));
+
+/** Whether an entry of `faults` has the former layout, `{ when, action, forMs }`. */
+export const isNested = (entry: unknown): boolean => typeof entry === "object" && entry !== null && "action" in entry;
+
+export const isByzantine = (fault: unknown): boolean => (fault as { readonly type?: unknown } | undefined)?.type === "byzantine";
+
+const misplaced = z.never({ error: 'a Byzantine validator misbehaves for the whole run: list it under "byzantine", not under "faults"' });
+
+/** An entry of `faults` in a scenario. */
+export const timedFaultSchema = either([flatSchema, nestedSchema], (entry) => {
+  if (isByzantine(entry)) return misplaced;
+  return isNested(entry) ? nestedSchema : flatSchema;
+});
+export type TimedFault = z.output<typeof timedFaultSchema>;
+
+/** An entry of `byzantine` in a scenario, and the fields of that fault on a running testnet. */
+export const byzantineSchema = strict({
+  type: tag("byzantine").optional(),
+  validator: validatorIndex,
+  strategy: oneOrMore(oneOf(STRATEGIES).meta({ id: "strategy" }), { what: "strategies", min: 1, max: STRATEGIES.length }),
+  chance: probability.default(1).describe("The probability that it misbehaves in a view. Default: 100%."),
+  views: listOf(viewOrHeight, { what: "views", max: 10_000 })
+    .exactOptional()
+    .describe('The views in which it misbehaves, instead of "chance".'),
+});
+export type ReadByzantine = z.output<typeof byzantineSchema>;

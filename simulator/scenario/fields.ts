@@ -1,6 +1,8 @@
-/** Building blocks of the scenario schema. Every error message says what is allowed, so that no other document is needed. */
+/** Building blocks of the scenario schema. Every error message says what is allowed, so that no other document is needed. They are
+ *  declarative, because json_schema.ts derives the schema for editors from them. */
 
 import * as z from "zod";
+import { camelCase, spellingsOf, suggestionFor } from "./spelling.ts";
 
 export const VALIDATOR_INDEX_MAX = 63;
 
@@ -16,19 +18,7 @@ export const real = (min: number, max: number) => {
   return z.number({ error }).min(min, { error }).max(max, { error });
 };
 
-export const probability = real(0, 1);
-
-/** Simulated time is whole microseconds. */
-export const milliseconds = (max: number) => {
-  const error = `must be milliseconds from 0 to ${max}, in whole microseconds`;
-  return z.number({ error }).min(0, { error }).max(max, { error }).refine(isWholeMicroseconds, { error });
-};
-
-/** `[least, most]`; that they are in order is checked here too. */
-export const millisecondsRange = (max: number) => {
-  const error = `must be [least, most] in milliseconds, from 0 to ${max}`;
-  return z.tuple([milliseconds(max), milliseconds(max)], { error }).refine(([least, most]) => least <= most, { error });
-};
+export const flag = z.boolean({ error: "must be true or false" });
 
 /** Names may use any script, but no control characters, line separators or bidirectional marks. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/u;
@@ -37,11 +27,20 @@ const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/u;
 export const text = (max: number) => {
   const error = `must be 1 to ${max} printable characters`;
   const isPrintable = (value: string): boolean => value !== "" && [...value].length <= max && !UNPRINTABLE.test(value);
-  return z.string({ error }).normalize().refine(isPrintable, { error });
+  return z.string({ error }).normalize().refine(isPrintable, { error }).meta({ minLength: 1 });
 };
 
-export const oneOf = <const Values extends readonly [string, ...string[]]>(values: Values) =>
-  z.enum(values, { error: `must be one of ${values.join(", ")}` });
+/** One of these names in any spelling. The result is the name as it is listed. */
+export const oneOf = <const Name extends string>(names: readonly Name[]) =>
+  z
+    .enum(names.flatMap(spellingsOf), { error: ({ input }) => unknownName(input, names) })
+    .meta({ suggested: names })
+    .transform((name) => camelCase(name) as Name);
+
+export function unknownName(typed: unknown, names: readonly string[]): string {
+  const suggestion = suggestionFor(typed, names);
+  return `${suggestion === "" ? "" : `unknown ${JSON.stringify(typed)}${suggestion}; `}must be one of ${names.join(", ")}`;
+}
 
 export const listOf = <Item extends z.ZodType>(
   item: Item,
@@ -51,30 +50,91 @@ export const listOf = <Item extends z.ZodType>(
   return z.array(item, { error }).min(min, { error }).max(max, { error });
 };
 
-/** An object that rejects unknown keys. */
-export const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
+/** A union that reports only the mistakes of the option that the user meant. No value may fit two options. */
+export function either<const Options extends readonly [z.ZodType, ...z.ZodType[]]>(
+  options: Options,
+  meantBy: (value: unknown) => z.ZodType,
+) {
+  return z.preprocess((value, context) => {
+    for (const { path, message } of meantBy(value).safeParse(value).error?.issues ?? []) {
+      context.issues.push({ code: "custom", path, message, input: value });
+    }
+    return value;
+  }, z.union(options));
+}
+
+/** A list, in which a single item may stand without brackets. */
+export function oneOrMore<Item extends z.ZodType>(item: Item, limits: Parameters<typeof listOf>[1]) {
+  const list = listOf(item, limits);
+  const single = item.transform((value) => [value]);
+  return either([single, list], (value) => (typeof value === "string" || typeof value === "number" ? single : list));
+}
+
+type Shape = Readonly<Record<string, z.ZodType>>;
+
+/** An object that rejects unknown keys. Messages leave out the `unlisted` keys. */
+export const strict = <Fields extends Shape>(shape: Fields, unlisted: readonly string[] = []) =>
   z.strictObject(shape, {
     error: (issue) => {
-      const allowed = Object.keys(shape).join(", ");
-      if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
-      return `unknown ${issue.keys.map((key) => JSON.stringify(key)).join(", ")}; allowed here: ${allowed}`;
+      const keys = Object.keys(shape).filter((key) => !unlisted.includes(key));
+      if (issue.code !== "unrecognized_keys") return `must be an object with: ${keys.join(", ")}`;
+      const unknown = issue.keys.map((key) => `${JSON.stringify(key)}${suggestionFor(key, keys)}`);
+      return `unknown ${unknown.join(", ")}; allowed here: ${keys.join(", ")}`;
     },
   });
 
-type Variant<Key extends string> = z.ZodObject<Record<Key, z.ZodLiteral<string>> & z.core.$ZodLooseShape>;
-
-/** One of several objects, told apart by the literal in `key`. */
-export function variants<const Key extends string, const Options extends readonly [Variant<Key>, ...Variant<Key>[]]>(
-  key: Key,
-  options: Options,
-) {
-  const names = options.map((option) => [...option.shape[key].values].join(", ")).join(", ");
-  return z.discriminatedUnion(key, options, {
-    error: (issue) => (issue.code === "invalid_union" ? `must be one of ${names}` : `must be an object with "${key}": one of ${names}`),
+/** A strict object that also takes the former names of its keys, as `{ key: "formerKey" }`. The result has the present names. */
+export function renamed<Fields extends Shape>(shape: Fields, formerly: Readonly<Partial<Record<keyof Fields, string>>>) {
+  const pairs = Object.entries(shape).flatMap(([key, field]) => {
+    const former = formerly[key];
+    return former === undefined ? [] : [{ key, former, field }];
   });
+  const loose: Record<string, z.ZodType> = { ...shape };
+  for (const { key, former, field } of pairs) {
+    // A default applies only if both names are absent.
+    const bare = field instanceof z.ZodDefault ? (field.unwrap() as z.ZodType) : field;
+    loose[key] = bare.optional();
+    loose[former] = bare.optional().meta({ description: `The former name of "${key}".`, doNotSuggest: true });
+  }
+  // The JSON Schema form of what the transform below checks.
+  const rules = pairs.map(({ key, former, field }) =>
+    field.safeParse(undefined).success ? { not: { required: [key, former] } } : { oneOf: [{ required: [key] }, { required: [former] }] },
+  );
+  const unlisted = pairs.map(({ former }) => former);
+  const object = strict(loose, unlisted).meta(rules.length === 0 ? {} : { allOf: rules });
+  const withPresentNames = object.transform((given, context) => {
+    const result = Object.fromEntries(Object.entries(given).filter(([key]) => !unlisted.includes(key)));
+    for (const { key, former, field } of pairs) {
+      const refuse = (message: string): number => context.issues.push({ code: "custom", path: [key], message, input: given });
+      if (given[key] !== undefined && given[former] !== undefined) refuse(`give either "${key}" or "${former}", not both`);
+      result[key] = given[key] ?? given[former];
+      if (result[key] !== undefined) continue;
+      const omitted = field.safeParse(undefined);
+      result[key] = omitted.data;
+      for (const { message } of omitted.error?.issues ?? []) refuse(message);
+    }
+    return result;
+  });
+  // The type of a shape that is built in a loop is lost.
+  return withPresentNames as unknown as z.ZodPipe<z.ZodObject<Fields>, z.ZodTransform<z.output<z.ZodObject<Fields>>>>;
 }
 
-function isWholeMicroseconds(ms: number): boolean {
-  const us = ms * 1_000;
-  return Math.abs(us - Math.round(us)) < 1e-6 * Math.max(1, us);
+/** The name of one of the `variants`, in any spelling or by a former name. */
+export const tag = <const Name extends string>(name: Name, formerNames: readonly string[] = []) =>
+  z
+    .enum([name, ...formerNames].flatMap(spellingsOf))
+    .meta({ suggested: [name] })
+    .transform(() => name);
+
+type Variant = z.core.$ZodTypeDiscriminable;
+
+/** One of several objects, told apart by the `tag` in `key`. */
+export function variants<const Options extends readonly [Variant, ...Variant[]]>(key: string, options: Options) {
+  const names = (): readonly string[] => options.map((option) => String([...(option._zod.propValues[key] ?? [])][0]));
+  return z.discriminatedUnion(key, options, {
+    error: (issue) =>
+      issue.code === "invalid_union"
+        ? unknownName((issue.input as Readonly<Record<string, unknown>>)[key], names())
+        : `must be an object with "${key}": one of ${names().join(", ")}`,
+  });
 }

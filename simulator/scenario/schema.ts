@@ -21,23 +21,13 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
-import { actionSchema, triggerSchema } from "./fault_schema.ts";
-import {
-  integer,
-  listOf,
-  milliseconds,
-  millisecondsRange,
-  oneOf,
-  probability,
-  real,
-  strict,
-  text,
-  validatorIndex,
-  variants,
-} from "./fields.ts";
+import { actionsOf, rolesOf } from "./fault_actions.ts";
+import { byzantineSchema, isNested, type TimedFault, timedFaultSchema } from "./fault_schema.ts";
+import { either, integer, listOf, oneOf, real, renamed, strict, tag, text, validatorIndex, variants } from "./fields.ts";
 import { loadMatrix, ROUND_TRIP_MS_MAX, type TextReader } from "./latency.ts";
 import {
   BUILDER_STRATEGIES,
+  type Fault,
   type Scenario,
   SEALED_KINDS,
   type SealedKind,
@@ -45,6 +35,7 @@ import {
   WORKLOAD_KINDS,
   type WorkloadKind,
 } from "./manifest.ts";
+import { duration, durationRange, probability, wholeDuration } from "./quantities.ts";
 
 export const VALIDATORS_MAX = 64;
 export const WEIGHT_MAX = 1_000_000;
@@ -66,35 +57,65 @@ export function parseScenario(value: unknown, readText?: TextReader): ParsedScen
     return { ok: false, mistakes: parsed.error.issues.map(({ path, message }) => ({ path: pathText(path), message })) };
   }
   const scenario = scenarioOf(parsed.data);
-  const mistakes = scenarioMistakes(scenario);
+  const { faults: written = [] } = value as { readonly faults?: readonly unknown[] };
+  const roleEntries = parsed.data.byzantine.flatMap((entry, index) => rolesOf(entry).map(() => index));
+  const mistakes = scenarioMistakes(scenario).flatMap((mistake) => asWritten(mistake, { written, roleEntries }));
   return mistakes.length === 0 ? { ok: true, scenario } : { ok: false, mistakes };
 }
 
-/** What a file may hold, as a tool that writes one sees it. */
-export type ScenarioFile = z.input<ReturnType<typeof fileSchema>>;
-
 type CheckedFile = z.output<ReturnType<typeof fileSchema>>;
 
-function scenarioOf({ validators, weights, protocol, phases, ...rest }: CheckedFile): Scenario {
+function scenarioOf({ $schema: _, validators, weights, protocol, phases: givenPhases, faults, byzantine, ...rest }: CheckedFile): Scenario {
   const all = weights ?? Array.from({ length: validators ?? DEFAULT_VALIDATORS }, () => 1);
+  const phases = { ...defaultPhases(all.length), ...definedOf(givenPhases) };
+  const byEntry = faults.map((entry) => faultsOf(entry, { validators: all.length, faultsMs: phases.faultsMs }));
   return {
     ...rest,
+    // The second directions of `bothWays` come last, so that each fault keeps the index that it has in the file.
+    faults: [...byEntry.flatMap((each) => each.slice(0, 1)), ...byEntry.flatMap((each) => each.slice(1))],
+    byzantine: byzantine.flatMap(rolesOf),
     weights: all,
     protocol: { ...DEFAULT_PROTOCOL, ...definedOf(protocol) },
-    phases: { ...defaultPhases(all.length), ...definedOf(phases) },
+    phases,
   };
 }
 
+function faultsOf(
+  entry: TimedFault,
+  { validators, faultsMs }: { readonly validators: number; readonly faultsMs: number },
+): readonly Fault[] {
+  // `stop` and `restart` are the same action, which ends by itself unless it has a duration.
+  const { when, fault, forMs = fault.type === "stop" ? faultsMs : undefined } = entry;
+  return actionsOf(fault, validators).map((action) => ({ when, action, ...(forMs === undefined ? {} : { forMs }) }));
+}
+
+/** Translates the path of a mistake in the scenario into its path in the file. */
+function asWritten(
+  { path, message }: Mistake,
+  { written, roleEntries }: { readonly written: readonly unknown[]; readonly roleEntries: readonly number[] },
+): readonly Mistake[] {
+  const [, list, digits, rest = ""] = /^(faults|byzantine)\[(\d+)\](.*)$/.exec(path) ?? [];
+  const index = Number(digits);
+  if (list === "byzantine") return [{ path: `byzantine[${roleEntries[index]}]${rest}`, message }];
+  if (list === undefined || isNested(written[index])) return [{ path, message }];
+  // A second direction repeats the mistakes of the first.
+  if (index >= written.length) return [];
+  const flat = path.replace(".action", "").replace(/\.forMs$/, ".for");
+  return [{ path: "when" in (written[index] as object) ? flat : flat.replace(/\.when(\.atMs)?$/, ".at"), message }];
+}
+
+const time = duration(PHASE_MS_MAX);
+
 const protocolSchema = strict({
-  deltaMsMin: integer(1, 60_000).optional(),
-  deltaMsMax: integer(1, 60_000).optional(),
-  heartbeatMs: integer(10, 600_000).optional(),
-  proposeDelayMs: integer(0, 10_000).optional(),
-  resendMs: integer(1, 60_000).optional(),
+  deltaMsMin: wholeDuration(1, 60_000).optional(),
+  deltaMsMax: wholeDuration(1, 60_000).optional(),
+  heartbeatMs: wholeDuration(10, 600_000).optional(),
+  proposeDelayMs: wholeDuration(0, 10_000).optional(),
+  resendMs: wholeDuration(1, 60_000).optional(),
   blockTransactionsMax: integer(1, 16_384).optional(),
   poolTransactionsMax: integer(1, 65_536).optional(),
   snapshotBlocks: integer(1, 1_000_000).optional(),
-  syncMs: millisecondsRange(10_000).optional(),
+  syncMs: durationRange(10_000).optional(),
   answerBytesMax: integer(1, RANGE_BYTES_MAX).optional(),
   newRulesFromHeight: integer(0, 1_000_000).optional(),
   commonHeightsApart: integer(2, 1_000_000).optional(),
@@ -108,11 +129,9 @@ const mixShape = Object.fromEntries(WORKLOAD_KINDS.map((kind) => [kind, share]))
 const workloadSchema = strict({
   clients: integer(0, 1_000).default(DEFAULT_WORKLOAD.clients),
   perSecond: integer(0, 100_000).default(DEFAULT_WORKLOAD.perSecond),
-  burst: strict({
-    atMs: milliseconds(PHASE_MS_MAX),
-    forMs: milliseconds(PHASE_MS_MAX),
-    perSecond: integer(1, 100_000),
-  }).exactOptional(),
+  burst: renamed({ at: time, for: time, perSecond: integer(1, 100_000) }, { at: "atMs", for: "forMs" })
+    .transform(({ at: atMs, for: forMs, perSecond }) => ({ atMs, forMs, perSecond }))
+    .exactOptional(),
   mix: strict(mixShape)
     .transform((mix) => ({ ...NO_MIX, ...definedOf(mix) }))
     .default({ ...DEFAULT_WORKLOAD.mix }),
@@ -121,10 +140,10 @@ const workloadSchema = strict({
 const sealedMixShape = Object.fromEntries(SEALED_KINDS.map((kind) => [kind, share])) as Record<SealedKind, typeof share>;
 
 const sealingSchema = strict({
-  keygenWindowMs: integer(1, 600_000).default(DEFAULT_SEALING.keygenWindowMs),
+  keygenWindowMs: wholeDuration(1, 600_000).default(DEFAULT_SEALING.keygenWindowMs),
   fewSealed: integer(0, 2_048).default(DEFAULT_SEALING.fewSealed),
-  openMs: integer(1, 60_000).default(DEFAULT_SEALING.openMs),
-  listIntervalMs: integer(0, 60_000).default(DEFAULT_SEALING.listIntervalMs),
+  openMs: wholeDuration(1, 60_000).default(DEFAULT_SEALING.openMs),
+  listIntervalMs: wholeDuration(0, 60_000).default(DEFAULT_SEALING.listIntervalMs),
   poolTransactionsMax: integer(1, 65_536).default(DEFAULT_SEALING.poolTransactionsMax),
   perSecond: integer(0, 100_000).default(DEFAULT_SEALING.perSecond),
   mix: strict(sealedMixShape)
@@ -136,53 +155,39 @@ const builderSchema = strict({
   strategy: oneOf(BUILDER_STRATEGIES).default(DEFAULT_BUILDER.strategy),
   bond: integer(1, BOND_MAX).default(DEFAULT_BUILDER.bond),
   bundlesPerSecond: integer(0, 1_000).default(DEFAULT_BUILDER.bundlesPerSecond),
-  buildMs: millisecondsRange(10_000).default([...DEFAULT_BUILDER.buildMs]),
+  buildMs: durationRange(10_000).default([...DEFAULT_BUILDER.buildMs]),
   chance: probability.default(DEFAULT_BUILDER.chance),
 });
 
-const asked = { atMs: milliseconds(PHASE_MS_MAX), validator: validatorIndex };
+const asked = { at: time, validator: validatorIndex };
+
+const changeSchema = variants("type", [
+  renamed({ type: tag("join"), ...asked }, { at: "atMs" }),
+  renamed({ type: tag("leave"), ...asked }, { at: "atMs" }),
+  renamed({ type: tag("expel"), ...asked }, { at: "atMs" }),
+  renamed({ type: tag("rotate"), ...asked, to: validatorIndex }, { at: "atMs" }),
+]).transform(({ at, ...change }) => ({ ...change, atMs: at }));
 
 const membersSchema = strict({
   seats: integer(4, DEFAULT_MEMBERS.seatsMax),
   fromHeight: integer(1, 1_000_000).exactOptional(),
   parameters: strict({
-    epochMsMin: integer(1, PHASE_MS_MAX).optional(),
-    answerMs: integer(1, PHASE_MS_MAX).optional(),
-    absentMs: integer(1, PHASE_MS_MAX).optional(),
+    epochMsMin: wholeDuration(1, PHASE_MS_MAX).optional(),
+    answerMs: wholeDuration(1, PHASE_MS_MAX).optional(),
+    absentMs: wholeDuration(1, PHASE_MS_MAX).optional(),
     epochRules2FromHeight: integer(1, 1_000_000).optional(),
   })
     .transform((given) => ({ ...DEFAULT_MEMBERS, ...definedOf(given) }))
     .prefault({}),
   silent: listOf(validatorIndex, { what: "validators", max: VALIDATORS_MAX }).exactOptional(),
-  changes: listOf(
-    variants("type", [
-      strict({ type: z.literal("join"), ...asked }),
-      strict({ type: z.literal("leave"), ...asked }),
-      strict({ type: z.literal("expel"), ...asked }),
-      strict({ type: z.literal("rotate"), ...asked, to: validatorIndex }),
-    ]),
-    { what: "changes", max: VALIDATORS_MAX },
-  ).default([]),
+  changes: listOf(changeSchema, { what: "changes", max: VALIDATORS_MAX }).default([]),
 });
 
 const phasesSchema = strict({
-  faultsMs: integer(0, PHASE_MS_MAX).optional(),
+  faultsMs: wholeDuration(0, PHASE_MS_MAX).optional(),
   coreHeights: integer(1, 10_000).optional(),
   viewsMax: integer(1, 100_000).optional(),
-  settleMsMax: integer(1, PHASE_MS_MAX).optional(),
-});
-
-const faultSchema = strict({
-  when: triggerSchema,
-  action: actionSchema,
-  forMs: milliseconds(PHASE_MS_MAX).exactOptional(),
-});
-
-export const byzantineSchema = strict({
-  validator: validatorIndex,
-  strategy: oneOf(STRATEGIES),
-  chance: probability.default(1),
-  views: listOf(integer(0, Number.MAX_SAFE_INTEGER), { what: "views", max: 10_000 }).exactOptional(),
+  settleMsMax: wholeDuration(1, PHASE_MS_MAX).optional(),
 });
 
 function topologySchema(readText: TextReader) {
@@ -193,17 +198,20 @@ function topologySchema(readText: TextReader) {
       max: 64,
     }),
   });
-  const matrix = z.preprocess((value, context) => {
-    if (typeof value !== "string") return value;
-    const loaded = loadMatrix(value, readText);
-    if (loaded.ok) return loaded.matrix;
-    context.issues.push({ code: "custom", message: loaded.message, input: value });
-    return z.NEVER;
-  }, inline);
+  const named = z.string().describe('"small", or the path of a JSON file.');
+  const matrix = either([named, inline], (value) => (typeof value === "string" ? named : inline))
+    .transform((value, context): unknown => {
+      if (typeof value !== "string") return value;
+      const loaded = loadMatrix(value, readText);
+      if (loaded.ok) return loaded.matrix;
+      context.issues.push({ code: "custom", message: loaded.message, input: value });
+      return z.NEVER;
+    })
+    .pipe(inline);
   return variants("type", [
-    strict({ type: z.literal("uniform"), delayMs: millisecondsRange(60_000) }),
+    strict({ type: tag("uniform"), delayMs: durationRange(60_000) }),
     strict({
-      type: z.literal("regions"),
+      type: tag("regions"),
       regions: listOf(text(64), { what: "one region per validator", max: VALIDATORS_MAX }),
       matrix,
       jitter: real(0, 100).default(0),
@@ -212,28 +220,32 @@ function topologySchema(readText: TextReader) {
 }
 
 function fileSchema(readText: TextReader) {
-  return strict({
-    version: z.literal(1, { error: "must be 1, the version of this format" }),
-    name: text(200).default(DEFAULT_NAME),
-    seed: integer(0, SEED_MAX).default(DEFAULT_SEED),
-    /** A count of validators with weight 1, instead of `weights`. */
-    validators: integer(1, VALIDATORS_MAX).optional(),
-    weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX }).optional(),
-    topology: topologySchema(readText).default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] }),
-    protocol: protocolSchema.default({}),
-    application: z.enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' }).default("ledger"),
-    sealing: sealingSchema.exactOptional(),
-    builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX }).exactOptional(),
-    markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) }).exactOptional(),
-    members: membersSchema.exactOptional(),
-    modules: modulesSchema.exactOptional(),
-    workload: workloadSchema.prefault({}),
-    faults: listOf(faultSchema, { what: "faults", max: FAULTS_MAX }).default([]),
-    byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length }).default([]),
-    phases: phasesSchema.default({}),
-    ties: oneOf(["fifo", "shuffle"]).default("fifo"),
-    expect: oneOf(["pass", "stall", "break"]).default("pass"),
-  }).refine(({ validators, weights }) => validators === undefined || weights === undefined, {
+  return strict(
+    {
+      version: z.literal(1, { error: "must be 1, the version of this format" }),
+      name: text(200).default(DEFAULT_NAME),
+      seed: integer(0, SEED_MAX).default(DEFAULT_SEED),
+      /** A count of validators with weight 1, instead of `weights`. */
+      validators: integer(1, VALIDATORS_MAX).optional(),
+      weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX }).optional(),
+      topology: topologySchema(readText).default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] }),
+      protocol: protocolSchema.default({}),
+      application: z.enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' }).default("ledger"),
+      sealing: sealingSchema.exactOptional(),
+      builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX }).exactOptional(),
+      markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) }).exactOptional(),
+      members: membersSchema.exactOptional(),
+      modules: modulesSchema.exactOptional(),
+      workload: workloadSchema.prefault({}),
+      faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]),
+      byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length }).default([]),
+      phases: phasesSchema.default({}),
+      ties: oneOf(["fifo", "shuffle"]).default("fifo"),
+      expect: oneOf(["pass", "stall", "break"]).default("pass"),
+      $schema: z.string({ error: "must be the path of the JSON Schema" }).optional(),
+    },
+    ["$schema"],
+  ).refine(({ validators, weights }) => validators === undefined || weights === undefined, {
     error: 'give either "validators" or "weights", not both',
     path: ["validators"],
   });
@@ -245,4 +257,4 @@ function definedOf<T extends object>(value: T): Defined<T> {
   return Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined)) as Defined<T>;
 }
 
-const SCHEMA_WITHOUT_FILES = fileSchema(() => undefined);
+export const SCHEMA_WITHOUT_FILES = fileSchema(() => undefined);

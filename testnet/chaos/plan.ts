@@ -90,9 +90,9 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
   const slot = `faults[${index}]`;
   const label = faultText(fault);
   const kind = kindOf(action.type);
-  const acts = kind?.plan(action, { slot, label, when }) ?? `${action.type} cannot be brought about between real processes`;
-  if (typeof acts === "string") return `${slot}.action: ${acts}`;
-  const process = kind?.takesProcess === true && "validator" in action ? action.validator : undefined;
+  if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;
+  const acts = kind.plan(action, { slot, label });
+  const process = kind.takesProcess === true && "validator" in action ? action.validator : undefined;
   return { index, fault, label, when, lastsMs: lastsMs(fault), process, ...acts };
 }
 

@@ -17,7 +17,6 @@ import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
-import { CONNECTION_USAGE } from "./connection_words.ts";
 import {
   claimDirectory,
   clear,
@@ -29,12 +28,12 @@ import {
   type TestnetState,
   testnetDirectoryOf,
 } from "./directories.ts";
+import { FAULT_HELP } from "./fault_commands.ts";
 import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
-import { INSIDE_USAGE } from "./inside_words.ts";
 import { readableLine } from "./log_lines.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
-import { commandOf, FAULT_USAGE, validatorOf } from "./words.ts";
+import { commandOf, validatorOf } from "./words.ts";
 
 export const liveUsageOf = (
   modules: readonly TestnetModule[],
@@ -47,34 +46,14 @@ Keeps a testnet running, and does things to it from any terminal.
                          --module NAME (a declared module, with its operations as the load)${modules.map(({ help }) => (help === undefined ? "" : `,\n                         ${help.up}`)).join("")}
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
-  stop 2, kill 2         end a validator in order; at once
-  restart 2              start it again, or anew; with --resume-signing after its store was emptied or put back (docs/operate/node.md)
-  pause 1, resume 1      let a validator's process stand still, and go on
+  resume 1               let a paused validator go on
   backup 2               copy a validator's store as it is now
-  wipe 2, rollback 2     of a validator that does not run: empty its store; put the copy back. "restart 2" shows what comes of it
-  damage 2 torn          the same, of its store as it stands: also bit_flip, truncated, old_copy
   add                    a full node joins: it follows the chain and signs nothing
   twin 3                 a second process with the key of validator 3 joins, and must end by itself
   load 500               transactions per second to submit, 0 to ${LIVE_LOAD_MAX}
   down                   end it and remove its files; also what a crashed one left
 
-Faults between validators last until "heal" ends them all, or the same command with 0ms, 0% or all in one group that one:
-
-  ${Object.values(FAULT_USAGE).join("\n  ")}
-  heal
-
-  A link is 0-3 (both ways) or 0:3 (only from 0 to 3; also '0>3', in quotes), with lists such as 0,1-2,3, or all.
-  --kind vote,proposal   only these messages, for delay, drop, duplicate and reorder
-
-Faults of the connections below the messages; a frozen one stays so until "heal":
-
-  ${Object.values(CONNECTION_USAGE).join("\n  ")}
-
-Faults inside a validator's process last until "heal" as well:
-
-  ${Object.values(INSIDE_USAGE).join("\n  ")}
-
-  What a Byzantine validator does: simulator/byzantine/STRATEGIES.md, and "logs 3".
+${FAULT_HELP}
 
 --name is needed only where several testnets run. --json prints one JSON object.`;
 

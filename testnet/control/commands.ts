@@ -1,11 +1,11 @@
-/** The commands of a testnet's control socket. Faults have the form of scenario files, whether a user typed them (`words.ts`) or a
- *  program sent them. */
+/** The commands of a testnet's control socket. Those for faults come from `faults/live_command.ts`. */
 
 import * as z from "zod";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pathText } from "../../node/config/json_file.ts";
-import { actionSchema } from "../../simulator/scenario/fault_schema.ts";
-import { byzantineSchema } from "../../simulator/scenario/schema.ts";
+import { actionsOf, rolesOf } from "../../simulator/scenario/fault_actions.ts";
+import { byzantineSchema, faultSchema, isByzantine } from "../../simulator/scenario/fault_schema.ts";
+import { either } from "../../simulator/scenario/fields.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import { type FaultInForce, PROCESS_FAULTS } from "../faults/in_force.ts";
 import type { LinkFault } from "../faults/port.ts";
@@ -51,6 +51,8 @@ export type LiveCommand =
       readonly validator: number;
       readonly resumesSigning?: boolean;
       readonly mustRefuse?: boolean;
+      /** For a kill: half of a last write is left on disk. */
+      readonly isTorn?: boolean;
     }
   /** Damages the store of a stopped validator. */
   | { readonly type: "damage"; readonly validator: number; readonly damage: StoreDamage }
@@ -62,10 +64,8 @@ export const CONNECTION_ACTS = ["reset", "halfOpen", "freeze", "thaw"] as const;
 const LINK_FAULTS = ["partition", "cut", "link", "bandwidth", "stall"] as const satisfies readonly LinkFault["type"][];
 const LIVE_FAULTS: readonly string[] = [...LINK_FAULTS, ...PROCESS_FAULTS];
 
-const liveFaultSchema = z.union([
-  actionSchema.refine(({ type }) => LIVE_FAULTS.includes(type), { error: `must be one of ${LIVE_FAULTS.join(", ")}` }),
-  byzantineSchema.extend({ type: z.literal("byzantine") }),
-]);
+const lastingSchema = faultSchema.refine(({ type }) => LIVE_FAULTS.includes(type), { error: `must be one of ${LIVE_FAULTS.join(", ")}` });
+const liveFaultSchema = either([lastingSchema, byzantineSchema], (action) => (isByzantine(action) ? byzantineSchema : lastingSchema));
 
 const damageSchema = z.union([
   z.strictObject({ type: z.enum(["torn", "bitFlip", "truncate"]) }),
@@ -100,6 +100,7 @@ const commandSchema = z.discriminatedUnion("type", [
     validator: z.int().min(0),
     resumesSigning: z.boolean().exactOptional(),
     mustRefuse: z.boolean().exactOptional(),
+    isTorn: z.boolean().exactOptional(),
   }),
   z.strictObject({ type: z.literal("damage"), validator: z.int().min(0), damage: damageSchema }),
   z.strictObject({ type: z.literal("load"), perSecond: z.int().min(0).max(LIVE_LOAD_MAX) }),
@@ -113,12 +114,18 @@ export function checkCommand(value: unknown, validators: number): LiveCommand {
     const mistakes = parsed.error.issues.map(({ path, message }) => `${pathText(path)}: ${message}`);
     throw new CommandFailure("usage", `no command: ${mistakes.join("; ")}`);
   }
-  const command = parsed.data as LiveCommand;
+  const { data } = parsed;
+  const command = (
+    data.type === "fault" ? { ...data, actions: data.actions.flatMap((each) => actionsIn(each, validators)) } : data
+  ) as LiveCommand;
   const named = namedIn(command);
   const unknown = named.find((validator) => validator >= validators);
   if (unknown === undefined) return command;
   throw new CommandFailure("usage", noSuchValidator(unknown, validators));
 }
+
+const actionsIn = (fault: z.output<typeof liveFaultSchema>, validators: number): readonly object[] =>
+  "strategy" in fault ? rolesOf(fault).map((role) => ({ type: "byzantine", ...role })) : actionsOf(fault, validators);
 
 function namedIn(command: LiveCommand): readonly number[] {
   if ("validator" in command) return [command.validator];

@@ -224,7 +224,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     }
   }
 
-  async function act({ act: what, validator, resumesSigning, mustRefuse }: ProcessCommand): Promise<string> {
+  async function act({ act: what, validator, resumesSigning, mustRefuse, isTorn }: ProcessCommand): Promise<string> {
     const state = states[validator] as ValidatorState;
     const name = validator < count ? `validator ${validator}` : `builder ${validator - count}`;
     requireState(what, { name, state });
@@ -238,6 +238,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       case "kill":
         states[validator] = "killed";
         await cluster.kill(validator);
+        if (isTorn === true) damageStore(storeOf(directory.path, validator), { type: "torn" });
         load?.resubmit(validator);
         return `${name} is killed; "restart ${validator}" starts it again`;
       case "pause":

@@ -14,10 +14,10 @@ t.test("strategiesOf: each name in any spelling, a beginning that says enough, l
 
 t.test("strategiesOf: a mistake, what is near is named", async (t) => {
   const cases: readonly (readonly [string, RegExp])[] = [
-    ["censoring", /"censoring" may be censoring_leader, censoring_lists: type more of it/],
-    ["equivocate", /no strategy \(did you mean equivocating_leader\?\)/],
-    ["withhold_votes", /did you mean vote_withholding\?/],
-    ["", /"" is no strategy\. There are equivocating_leader, .* and honest to end them/],
+    ["censoring", /"censoring" may be censoringLeader, censoringLists: type more of it/],
+    ["equivocate", /unknown strategy "equivocate" \(did you mean "equivocatingLeader"\?\)/],
+    ["withhold_votes", /did you mean "voteWithholding"\?/],
+    ["", /unknown strategy ""\. There are equivocatingLeader, .* and honest to end them/],
   ];
   for (const [text, message] of cases) t.throws(() => strategiesOf(text), { name: "CommandFailure", code: "usage", message }, text);
 });

@@ -25,8 +25,8 @@ t.test("TN10: planProcesses: what builders cannot do, and faults that do not rea
   const refused: readonly (readonly [Scenario, RegExp])[] = [
     [withBuilder({ strategy: "twoFaced" }), /^builders\[0\]\.strategy: /],
     [withBuilder({ buildMs: [50, 60] }), /^builders\[0\]\.buildMs: /],
-    [withBuilder({}, [at(cut)]), /^faults\[0\]\.action: cut /],
-    [withBuilder({}, [at({ type: "diskFull", validator: 4 })]), /^faults\[0\]\.action: diskFull /],
+    [withBuilder({}, [at(cut)]), /^faults\[0\]: on real processes cut /],
+    [withBuilder({}, [at({ type: "diskFull", validator: 4 })]), /^faults\[0\]: on real processes diskFull /],
   ];
   for (const [given, message] of refused) {
     const result = planProcesses(given, modules);

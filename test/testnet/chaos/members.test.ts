@@ -30,14 +30,11 @@ t.test("TN10: planProcesses: with members, what real processes cannot do is name
   const withFaults = (...actions: readonly FaultAction[]): string =>
     obstaclesOf({ faults: actions.map((action) => ({ when: { on: "time", atMs: 0 }, action, forMs: 500 })) });
   const late = (validator: number): FaultAction => ({ type: "lateStart", validator });
-  t.match(withFaults(late(4)), /^faults\[0\].action: a request names the store of 4/);
-  t.match(withFaults(late(5)), /^faults\[0\].action: a request names the store of 5/);
+  t.match(withFaults(late(4)), /^faults\[0\]: a request names the store of 4/);
+  t.match(withFaults(late(5)), /^faults\[0\]: a request names the store of 5/);
   t.equal(withFaults(late(1)), "");
   t.match(withFaults(late(2), late(3)), /there is no first final block/);
-  t.match(
-    withFaults({ type: "reset", from: [0], to: [4] }),
-    /^faults\[0\].action: reset reaches only connections between validators of genesis/,
-  );
+  t.match(withFaults({ type: "reset", from: [0], to: [4] }), /^faults\[0\]: reset reaches only connections between validators of genesis/);
   t.equal(withFaults({ type: "reset", from: [0], to: [3] }), "");
   const [role] = readScenario("equivocating_leader", modules).byzantine;
   const byzantineOf = (validator: number) => ({ byzantine: role === undefined ? [] : [{ ...role, validator }] });

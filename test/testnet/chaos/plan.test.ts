@@ -88,16 +88,20 @@ t.test("planProcesses: what faults wait for, for the validators to look out for;
   for (const command of begin) t.same(checkCommand(command, 4), command);
 });
 
+t.test("planProcesses: a kill with its defaults is a plain kill, and a torn one also damages the store", async (t) => {
+  const given = scenario("kills").crash(1, { atMs: 1, forMs: 100 }).crash(2, { atMs: 1, unsynced: "torn" }).build();
+  const kill = { type: "process", act: "kill" };
+  t.strictSame(
+    planOf(given).faults.map(({ begin }) => begin),
+    [[{ ...kill, validator: 1 }], [{ ...kill, validator: 2, isTorn: true }]],
+  );
+});
+
 const REFUSED: readonly (readonly [string, Scenario, RegExp])[] = [
-  [
-    "writes lost",
-    quiet({ faults: [{ when: { on: "time", atMs: 1 }, action: { type: "crash", validator: 1, unsynced: "lost" } }] }),
-    /unsynced: kept/,
-  ],
   [
     "a clock that drifts",
     quiet({ faults: [{ when: { on: "time", atMs: 1 }, action: { type: "clockDrift", validator: 1, partsPerMillion: 9 } }] }),
-    /^faults\[0\]\.action: clockDrift/,
+    /^faults\[0\]: clockDrift/,
   ],
   ["a strategy", quiet({ byzantine: [{ validator: 0, strategy: "keygenCheating", chance: 1 }] }), /^byzantine\[0\].*keygenCheating/],
   ["too many clients", quiet({ workload: { ...quiet().workload, perSecond: 9_000 } }), /^workload: /],
@@ -132,7 +136,7 @@ t.test("planProcesses: a scenario that a name stands for, planned; another one, 
   const halves = findScenario("halves");
   if (!halves.ok) throw new Error("it is there");
   t.equal(planProcesses(halves.scenario, modules).ok, true);
-  const faults = quiet({ faults: [{ when: { on: "time", atMs: 1 }, action: { type: "crash", validator: 1, unsynced: "lost" } }] });
+  const faults = quiet({ faults: [{ when: on.time(1), action: { type: "clockDrift", validator: 1, partsPerMillion: 9 } }] });
   const refused = planProcesses({ ...faults, sealing: { ...DEFAULT_SEALING, openMs: 7 } }, modules);
   t.equal(refused.ok ? 0 : refused.obstacles.length, 2);
 });

@@ -82,16 +82,16 @@ t.test("commandOf: mistakes, each with what is allowed", async (t) => {
     ["partition 0,1", /two groups or more/],
     ["partition 0,1,1/2", /names a validator twice/],
     ["drop 30%", /a shell takes a bare > for itself: write 0:3/],
-    ["drop 0:3 130%", /no share: 0% to 100%/],
-    ["delay 0:3 soon", /no time: up to 600s/],
-    ["delay 0:3 2..1ms", /shorter time first/],
+    ["drop 0:3 130%", /chance: must be a number from 0 to 1, or 0% to 100%. Example: drop 0:3 30%/],
+    ["delay 0:3 soon", /by: must be a duration from 0ms to 10m/],
+    ["delay 0:3 2..1ms", /shorter one first/],
     ["delay 0~3 1ms", /no link: a link is 0-3 \(both ways\)/],
     ["cut 0,1-1", /both sides/],
     ["bandwidth 0:3 0B", /1B to 1000MB a second/],
     ["load many", /whole number from 0 to 5000/],
   ];
   for (const [text, message] of mistakes) t.throws(() => typed(text), { name: "CommandFailure", code: "usage", message }, text);
-  t.throws(() => typed("drop 0:3 1%", ["votes"]), { message: /--kind must be one of proposal, vote/ });
+  t.throws(() => typed("drop 0:3 1%", ["votes"]), { message: /unknown "votes" \(did you mean "vote"\?\); must be one of proposal, vote/ });
   t.throws(() => typed("cut 0:3", ["vote"]), { message: /--kind goes with delay, drop/ });
 });
 

@@ -1,6 +1,6 @@
 /** A kind of fault on real processes. Each has a file here and a line in `all.ts`. A scenario with any other kind is refused. */
 
-import type { FaultAction, FaultType, Trigger } from "../../../simulator/scenario/manifest.ts";
+import type { FaultAction, FaultType } from "../../../simulator/scenario/manifest.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 
 export interface FaultKind<Action extends FaultAction = FaultAction> {
@@ -8,8 +8,8 @@ export interface FaultKind<Action extends FaultAction = FaultAction> {
   readonly takesProcess?: true;
   /** The default duration of the fault. Without it, the fault lasts until the heal. */
   readonly lastsMs?: number;
-  /** The commands that inject the fault, or why it cannot be injected. */
-  plan(action: Action, fault: FaultContext): FaultActs | string;
+  /** The commands that inject the fault. */
+  plan(action: Action, fault: FaultContext): FaultActs;
 }
 
 export type ActionOf<Type extends FaultType> = Extract<FaultAction, { readonly type: Type }>;
@@ -25,5 +25,4 @@ export interface FaultContext {
   readonly slot: string;
   /** A description of the fault. */
   readonly label: string;
-  readonly when: Trigger;
 }

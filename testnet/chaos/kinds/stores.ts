@@ -10,7 +10,7 @@ const MOMENT = { takesProcess: true, lastsMs: RESTART_AFTER_MS } as const;
 const act = (name: ProcessAct, validator: number): LiveCommand => ({ type: "process", act: name, validator });
 
 /** Kills the validator and damages its store. */
-export const killedWith = (validator: number, damage: StoreDamage): readonly LiveCommand[] => [
+const killedWith = (validator: number, damage: StoreDamage): readonly LiveCommand[] => [
   act("kill", validator),
   { type: "damage", validator, damage },
 ];

@@ -32,6 +32,9 @@ function faultObstacles({ weights, builders, faults }: Scenario): readonly strin
       "validator" in action
         ? isBuilder(action.validator) && !FAULTS.includes(action.type)
         : action.type === "partition" || ("from" in action && [...action.from, ...action.to].some(isBuilder));
-    return obstacleIf(isOfBuilder, `faults[${index}].action: ${action.type} does not reach the links and disks of builders`);
+    return obstacleIf(
+      isOfBuilder,
+      `faults[${index}]: on real processes ${action.type} cannot affect builders; remove the fault or the builders`,
+    );
   });
 }

@@ -13,8 +13,8 @@ export const conspiracyPart: ScenarioPart = {
       const { when, action } = fault;
       if (when.on !== "time" || when.atMs > 0) return [];
       // Uses the slot that the scheduled fault will have, so that the fault replaces this one.
-      const acts = kindOf(action.type)?.plan(action, { slot: `faults[${index}]`, label: faultText(fault), when });
-      return typeof acts === "object" ? acts.begin.filter((command) => command.type === "fault") : [];
+      const acts = kindOf(action.type)?.plan(action, { slot: `faults[${index}]`, label: faultText(fault) });
+      return acts?.begin.filter((command) => command.type === "fault") ?? [];
     });
   },
 };

@@ -12,7 +12,7 @@ export const membersPart: ScenarioPart = {
     const ofByzantine = byzantine.flatMap(({ validator }, index) =>
       obstacleIf(validator >= members.seats, `byzantine[${index}].validator: on real processes only validators of genesis run strategies`),
     );
-    const ofFaults = faults.flatMap(({ action }, index) => obstaclesOf(action, members).map((why) => `faults[${index}].action: ${why}`));
+    const ofFaults = faults.flatMap(({ action }, index) => obstaclesOf(action, members).map((why) => `faults[${index}]: ${why}`));
     return [...ofByzantine, ...ofFaults];
   },
 };
