@@ -1,19 +1,21 @@
 #!/usr/bin/env node
-/** The package's one command: `sealstone testnet`, `sealstone validator --config FILE`, `sealstone pay …`. The large commands are the scripts of their
- *  own names, with their own options. */
+/** The package's one command. A large command, such as `testnet`, is a script with its own options; `program.ts` has the others. */
 
 import process from "node:process";
-import { runCommand } from "../node/command/run.ts";
-import { LARGE_COMMANDS } from "./sealstone/large_commands.ts";
+import { exitIfUnsupported } from "../node/command/platform.ts";
 
-const [name = "", ...rest] = process.argv.slice(2);
+// Everything else is imported after this check, because it may not even load on an unsupported platform.
+await exitIfUnsupported();
+const { LARGE_COMMANDS } = await import("./sealstone/large_commands.ts");
+
+const given = process.argv.slice(2);
+// `sealstone help testnet` goes to the script too, since only that knows its help.
+const [name = "", ...rest] = given[0] === "help" ? [...given.slice(1), "--help"] : given;
 const large = LARGE_COMMANDS.find((command) => command.name === name);
-if (large === undefined)
+if (large === undefined) {
+  const { runCommand } = await import("../node/command/run.ts");
   await runCommand({ name: "sealstone", run: async (args) => (await import("./sealstone/program.ts")).runProgram(args) });
-else {
-  // Commands without this option always print JSON.
-  const isNeedless = rest.includes("--json") && !("json" in (await large.options()));
-  const words = isNeedless ? rest.filter((word) => word !== "--json") : rest;
-  process.argv.splice(2, process.argv.length - 2, ...large.before, ...words);
+} else {
+  process.argv.splice(2, process.argv.length - 2, ...large.before, ...rest);
   await large.run();
 }

@@ -4,10 +4,10 @@
 import process from "node:process";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
-import { asksForHelp, helpOf, integerOf, printResult, readOptions, required } from "../command/options.ts";
+import { asksForHelp, helpOf, JSON_OPTION, readOptions, required } from "../command/options.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
 import { type BuilderConfig, type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { builderAccountOf } from "../config/identity.ts";
@@ -20,68 +20,82 @@ import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { loadStates } from "../modules/entry.ts";
+import { describeCheck } from "../operator/check.ts";
+import {
+  EXIT_CODES_HELP,
+  keyFileCostOf,
+  KEYGEN_OPTIONS as VALIDATOR_KEYGEN_OPTIONS,
+  RUN_OPTIONS as VALIDATOR_OPTIONS,
+} from "../operator/command_line.ts";
 
 export const RUN_OPTIONS = {
-  config: { type: "string", value: "FILE", about: "the builder's configuration (docs/operate/node.md)" },
-  "passphrase-file": {
-    type: "string",
-    value: "FILE",
-    about: "the key file's passphrase; otherwise the environment variable named in the configuration",
-  },
+  config: { type: "string", value: "FILE", about: "the builder's configuration file" },
+  "passphrase-file": VALIDATOR_OPTIONS["passphrase-file"],
   application: APPLICATION_OPTION,
-  check: { type: "boolean", about: "reads configuration, genesis and keys, says what it would run, and exits" },
+  check: VALIDATOR_OPTIONS.check,
+  json: VALIDATOR_OPTIONS.json,
 } as const;
 
-const KEYGEN_OPTIONS = {
-  out: { type: "string", value: "FILE", about: "the new key file (mode 0600)" },
-  "passphrase-file": { type: "string", value: "FILE", about: "its passphrase; otherwise SEALSTONE_PASSPHRASE" },
-  cost: { type: "string", value: "N", about: "how hard the passphrase is to guess" },
-} as const;
+const { weight: _, ...KEYGEN_OPTIONS } = VALIDATOR_KEYGEN_OPTIONS;
 
 /** The options of `register`, `unbond` and `withdraw`, which a module adds. */
 export const REGISTRATION_OPTIONS = {
-  config: { type: "string", value: "FILE", about: "the builder's configuration" },
-  bond: { type: "string", value: "N", about: "register: in the smallest unit of the fee asset" },
+  config: RUN_OPTIONS.config,
+  bond: { type: "string", value: "N", about: "for register: the bond, in the smallest unit of the fee asset" },
   recipient: {
     type: "string",
     value: "ACCOUNT",
-    about: "register: gets the fees, and must be open in the fee asset (the builder's own account)",
+    about: "for register: the account that receives the fees; it must be open in the fee asset (default: the builder's own)",
   },
-  rpc: { type: "string", value: "URL", about: "of any node of the chain (the RPC that the configuration names)" },
+  rpc: { type: "string", value: "URL", about: "any node of the chain (default: the builder's own RPC)" },
   "passphrase-file": RUN_OPTIONS["passphrase-file"],
+  json: JSON_OPTION,
 } as const;
 
-const COMMANDS = ["keygen", "register", "unbond", "withdraw"];
+const REGISTRATION_COMMANDS = ["register", "unbond", "withdraw"];
+const COMMANDS = ["keygen", ...REGISTRATION_COMMANDS];
 
-const helpText = (): string =>
-  [
-    helpOf(RUN_OPTIONS, {
-      usage: "npm run builder -- --config FILE [options]",
+const RUN_NOTES = `Commands, each with its own --help:
+  sealstone builder keygen --out FILE                       create a builder's key
+  sealstone builder register|unbond|withdraw --config FILE  manage its bond
+
+${EXIT_CODES_HELP}`;
+
+const REGISTRATION_NOTES = `Commands:
+  register  register the builder, or add to its bond; publishes "builder.endpoint" for searchers, and cancels an unbond
+  unbond    stop building; the bond can be withdrawn 1,024 blocks later
+  withdraw  return the bond to the builder's account`;
+
+function helpText(command = ""): string {
+  if (command === "keygen")
+    return helpOf(KEYGEN_OPTIONS, {
+      usage: "sealstone builder keygen --out FILE [options]",
       about:
-        "Runs the builder of a configuration file until SIGINT or SIGTERM: a full node that bids for blocks and takes bundles of searchers. Prints one JSON line when it serves; logs go to stderr. It bids as soon as its account is registered.",
-      examples: ["npm run builder -- --config b0-config.json --check   # what would run?"],
-    }),
-    helpOf(KEYGEN_OPTIONS, {
-      usage: "npm run builder -- keygen --out FILE [options]",
-      about:
-        "Creates an encrypted key file and prints the account. It needs the bond and some for fees, in the chain's fee asset. A new account must be opened before it can be paid: whoever pays it sends openAccount and then transfer, as two operations of one transaction.",
-      examples: ["npm run builder -- keygen --out b0-keys.json"],
-    }),
-    helpOf(REGISTRATION_OPTIONS, {
-      usage: "npm run builder -- register|unbond|withdraw --config FILE [options]",
-      about:
-        'register registers the account, or adds to its bond and replaces what it registered; unbonding ends. Searchers find it at "builder.endpoint" of the configuration. unbond: it builds no more, and the bond can be withdrawn 1,024 heights later. withdraw gives the bond back. Each first asks the node whether it can succeed; then it waits until the transaction is final and prints its result.',
-      examples: ["npm run builder -- register --config b0-config.json --bond 1000000"],
-      notes: "Exit codes: 0 stopped as asked, 1 usage, 2 environment, 127 crash, 129 safety.",
-    }),
-  ].join("\n\n");
+        "Create a builder's key in an encrypted file, and print its account. Fund that with the bond and some fees: `sealstone pay --open`.",
+      examples: ["sealstone builder keygen --out keys.json"],
+    });
+  if (REGISTRATION_COMMANDS.includes(command))
+    return helpOf(REGISTRATION_OPTIONS, {
+      usage: "sealstone builder register|unbond|withdraw --config FILE [options]",
+      about: "Manage a builder's bond. Each command checks that it can succeed, sends a transaction, and waits until that is final.",
+      examples: ["sealstone builder register --config config.json --bond 1000000"],
+      notes: REGISTRATION_NOTES,
+    });
+  return helpOf(RUN_OPTIONS, {
+    usage: "sealstone builder --config FILE [options]",
+    about:
+      "Run a block builder until SIGINT or SIGTERM: a full node that takes bundles from searchers and, once registered, bids for blocks. It prints one JSON line when it is ready, and logs to standard error.",
+    examples: ["sealstone builder --config config.json --check"],
+    notes: RUN_NOTES,
+  });
+}
 
 export type BuilderNodeConfig = NodeConfig & { readonly builder: BuilderConfig };
 
 /** Runs one command and returns its exit code. Never rejects. */
 export async function runBuilderCommandLine(arguments_: readonly string[], modules: readonly NodeModuleEntry[]): Promise<number> {
   if (asksForHelp(arguments_)) {
-    process.stdout.write(`${helpText()}\n`);
+    process.stdout.write(`${helpText(arguments_[0])}\n`);
     return EXIT_CODES.ok;
   }
   try {
@@ -109,25 +123,25 @@ async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEn
   const warnings: string[] = [];
   const config = await readBuilderConfig(configFile, (message) => warnings.push(message));
   const modules = await withApplication(builtIn, values.application);
-  if (values.check === true) return check(config, { modules, passphraseFile }, warnings);
+  if (values.check === true) return check(config, { modules, passphraseFile, json: values.json }, warnings);
   // Loaded here: making keys needs no network stack.
   const [{ runValidator }, { PRODUCTION_PARTS }] = await Promise.all([import("../operator/validator_process.ts"), import("../node.ts")]);
   return runValidator({ modules, configFile, passphraseFile, acceptMissingCounter: false, resumeSigning: false, parts: PRODUCTION_PARTS });
 }
 
-interface CheckOptions {
+interface CheckOptions extends JsonChoice {
   readonly modules: readonly NodeModuleEntry[];
   readonly passphraseFile: string | undefined;
 }
 
-async function check(config: BuilderNodeConfig, { modules, passphraseFile }: CheckOptions, warnings: string[]): Promise<number> {
+async function check(config: BuilderNodeConfig, { modules, passphraseFile, json }: CheckOptions, warnings: string[]): Promise<number> {
   const warn = (message: string): void => void warnings.push(message);
   const genesis = await readGenesis(config.genesis, warn);
   requireStartable(genesis, await loadStates(modules));
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { name, parameters } = genesis;
   const { strategy, endpoint } = config.builder;
-  printResult({
+  const result = {
     ok: true,
     chainId: chainIdOf(genesis),
     name,
@@ -141,7 +155,18 @@ async function check(config: BuilderNodeConfig, { modules, passphraseFile }: Che
     rpc: config.rpc,
     peers: config.peers.length,
     warnings: [...warnings, ...peerWarnings(config, genesis.validators.length)],
-  });
+  };
+  const rows = [
+    ["Chain", `${name} (${result.chainId})`],
+    ["Builder", result.builder],
+    ["Strategy", strategy],
+    ["Endpoint", endpoint === undefined ? "none" : `${endpoint.address}:${endpoint.port}`],
+    ["Minimum bond", `${result.bondMin} smallest units of asset ${result.feeAsset}`],
+    ["Data", config.dataDirectory],
+    ["Listen", config.listen.join(", ")],
+    ["RPC", `${config.rpc.host}, port ${config.rpc.port}`],
+  ];
+  printResult(result, { json, text: describeCheck(rows, result.warnings) });
   return EXIT_CODES.ok;
 }
 
@@ -160,13 +185,12 @@ function peerWarnings({ peers }: NodeConfig, validatorCount: number): readonly s
 async function keygen(arguments_: readonly string[]): Promise<number> {
   const values = readOptions(arguments_, KEYGEN_OPTIONS);
   const path = required(values.out, "--out FILE");
-  const cost = integerOf(values.cost, { name: "--cost", fallback: KEY_FILE_COST_DEFAULT, min: KEY_FILE_COST_MIN, max: KEY_FILE_COST_MAX });
+  const cost = keyFileCostOf(values.cost);
   const passphrase = await readPassphrase("SEALSTONE_PASSPHRASE", values["passphrase-file"]);
   const keys = newKeys((await loadBlsSuite()).suite);
   await writeKeyFile(path, keys, passphrase, { cost });
-  printResult({ account: toHex(ed25519PublicKeyOf(keys.ed25519Seed)) });
-  process.stderr.write(
-    "Next: have the account opened in the chain's fee asset (openAccount) and pay it the bond and some for fees; then register.\n",
-  );
+  const account = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
+  printResult({ account }, { json: values.json, text: `Wrote the secret keys to ${path}. The builder's account is\n${account}` });
+  process.stderr.write("Next: open and fund the account with `sealstone pay --open`, then run `sealstone builder register`.\n");
   return EXIT_CODES.ok;
 }

@@ -27,6 +27,8 @@ export type OptionValues<Table extends OptionTable> = {
       : string;
 };
 
+export const JSON_OPTION = { type: "boolean", about: "print JSON" } as const;
+
 /** A help flag wins over everything else on the line, including the command. */
 export const asksForHelp = (args: readonly string[]): boolean => args.includes("--help") || args.includes("-h");
 
@@ -81,7 +83,7 @@ function requireValues(args: readonly string[], program: Command): void {
 export function helpOf(
   table: OptionTable,
   text: {
-    /** The usage line: "npm run testnet -- [options]". */
+    /** The usage line: "sealstone testnet [options]". */
     readonly usage: string;
     readonly about: string;
     /** Example shell commands. */
@@ -93,12 +95,12 @@ export function helpOf(
   const { usage: line, about, examples, notes } = text;
   const command = commandOf(table)
     .description(about)
-    .configureHelp({ helpWidth: HELP_COLUMNS, commandUsage: () => line });
+    .configureHelp({ helpWidth: process.stdout.isTTY ? process.stdout.columns : COLUMNS_WITHOUT_TERMINAL, commandUsage: () => line });
   const shown = examples.length === 0 ? [] : [`Examples:\n${examples.map((example) => `  ${example}`).join("\n")}`];
   return [command.helpInformation().trim(), ...shown, ...(notes === undefined ? [] : [notes])].join("\n\n");
 }
 
-const HELP_COLUMNS = 140;
+const COLUMNS_WITHOUT_TERMINAL = 140;
 
 /** Commander only parses. We print its errors and end the process ourselves. */
 function commandOf(table: OptionTable): Command {

@@ -7,6 +7,7 @@ import { delimiter, join } from "node:path";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
 import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
+import { MAJOR_VERSION_MIN } from "./platform.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 
 export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
@@ -32,7 +33,6 @@ export const COMPILE_CACHE = join(CACHE, "compile");
 /** Transactions stay in memory for half a second. Half of this semi-space makes the main thread a sixth slower under load, and more of it
  *  only costs memory. */
 const V8_FLAGS = "--max-semi-space-size=8";
-const MAJOR_VERSION_MIN = { node: 24, deno: 2 } as const;
 const VERSION_DEADLINE_MS = 20_000;
 
 /** Which runtime validator `index` runs on; mixed alternates, so that no runtime has a quorum of its own. */

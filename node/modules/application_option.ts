@@ -6,7 +6,7 @@ import { CommandFailure } from "../command/failure.ts";
 export const APPLICATION_OPTION = {
   type: "string",
   value: "FILE",
-  about: "the code of your own application (docs/build/applications.md); genesis or an upgrade plan activates it",
+  about: "the code of your own application, which the genesis or an upgrade plan activates",
 } as const;
 
 export interface ApplicationChoice {

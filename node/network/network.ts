@@ -10,6 +10,7 @@ import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
+import { requireValidatorIndex } from "../config/peer_warnings.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import { socketBudget } from "../operator/open_files.ts";
@@ -79,13 +80,10 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
   return [...found].map(([validator, addresses]) => ({ validator, addresses }));
 }
 
-function namedPeer({ validator, addresses }: PeerConfig): PeerAddresses {
-  if (validator !== undefined) return { validator: ValidatorIndex.of(validator), addresses };
-  throw new CommandFailure(
-    "usage",
-    `configuration: the validators of this chain never change; name the one at ${addresses[0]} by "validator"`,
-  );
-}
+const namedPeer = (peer: PeerConfig): PeerAddresses => ({
+  validator: ValidatorIndex.of(requireValidatorIndex(peer)),
+  addresses: peer.addresses,
+});
 
 async function openNetwork(parts: NetworkParts): Promise<Network> {
   const { config, machine, arrivals, open = createNetwork } = parts;

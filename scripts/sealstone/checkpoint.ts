@@ -6,7 +6,7 @@ import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
 import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { printResult } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { boundariesRoute, membersRoute } from "../../types/members/routes.ts";
 import { blockRoute } from "../../types/rpc/chain.ts";
@@ -22,14 +22,22 @@ export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
     .helpGroup(HELP_GROUPS.chain)
-    .description('print the newest final block of a node that you trust, for "checkpoint" in the configuration of a new one')
-    .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
+    .summary("print a checkpoint from which a new node or light client can start")
+    .description("Print the newest final block of a node that you trust, as the checkpoint for the configuration of a new node.")
+    .option("--client", "print the validator set and the time instead, for a light client or a gateway")
     .addOption(nodeOption())
-    .action(async (options: NodeChoice & { readonly client?: true }) => {
+    .action(async (options: NodeChoice & JsonChoice & { readonly client?: true }) => {
       const status = await fetchAs(options, "status", statusSchema);
       if (status.finalHeight === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can start from genesis");
-      const checkpoint = options.client === true ? clientCheckpoint(options, status.finalHeight) : nodeCheckpoint(options, status);
-      printResult({ checkpoint: await checkpoint });
+      if (options.client !== true) {
+        const checkpoint = await nodeCheckpoint(options, status);
+        const text = `Add this to the configuration of the new node:\n\n"checkpoint": ${JSON.stringify(checkpoint, undefined, 2)}`;
+        return printResult({ checkpoint }, { json: options.json, text });
+      }
+      const checkpoint = await clientCheckpoint(options, status.finalHeight);
+      const flag = `--checkpoint ${checkpoint.epoch}:${checkpoint.validatorSetHash}:${checkpoint.timeMs}`;
+      const text = `For a client's options:\n\n"checkpoint": ${JSON.stringify(checkpoint, undefined, 2)}\n\nFor a command:\n\n${flag}`;
+      printResult({ checkpoint }, { json: options.json, text });
     });
 }
 

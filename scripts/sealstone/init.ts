@@ -8,8 +8,8 @@ import type { Command } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { moduleFile } from "../../node/command/module_file.ts";
-import { printResult } from "../../node/command/options.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { printResult } from "../../node/command/result.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 
 type Json = Readonly<Record<string, unknown>>;
@@ -63,12 +63,11 @@ export function addInit(program: Command): void {
   program
     .command("init [directory]")
     .helpGroup(HELP_GROUPS.develop)
-    .description("write a project with an application of your own, its test and a local network; replaces no file")
-    .option("--json", "one JSON object that lists the files and the next commands")
+    .description("create a project with an application of your own")
     .action((directory: string | undefined, { json }: { readonly json?: boolean }) => {
       const result = initProject(directory ?? ".");
-      if (json === true) printResult(result);
-      else process.stdout.write(`Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}\n`);
+      const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
+      printResult(result, { json, text, pipe: "text" });
     });
 }
 

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../../client/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { printResult } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 
@@ -13,14 +13,14 @@ export function addKeys(program: Command): void {
   program
     .command("keys")
     .helpGroup(HELP_GROUPS.accounts)
-    .description("make an account: its seed in a new file, its id on standard output")
-    .requiredOption("--out <file>", "the new file; it holds the seed as hex digits, and only you can read it")
-    .action(({ out }: { readonly out: string }) => {
+    .description("create an account that can pay and trade (for a validator, see keygen)")
+    .requiredOption("--out <file>", "the new file for the account's secret seed; only you can read it, and it is never replaced")
+    .action(({ out, json }: JsonChoice & { readonly out: string }) => {
       const seed = generateSeed();
       const account = accountFromSeed(seed);
       assert(account !== undefined, "a seed has 32 bytes");
       writeSeed(out, seed);
-      printResult({ account: account.id, seedFile: out });
+      printResult({ account: account.id, seedFile: out }, { json, text: `Wrote the secret seed to ${out}. The account is\n${account.id}` });
     });
 }
 

@@ -18,13 +18,14 @@ import {
 import { readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { asksForHelp, printResult } from "../../node/command/options.ts";
+import { asksForHelp } from "../../node/command/options.ts";
+import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { meantHint } from "../../types/near.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
 import { addMembers, type ModuleSession, printable } from "./module_members.ts";
 
-interface ModuleOptions extends NodeChoice {
+interface ModuleOptions extends NodeChoice, JsonChoice {
   readonly chain?: string;
   readonly checkpoint?: string;
 }
@@ -33,13 +34,14 @@ export function addModule(program: Command, ending: Ending): void {
   program
     .command("module")
     .helpGroup(HELP_GROUPS.chain)
-    .description("list the chain's modules; send their operations, read their tables and events, run their queries")
+    .summary("list the chain's modules, and call them")
+    .description("List the chain's modules, send their operations, read their tables and events, and run their queries.")
     .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
     .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")
-    .option("--chain <id>", "refuse any other chain; without it, the node is trusted for the chain id")
+    .option("--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)")
     .option(
       "--checkpoint <epoch:hash[:timeMs]>",
-      'with --chain, on a chain with members that is older than ten days: a set that you trust, or "genesis"',
+      'a validator set that you trust, or "genesis"; needed with --chain if the set can change and the chain is older than ten days',
     )
     .addOption(nodeOption())
     // The flags of a module, and its help, are known only when the node has answered.
@@ -53,7 +55,7 @@ export function addModule(program: Command, ending: Ending): void {
           `${JSON.stringify(nameOf(name === "list" ? (words[0] ?? "") : name))} is not expected here; see sealstone module --help`,
         );
       const list = await fetchModules(options);
-      if (name === "list") return printResult({ modules: list.modules.map(summaryOf), plan: list.plan });
+      if (name === "list") return printModules(list, options);
       const session = sessionOf(name, list, options);
       const parent = new Command(`sealstone module ${name}`).copyInheritedSettings(command).helpOption("-h, --help");
       addMembers(parent, session, ending);
@@ -83,6 +85,15 @@ function summaryOf({ name, id, version, fromHeight, parameters, declaration }: M
   return { name, id, version, fromHeight, parameters, ...offers };
 }
 
+function printModules(list: ModulesResponse, { json }: JsonChoice): void {
+  const modules = list.modules.map(summaryOf);
+  const { plan } = list;
+  const rows = modules.map(({ name, version, fromHeight, operations }) => [name, `${version}`, `${fromHeight}`, operations.join(", ")]);
+  const table = rows.length === 0 ? "No module is active." : formatTable([["Module", "Version", "From height", "Operations"], ...rows]);
+  const pending = plan === null ? "" : `\n\nThe upgrade plan "${plan.name}" takes effect at height ${plan.height}.`;
+  printResult({ modules, plan }, { json, text: table + pending });
+}
+
 function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
   const active = modules.find((each) => each.name === name);
   if (active === undefined) {
@@ -106,6 +117,7 @@ function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, op
   const memberOf = (client: object): unknown => (client as Record<string, unknown>)[api.name];
   return {
     api,
+    json: options.json,
     reader: memberOf(createClient(connection).use(api)) as ModuleSession["reader"],
     async send(operation, { sealed, ...signer }) {
       return createClient({ ...connection, account: await readSigner({ ...signer, node: options.node }) }).send([operation], { sealed });

@@ -7,13 +7,13 @@ import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, EXIT_CODES, type FailureCode, usageFailure } from "../../node/command/failure.ts";
-import { printResult } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
 import { indexedFieldsOf, PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
 import { type Field, type Scalar, t } from "../../types/schema/index.ts";
 
-export interface ModuleSession {
+export interface ModuleSession extends JsonChoice {
   readonly api: ModuleApi;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
   send(
@@ -33,18 +33,18 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
     .helpCommand(false);
   if (errors.length > 0) parent.addHelpText("after", `\nErrors of its operations:${errors.join("")}`);
   for (const operation of Object.values(api.operations)) addOperation(parent, { session, operation, ending });
-  for (const table of Object.values(api.tables)) addTable(parent, table, reader[table.name] as TableClient);
+  for (const table of Object.values(api.tables)) addTable(parent, table, session);
   for (const { name, input, output } of Object.values(api.queries)) {
     const command = parent.command(name).description(`query: (${namesOf(input)}) gives ${namesOf(output)}`);
     const given = addFields(command, input, { isRequired: true });
     command.action(async () => {
       const { height, value = null } = succeeded(await (reader[name] as QueryMethod)(given()));
-      print({ height, output: value });
+      print(session, { height, output: value });
     });
   }
   if (Object.keys(api.events).length === 0) return;
   const events = parent.command("events").description(`events, newest first: ${namesOf(api.events)}`);
-  for (const event of Object.values(api.events)) addEvent(events, event, reader.events[event.name] as EventMethod);
+  for (const event of Object.values(api.events)) addEvent(events, event, session);
 }
 
 function addOperation(
@@ -57,23 +57,24 @@ function addOperation(
     .description(`operation: (${namesOf(operation.fields)}); waits until it is final`)
     .option("--seed-file <file>", "the account that signs and pays the fee (otherwise SEALSTONE_SEED)")
     .addOption(fromOption())
-    .option("--sealed", "nobody can read the operation before its position is final");
+    .option("--sealed", "encrypt the operation until its position in the chain is final");
   const input = addFields(command, operation.fields, { isRequired: true });
   command.action(async (how: Parameters<ModuleSession["send"]>[1]) => {
     const { hash, height, ...outcome } = executed(await session.send({ api: session.api, name: operation.name, input: input() }, how));
-    print({ hash, height, result: outcome.ok ? "ok" : outcome.reason, advice: outcome.ok ? undefined : outcome.advice });
+    print(session, { hash, height, result: outcome.ok ? "ok" : outcome.reason, advice: outcome.ok ? undefined : outcome.advice });
     if (outcome.ok) return;
     warn(printable(`${outcome.reason}: ${outcome.advice}`));
     ending.exitCode = EXIT_CODES.usage;
   });
 }
 
-function addTable(parent: Command, { name, key, value }: TableApi, table: TableClient): void {
+function addTable(parent: Command, { name, key, value }: TableApi, session: ModuleSession): void {
+  const table = session.reader[name] as TableClient;
   const command = parent
     .command(name)
     .description(`table: (${namesOf(key.fields)}) to ${namesOf(value.fields)}; without a key, a page of entries`)
     .option("--prove", "verify the entry against a state root that the validators certified")
-    .option("--after <cursor>", "`next` of the page before")
+    .option("--after <cursor>", "continue from the `next` of the previous page")
     .addOption(countOption());
   const given = addFields(command, key.fields, { isRequired: false });
   command.action(async ({ prove, after, count }: { readonly prove?: true; readonly after?: string; readonly count?: number }) => {
@@ -81,26 +82,27 @@ function addTable(parent: Command, { name, key, value }: TableApi, table: TableC
     const missing = Object.keys(key.fields).filter((field) => wanted[field] === undefined);
     if (missing.length > 0 && prove !== true && Object.keys(wanted).length === 0) {
       const page = succeeded(await table.list({ after, count }));
-      return print({ height: page.height, entries: page.value.entries, next: page.value.next ?? null });
+      return print(session, { height: page.height, entries: page.value.entries, next: page.value.next ?? null });
     }
     if (missing.length > 0) throw usageFailure(`an entry needs its whole key; missing: ${missing.join(", ")}`);
     if (after !== undefined || count !== undefined) throw usageFailure("--after and --count belong to a page of entries, not to one key");
     const entry = succeeded(await (prove === true ? table.prove(wanted) : table.get(wanted)));
-    print({ height: entry.height, value: entry.value ?? null, isProven: prove === true });
+    print(session, { height: entry.height, value: entry.value ?? null, isProven: prove === true });
   });
 }
 
-function addEvent(parent: Command, event: Layout, find: EventMethod): void {
+function addEvent(parent: Command, event: Layout, session: ModuleSession): void {
+  const find = session.reader.events[event.name] as EventMethod;
   const command = parent
     .command(event.name)
     .description(`(${namesOf(event.fields)})`)
     .addOption(scalarOption("--height <number>", t.u64, "only the events of this block"))
-    .option("--before <cursor>", "`next` of the page before")
+    .option("--before <cursor>", "continue from the `next` of the previous page")
     .addOption(countOption());
   const where = addFields(command, indexedFieldsOf(event), { isRequired: false });
   command.action(async ({ height, before, count }: { readonly height?: number; readonly before?: string; readonly count?: number }) => {
     const page = succeeded(await find({ where: where(), height, before, count }));
-    print({ fromHeight: page.value.fromHeight, height: page.height, events: page.value.events, next: page.value.next ?? null });
+    print(session, { fromHeight: page.value.fromHeight, height: page.height, events: page.value.events, next: page.value.next ?? null });
   });
 }
 
@@ -147,16 +149,17 @@ function scalarOption(flags: string, { parse, expected }: Pick<Scalar<unknown>, 
   });
 }
 
-const countOption = (): Option => scalarOption("--count <number>", t.integer(1, PAGE_COUNT_MAX), `1 to ${PAGE_COUNT_MAX}; left out: 50`);
+const countOption = (): Option =>
+  scalarOption("--count <number>", t.integer(1, PAGE_COUNT_MAX), `the size of a page, 1 to ${PAGE_COUNT_MAX} (default: 50)`);
 const namesOf = (record: object): string => Object.keys(record).join(", ");
 
 /** Text from a node must not control the terminal. */
 export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
 
-function print(value: object): void {
+function print({ json }: JsonChoice, value: object): void {
   const replace = (_: string, each: unknown): unknown =>
     each instanceof Uint8Array ? toHex(each) : typeof each === "bigint" ? `${each}` : each;
-  printResult(JSON.parse(JSON.stringify(value, replace)));
+  printResult(JSON.parse(JSON.stringify(value, replace)), { json });
 }
 
 /** Throws CommandFailure unless the transaction was executed, whatever its result. */

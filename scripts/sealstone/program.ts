@@ -40,8 +40,9 @@ export async function runProgram(args: readonly string[]): Promise<number> {
 /** `options` are those of the large commands, in their order. */
 export function createProgram(ending: Ending, options: readonly OptionTable[], modules: readonly ModuleCommands[]): Command {
   const program = new Command("sealstone")
-    .description("A BFT consensus cluster for trading venues. Each command explains itself with --help.")
-    .version(softwareVersion())
+    .description("A BFT consensus cluster for trading venues. Every command has --help.")
+    .version(softwareVersion(), "-V, --version", "print the version")
+    .helpOption("-h, --help", "show this help")
     .exitOverride()
     .showHelpAfterError("--help shows what is allowed.");
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
@@ -57,6 +58,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
+  program.commands.at(-1)?.description("print a completion script for bash, zsh, fish or powershell");
   for (const command of program.commands) command.exitOverride();
   hidePasswords(program);
   return program.configureHelp({ groupItems: groupInOrder, subcommandTerm: (command) => command.name() });

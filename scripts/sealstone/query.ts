@@ -1,4 +1,4 @@
-/** `sealstone query`: what a node knows, as JSON. A balance is checked here against what the validators certified. */
+/** `sealstone query`: what a node knows. A balance is checked here against what the validators certified. */
 
 import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../../client/index.ts";
@@ -6,7 +6,9 @@ import { parseAccount } from "../../node/cli/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { integerOf, printResult } from "../../node/command/options.ts";
+import { integerOf } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { describeStatus } from "./status_text.ts";
 
 /** For each subject of a query, the argument that it needs and the node's route. */
 const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; readonly path: (name: string) => string }>> = {
@@ -24,23 +26,25 @@ export function addQuery(program: Command): void {
   program
     .command("query")
     .helpGroup(HELP_GROUPS.chain)
-    .description("query a node and print its response as JSON")
-    .addArgument(new Argument("<subject>", "what to ask about").choices([...Object.keys(SUBJECTS), "account", "history"]))
-    .argument("[name]", "which one: a height, a hash or an id")
-    .option("--asset <number>", "for an account: the asset; the chain's fee asset when left out")
-    .option("--count <transactions>", "for a history: how many entries; 50 when left out")
-    .option("--before <place>", "for a history: continue after this position, the `next` of an earlier response")
+    .description("look up a node's status, a block, a transaction or an account")
+    .addArgument(new Argument("<subject>", "what to look up").choices([...Object.keys(SUBJECTS), "account", "history"]))
+    .argument("[name]", "the height, hash or account id")
+    .option("--asset <number>", "for account: the asset (default: the fee asset)")
+    .option("--count <transactions>", "for history: the number of entries (default: 50)")
+    .option("--before <cursor>", "for history: continue from the `next` of an earlier page")
     .addOption(nodeOption())
     .action(async (subject: string, name: string | undefined, options: QueryOptions) => {
-      if (subject === "account") return printResult(await provenAccount(name, options));
-      if (subject === "history") return printResult(await history(name, options));
+      const { json } = options;
+      if (subject === "account") return printResult(await provenAccount(name, options), { json });
+      if (subject === "history") return printResult(await history(name, options), { json });
       const kind = SUBJECTS[subject];
       if (kind?.needs !== undefined && name === undefined) throw new CommandFailure("usage", `query ${subject} needs ${kind.needs}`);
-      printResult(await fetchJson(options, kind?.path(encodeURIComponent(name ?? "")) ?? ""));
+      const response = await fetchJson(options, kind?.path(encodeURIComponent(name ?? "")) ?? "");
+      printResult(response, { json, text: subject === "status" ? describeStatus(response) : undefined });
     });
 }
 
-interface QueryOptions extends NodeChoice {
+interface QueryOptions extends NodeChoice, JsonChoice {
   readonly asset?: string;
   readonly count?: string;
   readonly before?: string;
@@ -71,7 +75,10 @@ async function provenAccount(name: string | undefined, options: QueryOptions) {
     throw new CommandFailure("safety", `${nameOf(options.node)} shows a balance that the validators have not certified (${proven.reason})`);
   }
   return {
-    ...{ account, asset, chainId, available: shown.available?.toString() ?? null },
+    account,
+    asset,
+    chainId,
+    available: shown.available?.toString() ?? null,
     certified: proven.ok ? { available: proven.available?.toString() ?? null, height: proven.header.executedHeight } : null,
   };
 }

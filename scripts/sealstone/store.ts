@@ -4,45 +4,52 @@ import type { Command } from "commander";
 import { MODULES } from "../../modules/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { printResult } from "../../node/command/options.ts";
+import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 import { openFailure } from "../../node/driver/store_errors.ts";
 import { loadNodeParts } from "../../node/modules/host.ts";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { StoreError } from "../../storage/errors.ts";
-import { inspectStore } from "../../storage/inspection.ts";
+import { inspectStore, type StoreSummary } from "../../storage/inspection.ts";
 
 const AFTER_RESTORE =
   "make sure that no other process has the key. Chain with members: start the node (with --resume-signing if it has a counterFile), and run " +
   "`sealstone validator rotate` when it has caught up. Other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
-  const store = program
-    .command("store")
-    .helpGroup(HELP_GROUPS.network)
-    .description("inspect, check, back up or restore a node's data directory");
+  const store = program.command("store").helpGroup(HELP_GROUPS.network).description("check, back up or restore a node's data directory");
   store
     .command("info <directory>")
-    .description("show what it holds; works while its node runs")
-    .action((directory: string) => explainingErrors(directory, () => printResult(inspectStore(directory, { checksAll: false }))));
+    .description("show the heights, snapshots and size of a data directory; the node may be running")
+    .action((directory: string, { json }: JsonChoice) =>
+      explainingErrors(directory, () => {
+        const summary = inspectStore(directory, { checksAll: false });
+        printResult(summary, { json, text: describeStore(summary) });
+      }),
+    );
   store
     .command("check <directory>")
-    .description("read all of it and compare every checksum; changes nothing. Exit code 129: damaged")
-    .action((directory: string) => explainingErrors(directory, () => printResult(inspectStore(directory, { checksAll: true }))));
+    .description("verify every checksum without changing anything; the exit code is 129 if it is damaged")
+    .action((directory: string, { json }: JsonChoice) =>
+      explainingErrors(directory, () => {
+        const summary = inspectStore(directory, { checksAll: true });
+        printResult(summary, { json, text: `${describeStore(summary)}\n\nAll checksums are correct.` });
+      }),
+    );
   store
     .command("backup <directory> <to>")
-    .description("copy it into a new directory; its node may run")
-    .action((directory: string, to: string) =>
+    .description("copy a data directory to a new one; the node may be running")
+    .action((directory: string, to: string, { json }: JsonChoice) =>
       explainingErrors(directory, async () => {
         await copyStore(directory, to, { databases: await databasesOfModules() });
         const { finalHeight } = inspectStore(to, { checksAll: true });
-        printResult({ copy: to, finalHeight });
+        printResult({ copy: to, finalHeight }, { json, text: `Backed up to ${to}, up to height ${finalHeight}.` });
       }),
     );
   store
     .command("restore <backup> <to>")
-    .description("restore a backup; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
+    .description("restore a backup; the validator follows the chain, but signs only after `validator rotate` or --resume-signing")
     .option("--accept-damage", "restore even if the backup is incomplete or old blocks are damaged: requests for those will fail")
-    .action((backup: string, to: string, { acceptDamage }: { readonly acceptDamage?: boolean }) =>
+    .action((backup: string, to: string, { acceptDamage, json }: JsonChoice & { readonly acceptDamage?: boolean }) =>
       explainingErrors(backup, async () => {
         await restoreStore(backup, to, { acceptsDamage: acceptDamage === true, databases: await databasesOfModules() }).catch(
           (cause: unknown) => {
@@ -52,9 +59,35 @@ export function addStore(program: Command): void {
           },
         );
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
-        printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE });
+        const text = `Restored to ${to}, up to height ${finalHeight}.\nNext: ${AFTER_RESTORE}.`;
+        printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE }, { json, text });
       }),
     );
+}
+
+function describeStore(summary: StoreSummary): string {
+  const { oldestHeight, finalHeight, snapshotHeights, stop } = summary;
+  const megabytes = Object.values(summary.bytes).reduce((sum, bytes) => sum + bytes, 0) / 1e6;
+  return formatTable([
+    ["Chain", summary.chainId],
+    ["Key", summary.validatorKey],
+    ["Store id", summary.store],
+    ["Blocks", finalHeight === 0 ? "none" : `${oldestHeight} to ${finalHeight}, executed up to ${summary.executedHeight}`],
+    ["Snapshots", snapshotHeights.join(", ") || "none"],
+    ["Logs", `${megabytes.toFixed(1)} MB`],
+    ["Counter", summary.hasCounter ? "present" : "missing, as in every backup"],
+    ...(stop === undefined
+      ? []
+      : [
+          [
+            "Signing",
+            stop.kind === "store"
+              ? "stopped: this store is an old copy"
+              : `stopped: its key signed a ${stop.kind} in view ${stop.view} elsewhere`,
+          ],
+        ]),
+    ...summary.repairs.map((repair) => ["Next start", repair]),
+  ]);
 }
 
 const databasesOfModules = async (): Promise<readonly string[]> =>

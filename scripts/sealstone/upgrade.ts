@@ -14,7 +14,7 @@ import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { printResult } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
@@ -28,19 +28,20 @@ import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
 import { executed, printable } from "./module_members.ts";
 import { isSamePlan, type PlanFile, type PlannableModule, readPlanFile, signatureFileText } from "./upgrade_files.ts";
+import { planText, upgradesText } from "./upgrade_text.ts";
 
-interface WithApplication {
+interface PlanOptions extends JsonChoice {
   readonly application?: string;
 }
 
-interface SignOptions extends WithApplication {
+interface SignOptions extends PlanOptions {
   readonly out: string;
   readonly config?: string;
   readonly keyFile?: string;
   readonly passphraseFile?: string;
 }
 
-interface SubmitOptions extends NodeChoice, WithApplication {
+interface SubmitOptions extends NodeChoice, PlanOptions {
   readonly seedFile?: string;
 }
 
@@ -50,7 +51,8 @@ export function addUpgrade(program: Command, ending: Ending): void {
   const upgrade = program
     .command("upgrade")
     .helpGroup(HELP_GROUPS.network)
-    .description("activate or replace modules on a running chain, by a plan that the validators sign");
+    .summary("activate or replace modules on a running chain")
+    .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
   upgrade
     .command("sign")
     .description("sign a plan with a validator's key; needs no node")
@@ -58,13 +60,13 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .requiredOption("--out <file>", "the new signature file")
     .option("--config <file>", "the validator's configuration, which names its key file and its genesis")
     .option("--key-file <file>", "the validator's key file, in place of --config")
-    .option("--passphrase-file <file>", "the key file's passphrase; otherwise the environment variable that the validator uses")
+    .option("--passphrase-file <file>", "a file with the key file's passphrase (default: the environment variable that the validator uses)")
     .option(...APPLICATION)
     .action(sign);
   upgrade
     .command("submit")
     .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
-    .argument("<files...>", "the signature files; with the plan file among them, they must be signatures of that plan")
+    .argument("<files...>", "the signature files, and optionally the plan file that they must match")
     .option("--seed-file <file>", "any account, which pays the fee (otherwise SEALSTONE_SEED)")
     .addOption(fromOption())
     .option(...APPLICATION)
@@ -74,7 +76,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
     });
   upgrade
     .command("show")
-    .description("the pending plan, and whether the node has its versions; with files, their signatures against the quorum")
+    .description("show the pending plan and whether the node can run it; with files, show whether their signatures make a quorum")
     .argument("[files...]", "a plan file, signature files, or both")
     .option(...APPLICATION)
     .addOption(nodeOption())
@@ -101,7 +103,9 @@ async function sign(path: string, options: SignOptions): Promise<void> {
   const publicKey = toHex(ed25519PublicKeyOf(ed25519Seed));
   const signature = signEd25519(ed25519Seed, planSigningBytes(file.chainId, file.plan));
   writeNewFile(options.out, signatureFileText(file, { publicKey, signature }));
-  printResult({ chainId: file.chainId, ...describe(file, modules), publicKey, signatureFile: options.out });
+  const plan = describe(file, modules);
+  const text = `${planText(plan)}\n\nWrote the signature to ${options.out}. All validators must see the same plan hash.`;
+  printResult({ chainId: file.chainId, ...plan, publicKey, signatureFile: options.out }, { json: options.json, text });
 }
 
 function writeNewFile(path: string, text: string): void {
@@ -113,12 +117,13 @@ function writeNewFile(path: string, text: string): void {
   }
 }
 
-async function show(files: readonly string[], options: NodeChoice & WithApplication): Promise<void> {
+async function show(files: readonly string[], options: NodeChoice & PlanOptions): Promise<void> {
   const list = await fetchModules(options);
   const { chainId, height, nextSequence, plan, lastPlan, installed } = list;
   const active = list.modules.map(({ name, version, parameters }) => ({ name, version, parameters }));
   const proposal = files.length === 0 ? undefined : (await readProposal(files, list, options)).report;
-  printResult({ chainId, height, nextSequence, active, pending: plan, lastPlan, installed, proposal });
+  const text = upgradesText(list, proposal);
+  printResult({ chainId, height, nextSequence, active, pending: plan, lastPlan, installed, proposal }, { json: options.json, text });
   if (plan !== null) warnOfMissing(plan);
   if (proposal !== undefined) warnOfMissing(proposal);
 }
@@ -135,7 +140,11 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
   const outcome = executed(await client.send(planOperations(signed), { atomic: false }));
   // Until a chain has accepted its first plan, the receipt of a refused one says only "unknownKind".
   const { result, advice } = outcome.ok ? { result: "ok", advice: undefined } : await whyRefused(outcome, signed, options);
-  printResult({ ...report, result, advice, transaction: outcome.hash, acceptedAtHeight: outcome.ok ? outcome.height : null });
+  const verdict = outcome.ok ? `The chain accepted the plan at height ${outcome.height}.` : "The chain refused the plan.";
+  printResult(
+    { ...report, result, advice, transaction: outcome.hash, acceptedAtHeight: outcome.ok ? outcome.height : null },
+    { json: options.json, text: `${planText(report)}\n\n${verdict}` },
+  );
   if (outcome.ok) warnOfMissing(report);
   else warn(printable(`${result}: ${advice}`));
   return outcome.ok ? EXIT_CODES.ok : EXIT_CODES.usage;
@@ -157,7 +166,7 @@ async function checkPlan(signed: SignedPlan, choice: NodeChoice) {
 }
 
 /** The one plan that all files are about, with the signatures of current validators, and what the node would say to it. */
-async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & WithApplication) {
+async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & PlanOptions) {
   const modules = await plannableModules(options);
   const files: PlanFile[] = [];
   for (const path of paths) files.push(await readPlanFile(path, modules));
@@ -214,7 +223,7 @@ function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>
   }
 }
 
-async function plannableModules({ application }: WithApplication): Promise<readonly PlannableModule[]> {
+async function plannableModules({ application }: PlanOptions): Promise<readonly PlannableModule[]> {
   const entries = await withApplication(MODULES, application);
   const withParameters = async (entry: (typeof entries)[number]): Promise<PlannableModule> => {
     const loaded = "commands" in entry ? await entry.commands?.() : undefined;

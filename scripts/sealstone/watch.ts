@@ -24,10 +24,10 @@ export function addWatch(program: Command): void {
   program
     .command("watch")
     .helpGroup(HELP_GROUPS.chain)
-    .description("follow the chain: a line for each final block")
-    .option("--from <height>", "the first height; the newest block when left out")
+    .description("print a line for each final block")
+    .option("--from <height>", "the first height (default: the newest block)")
     .option("--count <blocks>", "stop after this many blocks")
-    .option("--json", "each block as one line of JSON")
+    .option("--json", "print each block as one line of JSON")
     .addOption(nodeOption())
     .action(watch);
 }

@@ -6,11 +6,13 @@ import type { Ending } from "../../node/cli/commands.ts";
 import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { printResult } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { statusRoute } from "../../types/rpc/status.ts";
+import { viewsRoute } from "../../types/rpc/views.ts";
 import { select } from "../../types/schema/index.ts";
 
 const statusSchema = select(statusRoute.response, ["height", "whyNotFinal"]);
+const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
 
 /** An idle chain makes a block each second, and a failed leader costs a few views. */
 const PATIENCE_MS = 4_000;
@@ -20,19 +22,36 @@ export function addWhy(program: Command, ending: Ending): void {
   program
     .command("why")
     .helpGroup(HELP_GROUPS.chain)
-    .description("is the chain final, and if not, why?")
-    .option("--height <number>", "instead: why did this height take as long as it did, or why is it missing?")
+    .summary("show whether blocks become final, and if not, why")
+    .description("Show whether blocks become final, and if not, why. The exit code is 0 if they do, and 128 if not.")
+    .option("--height <number>", "explain instead why this block took as long as it did, or why it is missing")
     .addOption(nodeOption())
-    .action(async (options: NodeChoice & { readonly height?: string }) => {
-      if (options.height !== undefined) return printResult(await fetchJson(options, `views?height=${encodeURIComponent(options.height)}`));
-      const verdict = await validate(options);
-      printResult(verdict);
-      if (!verdict.isFinal) ending.exitCode = EXIT_CODES.liveness;
+    .action(async (options: NodeChoice & JsonChoice & { readonly height?: string }) => {
+      const { json } = options;
+      if (options.height !== undefined) {
+        const views = await fetchJson(options, `views?height=${encodeURIComponent(options.height)}`);
+        return printResult(views, { json, text: describeHeight(views) });
+      }
+      const verdict = await observe(options);
+      const { isFinal, height, why } = verdict;
+      const text = isFinal
+        ? `Blocks are becoming final. The chain is at height ${height}.`
+        : `The chain is stuck at height ${height}: ${why}`;
+      printResult(verdict, { json, text });
+      if (!isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
 }
 
+/** Undefined if the response has another shape. */
+function describeHeight(json: unknown): string | undefined {
+  const views = viewsSchema.read(json);
+  if (views === undefined) return undefined;
+  const state = views.tookMs === null ? "is not final" : `became final in ${Math.round(views.tookMs)} ms`;
+  return [`Height ${views.height} ${state}.`, ...views.why.map((line) => `  ${line}`)].join("\n");
+}
+
 /** A busy node is always waiting for something, so only the absence of new blocks counts as a stall. */
-async function validate(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
+async function observe(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
   const look = () => fetchAs(options, "status", statusSchema);
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;

@@ -42,5 +42,5 @@ t.test("README: keys, genesis and the check of a configuration, as written", asy
   writeFileSync(join(directory, "venue", "v0-config.json"), configuration);
   t.match(JSON.parse(run([passphrase, ...lines.slice(genesisAt, genesisAt + 1)])), { validators: 4 });
   const checked = JSON.parse(run([passphrase, ...lines.slice(genesisAt + 1, -1)]));
-  t.match(checked, { ok: true, name: "my-venue", validator: 0, validators: 4, warnings: { length: 0 } });
+  t.match(checked, { ok: true, name: "my-venue", validator: 0, validators: 4, warnings: [/cannot make a quorum/] });
 });

@@ -1,11 +1,12 @@
-/** `npm run builder -- register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
+/** `sealstone builder register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
 
 import { createRpc } from "../../../client/rpc.ts";
 import { type BuilderNodeConfig, REGISTRATION_OPTIONS, readBuilderConfig } from "../../../node/builder/command_line.ts";
 import { accountOfKeys } from "../../../node/cli/account.ts";
 import { nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
 import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
-import { printResult, readOptions, required } from "../../../node/command/options.ts";
+import { readOptions, required } from "../../../node/command/options.ts";
+import { printResult } from "../../../node/command/result.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { builderAccountOf } from "../../../node/config/identity.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
@@ -34,7 +35,7 @@ async function register(command: RegistrationCommand, arguments_: readonly strin
   const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
   const operation = { command: asked, genesis, account: accountOfKeys(keys), rpc, baseUrl: nameOf(baseUrl), follow: FOLLOW };
   const { output, exitCode } = await runBuilderOperation(operation);
-  printResult(output);
+  printResult(output, { json: values.json });
   return exitCode;
 }
 

@@ -12,7 +12,8 @@ import { accountOfKeys, nextEnvelope, readAccount } from "../../../node/cli/acco
 import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
-import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } from "../../../node/command/options.ts";
+import { asksForHelp, helpOf, JSON_OPTION, type OptionTable, readOptionsAndWords, required } from "../../../node/command/options.ts";
+import { printResult } from "../../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
@@ -42,6 +43,7 @@ import {
   whyNoUnbond,
   whyRotationIsVain,
 } from "./advice.ts";
+import { describeMembers } from "./status_text.ts";
 
 type MemberCommand = MemberOperation["type"] | "status";
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
@@ -50,32 +52,41 @@ const OPTIONS = {
   config: {
     type: "string",
     value: "FILE",
-    about: "the validator's configuration: it names its keys and its node; with --node and --owner, only register and rotate need it",
+    about: "the validator's configuration, which names its keys and its node; with --node and --owner, only register and rotate need it",
   },
   "passphrase-file": {
     type: "string",
     value: "FILE",
-    about: "the key file's passphrase; otherwise the environment variable named in the configuration",
+    about: "a file with the key file's passphrase (default: the environment variable SEALSTONE_PASSPHRASE, or the configured one)",
   },
   owner: {
     type: "string",
     value: "FILE",
-    about: "seed or key file of the account that owns the validator and pays; by default that of the validator's own key",
+    about: "the seed or key file of the account that owns the validator and pays the fee (default: the validator's own key)",
   },
-  node: { type: "string", value: "URL", about: "another node to ask; left out: the one that runs with this configuration" },
-  expel: { type: "boolean", about: "approve: vote to remove the member from the validator set" },
+  node: { type: "string", value: "URL", about: "the node to ask (default: the one in the configuration)" },
+  expel: { type: "boolean", about: "for approve: vote to remove the member instead" },
+  json: JSON_OPTION,
 } as const satisfies OptionTable;
 
 const HELP = helpOf(OPTIONS, {
   usage: "sealstone validator status|register|rotate|leave|approve|address|owner|bond|unbond --config FILE [options]",
-  about: "Changes the validator set. docs/operate/validators.md shows how to add a member, replace a machine and change a key.",
+  about: "Show or change the validator set of a chain with members.",
   examples: [
-    "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # apply to join, with the address where peers reach it",
-    "sealstone validator approve 3f…c2 --config v0/config.json                      # as an active validator's owner: vote to admit that member",
-    "sealstone validator rotate --config v2/config.json                             # after a lost disk: this node's store signs from the next epoch",
-    "sealstone validator leave --owner owner.seed --node http://10.0.0.1:8080       # from the machine that has the owner's key",
-    "sealstone validator bond 5000 --config v4/config.json                          # if validators are chosen by bond; in the smallest unit of the fee asset",
+    "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json",
+    "sealstone validator approve MEMBER --config v0/config.json",
+    "sealstone validator leave --owner owner.seed --node http://10.0.0.1:8080",
   ],
+  notes: `Commands:
+  status              list the active validators, candidates and approvals
+  register [ADDRESS]  apply to join, with the address at which peers reach this node
+  approve MEMBER      vote to admit a candidate; the first digits of its id are enough
+  rotate              sign with this node's keys and data directory from the next epoch, for example after a lost disk
+  leave               leave the validator set
+  address ADDRESS     publish another address
+  owner ACCOUNT       transfer the member and its bond to another account
+  bond AMOUNT         add to the bond, in the smallest unit of the fee asset
+  unbond AMOUNT       withdraw from the bond`,
 });
 
 const WORDLESS: readonly MemberCommand[] = ["status", "rotate", "leave"];
@@ -87,7 +98,7 @@ const CATCH_UP_POLLING = { countMax: 20, pauseMs: 250 };
 
 export async function runMemberCommand([name, ...rest]: readonly string[]): Promise<number> {
   const command = name as MemberCommand;
-  if (rest.includes("--help")) {
+  if (asksForHelp(rest)) {
     process.stdout.write(`${HELP}\n`);
     return EXIT_CODES.ok;
   }
@@ -100,7 +111,7 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
   const json = await requestMembers(node);
   if (command === "status") {
-    printResult(json);
+    printResult(json, { json: values.json, text: describeMembers(json) });
     return EXIT_CODES.ok;
   }
   const members = membersSchema.read(json);

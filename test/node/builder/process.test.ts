@@ -13,10 +13,15 @@ t.setTimeout(300_000);
 
 t.test("builder: help, and mistakes with what to do", async (t) => {
   const asked = await Promise.all([["--help"], ["keygen", "--help"], ["register", "--help"]].map((each) => runBuilderScript(each)));
-  for (const help of asked) {
-    t.equal(help.code, 0, help.errors);
-    t.match(help.output, /register\|unbond\|withdraw --config FILE/);
-  }
+  const usages = [
+    /^Usage: sealstone builder --config FILE.*register\|unbond\|withdraw --config FILE/s,
+    /^Usage: sealstone builder keygen --out FILE/,
+    /^Usage: sealstone builder register\|unbond\|withdraw --config FILE/,
+  ];
+  t.match(
+    asked,
+    usages.map((output) => ({ code: 0, output })),
+  );
   writeJson("plain.json", { ...CONFIG, keyFile: "keys.json", dataDirectory: "data" });
   writeJson("wrong.json", {
     ...CONFIG,

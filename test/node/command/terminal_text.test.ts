@@ -3,7 +3,7 @@
 import process from "node:process";
 import t from "tap";
 import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
-import { printResult } from "../../../node/command/options.ts";
+import { printResult } from "../../../node/command/result.ts";
 
 const TEXT = "é 😀 \u001b[2J \u009b2J \u007f \r \u202e \u2066";
 const ESCAPED = String.raw`é 😀 \u001b[2J \u009b2J \u007f \u000d \u202e \u2066`;
@@ -21,7 +21,7 @@ function writtenTo(stream: typeof process.stdout, run: () => void): string {
 }
 
 t.test("printResult: escapes control characters, and the JSON keeps its value", async (t) => {
-  const printed = writtenTo(process.stdout, () => printResult({ note: TEXT }));
+  const printed = writtenTo(process.stdout, () => printResult({ note: TEXT }, { json: true }));
   t.equal(printed, `{\n  "note": "${ESCAPED.replace("u000d", "r")}"\n}\n`);
   t.strictSame(JSON.parse(printed), { note: TEXT });
 });

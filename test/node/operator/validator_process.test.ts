@@ -20,10 +20,15 @@ const writeJson = (name: string, value: unknown): void => writeFileSync(file(nam
 
 t.test("validator: help and mistakes on the command line, exit codes 0 and 1 with what to do", async (t) => {
   const asked = await Promise.all([["--help"], ["genesis", "--help"], ["keygen", "-h"]].map((each) => run(each)));
-  for (const help of asked) {
-    t.equal(help.code, 0, help.errors);
-    t.match(help.output, /--config FILE/);
-  }
+  const usages = [
+    /^Usage: sealstone validator --config FILE/,
+    /^Usage: sealstone genesis --out FILE/,
+    /^Usage: sealstone keygen --out FILE/,
+  ];
+  t.match(
+    asked,
+    usages.map((output) => ({ code: 0, output })),
+  );
   const cases: [arguments_: string[], expected: RegExp][] = [
     [[], /--config FILE is needed/],
     [["--confg", "x"], /--confg.*--help lists the options/],

@@ -1,0 +1,44 @@
+/** The response of `GET /v1/members` for people. */
+
+import { formatTable } from "../../../node/command/result.ts";
+import { membersRoute } from "../../../types/members/routes.ts";
+import { type Infer, select } from "../../../types/schema/index.ts";
+
+const statusSchema = select(membersRoute.response, [
+  "epoch",
+  { seats: ["member"], next: [{ seats: ["member"] }], own: ["seat", "mayStop"] },
+  { members: ["member", "address", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
+]);
+type Status = Infer<typeof statusSchema>;
+
+/** `validator approve` accepts an id of this length. */
+const ID_DIGITS = 12;
+
+/** Undefined if the response has another shape. */
+export function describeMembers(json: unknown): string | undefined {
+  const status = statusSchema.read(json);
+  if (status === undefined) return undefined;
+  const { epoch, seats, next, members, own } = status;
+  const rows = members.map((each) => [
+    each.member.slice(0, ID_DIGITS),
+    stateOf(each, status),
+    String(each.admitting.length),
+    String(each.expelling.length),
+    String(each.bond),
+    each.address === "" ? "-" : each.address,
+  ]);
+  const table = formatTable([["Member", "State", "Votes to admit", "Votes to expel", "Bond", "Address"], ...rows], { right: [2, 3, 4] });
+  const heading = `Epoch ${epoch} has ${seats.length} validators${next === null ? "" : `, and the next one has ${next.seats.length}`}.`;
+  if (own === null) return `${heading}\n\n${table}`;
+  const role =
+    own.seat === null ? `no validator${own.mayStop ? ", and may be stopped" : ", but must keep running"}` : `validator ${own.seat}`;
+  return `${heading} This node is ${role}.\n\n${table}`;
+}
+
+function stateOf({ member, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
+  const index = seats.findIndex((seat) => seat.member === member);
+  const isNext = next?.seats.some((seat) => seat.member === member) === true;
+  const role = index >= 0 ? `validator ${index}` : isNext ? "joining" : "candidate";
+  const marks = Object.entries({ leaving: leavingMs, slashed: convictedMs, absent: absentMs }).filter(([, sinceMs]) => sinceMs !== null);
+  return [role, ...marks.map(([mark]) => mark)].join(", ");
+}

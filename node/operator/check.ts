@@ -1,0 +1,56 @@
+/** `sealstone validator --check`: validates a configuration, its genesis and its keys without starting a node. */
+
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
+import { readConfig } from "../config/config.ts";
+import { readGenesis } from "../config/genesis_file.ts";
+import { findValidatorIndex, requirePossession, sealingOf } from "../config/identity.ts";
+import { readKeyFile } from "../config/key_store.ts";
+import { readPassphrase } from "../config/passphrase.ts";
+import { peerWarningsOf } from "../config/peer_warnings.ts";
+import { withMembers } from "../config/switches.ts";
+import { chainOf, createApplication } from "../machine/application.ts";
+import { loadBlsSuite } from "../machine/bls_suite.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
+
+interface CheckOptions extends JsonChoice {
+  readonly passphraseFile: string | undefined;
+  readonly modules: readonly NodeModuleEntry[];
+}
+
+/** Prints what would run, with warnings. Throws CommandFailure for what would prevent a start. */
+export async function checkValidator(configFile: string, { passphraseFile, modules, json }: CheckOptions): Promise<void> {
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
+  const config = await readConfig(configFile, warn);
+  const genesis = await readGenesis(config.genesis, warn);
+  const { suite: bls } = await loadBlsSuite();
+  requirePossession(genesis.validators, bls);
+  await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
+  const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
+  const { observer, keyFile, dataDirectory, listen, rpc, peers } = config;
+  const chain = withMembers(genesis, config.members);
+  const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile });
+  const sealing = (await sealingOf(genesis, { self, keys, keyFile }))?.suite.name ?? null;
+  const { name, validators } = genesis;
+  warnings.push(...peerWarningsOf({ peers, validators, self, hasMembers: chain.members !== undefined }));
+  const chainId = chainIdOf(genesis);
+  const role = self === undefined ? `full node, following ${validators.length} validators` : `validator ${self} of ${validators.length}`;
+  const rows = [
+    ["Chain", `${name} (${chainId})`],
+    ["Role", role],
+    ["Sealing", sealing === null ? "off" : "on"],
+    ["Data", dataDirectory],
+    ["Listen", listen.join(", ")],
+    ["RPC", `${rpc.host}, port ${rpc.port}`],
+  ];
+  printResult(
+    { ok: true, chainId, name, validator: self ?? null, validators: validators.length, sealing, dataDirectory, listen, rpc, warnings },
+    { json, text: describeCheck(rows, warnings) },
+  );
+}
+
+export function describeCheck(rows: readonly (readonly string[])[], warnings: readonly string[]): string {
+  const verdict = warnings.length === 0 ? ["The configuration is valid."] : warnings.map((warning) => `Warning: ${warning}`);
+  return [formatTable(rows), ...verdict].join("\n\n");
+}

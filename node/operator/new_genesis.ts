@@ -1,0 +1,65 @@
+/** Assembles the genesis of a new chain from a template and the validators' public keys. */
+
+import type { z } from "zod";
+import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
+import type { ValidatorKeys } from "../../crypto/key_file.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { Epoch, TimestampMs } from "../../types/ids.ts";
+import { usageFailure } from "../command/failure.ts";
+import { type genesisTemplateSchema, type ValidatorJson, validatorFromJson } from "../config/genesis_file.ts";
+import { requirePossession } from "../config/identity.ts";
+import { requireStartable } from "../machine/application.ts";
+import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
+import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import { genesisPlanOf, loadApplication } from "../modules/application_file.ts";
+import { loadStates, type NodeModuleEntry } from "../modules/entry.ts";
+import type { Successor } from "./successor.ts";
+
+export type GenesisTemplate = z.output<typeof genesisTemplateSchema>;
+
+export interface NewGenesis {
+  readonly name: string;
+  readonly template: GenesisTemplate;
+  readonly validators: readonly ValidatorJson[];
+  /** The module list, including the application of `applicationFile`. */
+  readonly modules: readonly NodeModuleEntry[];
+  readonly applicationFile?: string | undefined;
+  /** What a chain that continues an old one inherits from it. */
+  readonly successor?: Successor | undefined;
+}
+
+/** What a validator contributes to the genesis. */
+export async function publicPartOf(keys: ValidatorKeys, weight: number): Promise<ValidatorJson> {
+  const { suite: bls } = await loadBlsSuite();
+  return {
+    blsPublicKey: toHex(bls.publicKeyOf(keys.blsSecretKey)),
+    blsPossession: toHex(bls.provePossession(keys.blsSecretKey)),
+    ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)),
+    sealingPublicKey: toHex(sealingPublicKeyOf(await loadSealingSuite(), keys.ed25519Seed)),
+    weight,
+  };
+}
+
+/** Throws CommandFailure "usage" if a node could not start from the genesis. */
+export async function createGenesis({ name, template, validators, modules, applicationFile, successor }: NewGenesis): Promise<Genesis> {
+  if (applicationFile !== undefined && template.application === "null")
+    throw usageFailure('--application runs in the ledger; remove "application": "null" from the template');
+  // A successor chain inherits the old chain's modules, and needs the file only to read that chain's store.
+  const isNew = applicationFile !== undefined && successor === undefined;
+  const plan = isNew ? { plan: genesisPlanOf(await loadApplication(applicationFile), template.plan) } : {};
+  const genesis = {
+    ...template,
+    timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
+    epoch: Epoch.ZERO,
+    ...plan,
+    ...successor?.genesis,
+    name,
+    validators: validators.map(validatorFromJson),
+  };
+  requirePossession(genesis.validators, (await loadBlsSuite()).suite);
+  requireStartable(genesis, await loadStates(modules));
+  if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());
+  return genesis;
+}
