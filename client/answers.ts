@@ -10,7 +10,7 @@ import { finalTransaction, submitRoute, transactionRoute } from "../types/rpc/tr
 import { certifiedProof, LIST_MAX, refusal } from "../types/rpc/values.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
-import { listOf, objectOf } from "./json.ts";
+import { integerOf, listOf, objectOf } from "./json.ts";
 
 const accepted = select(submitRoute.response, ["hash"]);
 const refused = select(refusal, ["code", "canRetry?", "advice?", "retryAfterMs?"]);
@@ -45,8 +45,9 @@ export interface ExecutedStatus
 }
 
 export type TransactionStatus =
-  /** The node has never seen it, or no longer remembers. `dropped` says why it left the pool. */
-  | { readonly type: "unknown"; readonly dropped: Refusal | undefined }
+  /** The node has never seen it, or no longer remembers. `dropped` says why it left the pool. A node that has pruned blocks reports
+   *  `oldestHeight`, below which the transaction may be final. */
+  | { readonly type: "unknown"; readonly dropped: Refusal | undefined; readonly oldestHeight?: number | undefined }
   /** `expiryHeight` is the last height at which it may be ordered, if the node reports that. */
   | { readonly type: "pending"; readonly expiryHeight?: Height | undefined }
   /** Its position is final. A sealed transaction may still be encrypted. */
@@ -93,8 +94,9 @@ export const transactionsOf = (json: unknown): readonly TransactionHash[] | unde
 export const certifiedOf = certifiedProof.read;
 
 export function transactionStatusOf(json: unknown): TransactionStatus | undefined {
-  const { status: type, dropped } = objectOf(json) ?? {};
-  if (type === "unknown") return { type, dropped: refusalFrom(dropped) };
+  const { status: type, dropped, oldestHeight: pruned } = objectOf(json) ?? {};
+  const oldestHeight = integerOf(pruned);
+  if (type === "unknown") return { type, dropped: refusalFrom(dropped), ...(oldestHeight === undefined ? {} : { oldestHeight }) };
   if (type === "ordered" || type === "final" || type === "executed") return orderedStatusOf(json, type);
   const response = pending.read(json);
   if (response?.status !== "pending") return undefined;

@@ -52,59 +52,96 @@ const PAUSE_MS_MAX = 5_000;
 const STATUS_RETRIES_MAX = 6;
 
 /** Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
-export async function* followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
+export function followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
+  return followEventsOf([{ baseUrl: options.baseUrl }], options);
+}
+
+export interface EventSource {
+  readonly baseUrl: string;
+  /** Runs before each connection. A failure counts as that of the connection. */
+  readonly check?: () => Promise<RpcFailure | undefined>;
+}
+
+/** CL13: moves to the next source whenever a connection ends, and resumes there. It ends with "refused" when the last source has refused. */
+export async function* followEventsOf(
+  given: readonly EventSource[],
+  options: Omit<FollowEventsOptions, "baseUrl">,
+): AsyncGenerator<ChainEvent, void, undefined> {
   const { signal } = options;
-  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
-  const base = options.baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
-  const events = targetOf(`${base}/v1/events`);
-  if (events === undefined || !isReachable(events, options)) return yield { type: "refused", failure: BAD_ADDRESS };
-  const Socket =
-    "authorization" in events.headers ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
-  const place = createCursor(options.from);
+  const cursor = createCursor(options.from);
+  const sources = given.map((source) => createSource(source, { options, cursor }));
   let pauseMs = PAUSE_MS_MIN;
-  let statusRetries = 0;
-  let isSocketGood = Socket !== undefined;
-
-  /** Yields the events of one connection. Returns the reason if the connection was refused. */
-  async function* connect(target: Target): AsyncGenerator<ChainEvent, RpcFailure | undefined, undefined> {
-    if (place.next === undefined) {
-      const first = await nextHeight(fetchLike, base, signal);
-      if (!first.ok) return first.failure;
-      place.next = first.value;
-    }
-    const url = `${target.url}?${queryOf(options, place.next)}`;
-    const connection: EventConnection =
-      isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
-    for await (const item of connection.events) {
-      pauseMs = PAUSE_MS_MIN;
-      const event = place.take(item);
-      if (event !== undefined) yield event;
-    }
-    // Proxies and nodes of older releases may not support WebSockets.
-    if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
-    return connection.refusal();
-  }
-
-  /** `place.next` is unknown for as long as it is `/v1/status` that fails. */
-  const isLasting = (failure: RpcFailure): boolean =>
-    place.next !== undefined || (failure.type === "refused" && failure.httpStatus === 401) || ++statusRetries > STATUS_RETRIES_MAX;
-
-  while (signal?.aborted !== true) {
-    const failure = yield* connect(events);
+  for (let source = sources.shift(); source !== undefined && signal?.aborted !== true; source = sources.shift()) {
+    const { failure, hasWorked } = yield* source.connect();
     if (failure?.type === "aborted") return;
-    if (failure !== undefined && !canRetry(failure) && isLasting(failure)) return yield { type: "refused", failure };
-    await pause(Math.max(pauseMs, failure === undefined ? 0 : retryAfterMsOf(failure)), signal);
+    const isRefused = failure !== undefined && !canRetry(failure) && source.isLasting(failure);
+    if (isRefused && sources.length === 0) return yield { type: "refused", failure };
+    if (isRefused) continue;
+    sources.push(source);
+    if (hasWorked) pauseMs = PAUSE_MS_MIN;
+    await pause(Math.max(pauseMs / sources.length, failure === undefined || sources.length > 1 ? 0 : retryAfterMsOf(failure)), signal);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
   }
 }
 
+interface Ended {
+  /** Why the connection was refused, if it was. */
+  readonly failure: RpcFailure | undefined;
+  readonly hasWorked: boolean;
+}
+
+function createSource(
+  { baseUrl, check }: EventSource,
+  { options, cursor }: { readonly options: Omit<FollowEventsOptions, "baseUrl">; readonly cursor: ReturnType<typeof createCursor> },
+) {
+  const { signal } = options;
+  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
+  const base = baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
+  const target = targetOf(`${base}/v1/events`);
+  const hasPassword = target !== undefined && "authorization" in target.headers;
+  const Socket = hasPassword ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
+  let statusRetries = 0;
+  let isSocketGood = Socket !== undefined;
+  return {
+    /** Yields the events of one connection. */
+    async *connect(): AsyncGenerator<ChainEvent, Ended, undefined> {
+      if (target === undefined || !isReachable(target, options)) return { failure: BAD_ADDRESS, hasWorked: false };
+      const failure = await check?.();
+      if (failure !== undefined) return { failure, hasWorked: false };
+      if (cursor.next === undefined) {
+        const first = await nextHeight(fetchLike, base, signal);
+        if (!first.ok) return { failure: first.failure, hasWorked: false };
+        cursor.next = first.value;
+      }
+      const url = `${target.url}?${queryOf(options, cursor.next)}`;
+      const connection: EventConnection =
+        isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
+      let hasWorked = false;
+      for await (const item of connection.events) {
+        hasWorked = true;
+        const event = cursor.take(item);
+        if (event !== undefined) yield event;
+      }
+      // Proxies and nodes of older releases may not support WebSockets.
+      if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
+      return { failure: connection.refusal(), hasWorked };
+    },
+    /** `cursor.next` is unknown for as long as it is `/v1/status` that fails. */
+    isLasting: (failure: RpcFailure): boolean =>
+      failure === BAD_ADDRESS ||
+      cursor.next !== undefined ||
+      (failure.type === "refused" && failure.httpStatus === 401) ||
+      ++statusRetries > STATUS_RETRIES_MAX,
+  };
+}
+
 /** A relative address resolves against the page, and a caller's own `fetch` may accept any address. */
-function isReachable({ url }: Target, options: FollowEventsOptions): boolean {
+function isReachable({ url }: Target, options: Pick<FollowEventsOptions, "fetch">): boolean {
   const page = (globalThis as { readonly location?: { readonly href: string } }).location;
   return options.fetch !== undefined || httpUrlOf(url, page?.href) !== undefined;
 }
 
-function queryOf({ types, account, market }: FollowEventsOptions, from: Height): string {
+function queryOf({ types, account, market }: Omit<FollowEventsOptions, "baseUrl">, from: Height): string {
   const query = new URLSearchParams({ from: String(from) });
   if (types !== undefined) query.set("types", types.join());
   if (account !== undefined) query.set("account", account);
@@ -120,12 +157,12 @@ async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | 
   return executed === undefined ? malformed("the answer to /status is of another shape") : { ok: true, value: (executed + 1) as Height };
 }
 
-/** How far events were handed on. After half of a height all of it comes again. */
+/** Tracks which events were yielded. A connection that breaks within a height resumes at its start, and the repeated events are dropped. */
 function createCursor(from: Height | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,
-    /** Undefined: it was handed on before, or says only how far the node is. */
+    /** Undefined: the event was yielded before, or only reports the node's progress. */
     take(json: JsonObject): ChainEvent | undefined {
       const height = integerOf(json.height);
       if (height === undefined) return undefined;

@@ -7,7 +7,7 @@ import "./codecs.ts";
 import type { Refusal } from "../types/application.ts";
 import type { BundleId, Height, TransactionHash } from "../types/ids.ts";
 import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
-import { signedTransactionCodec } from "../types/transactions/transaction.ts";
+import { signedTransactionCodec, type TransactionPayload } from "../types/transactions/transaction.ts";
 import type { ExecutedStatus, TransactionStatus } from "./answers.ts";
 import type { BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 import type { PreparedBundle } from "./bundles.ts";
@@ -24,6 +24,8 @@ export interface FollowOptions<Status = TransactionStatus> {
   readonly signal?: AbortSignal | undefined;
   /** Called for every change of the status, including the last. */
   readonly onStatus?: ((status: Status) => void) | undefined;
+  /** True if the same bytes may have been submitted before. A refusal such as "nonceReplayed" then does not mean that they never ran. */
+  readonly wasSent?: boolean | undefined;
   /** Defaults to the runtime's clock and timers. */
   readonly timing?: FollowTiming | undefined;
 }
@@ -117,22 +119,19 @@ export async function submitAndFollow(
   transaction: PreparedTransaction,
   options: FollowOptions,
 ): Promise<FollowResult> {
-  const sent = await send(options, {
-    send: (signal) => rpc.submit(transaction.bytes, { signal }),
-    knownCodes: [],
-    lastHeight: expiryHeightOf(transaction.bytes),
-  });
+  const lastHeight = envelopeOf(transaction.bytes)?.expiryHeight;
+  const sent = await send(options, { send: (signal) => rpc.submit(transaction.bytes, { signal }), knownCodes: [], lastHeight });
   if (sent.type !== "taken") return sent;
   const result = await followTransaction(rpc, transaction.hash, { ...options, deadlineMs: sent.leftMs });
-  return result.type === "executed" ? result : { mayHappenUntil: expiryHeightOf(transaction.bytes), ...result };
+  return result.type === "executed" ? result : { mayHappenUntil: lastHeight, ...result };
 }
 
-/** Undefined if this version cannot decode the transaction. */
-function expiryHeightOf(bytes: Uint8Array): Height | undefined {
+/** The public fields of an open or sealed transaction. Undefined if this version cannot decode it. */
+export function envelopeOf(bytes: Uint8Array): Pick<TransactionPayload, "chainId" | "nonce" | "expiryHeight"> | undefined {
   const open = signedTransactionCodec.decode(bytes);
-  if (open.ok) return open.value.payload.expiryHeight;
+  if (open.ok) return open.value.payload;
   const sealed = sealedEnvelopeCodec.decode(bytes);
-  return sealed.ok ? sealed.value.expiryHeight : undefined;
+  return sealed.ok ? sealed.value : undefined;
 }
 
 /** Like `submitAndFollow`, for a bundle and its builder. A bundle that the builder already knows is followed. */
@@ -204,7 +203,7 @@ async function send(
   const timing = options.timing ?? RUNTIME_TIMING;
   const startMs = timing.nowMs();
   const pacer = createPacer(options);
-  let isInDoubt = false;
+  let isInDoubt = options.wasSent === true;
   const outlook = (): Outlook => (isInDoubt ? { mayHappenUntil: given.lastHeight } : NEVER);
   for (;;) {
     const answer = await given.send(options.signal);

@@ -12,7 +12,7 @@ import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
-import { withoutCredentials } from "./node_address.ts";
+import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { createRpc } from "./rpc.ts";
 
 export interface GatewayOptions {
@@ -23,7 +23,8 @@ export interface GatewayOptions {
   readonly checkpoint?: LightClientOptions["checkpoint"];
   /** As for the light client. */
   readonly bls?: LightClientOptions["bls"];
-  /** Declared modules whose table proofs the gateway verifies, and whose queries it passes at their own paths too. */
+  /** Declared modules whose table proofs the gateway verifies, and whose queries it passes at their own paths too. List both
+   *  versions of a module that is about to be upgraded. */
   readonly modules?: readonly ModuleApi[];
   /** The deadline of each request to a node, not counting its `waitMs`. Defaults to 5 s. */
   readonly deadlineMs?: number;
@@ -117,7 +118,9 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
   return {
     async fetch(request) {
       const { method, signal } = request;
-      const url = new URL(request.url);
+      // Deno builds the URL from the Host header without checking it.
+      const url = httpUrlOf(request.url);
+      if (url === undefined) return answerOf(400, { error: { code: "badRequest", message: "the request's host or path is invalid" } });
       if (method === "OPTIONS")
         return new Response(null, { status: 204, headers: { ...HEADERS, "access-control-allow-headers": "content-type" } });
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });

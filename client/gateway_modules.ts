@@ -7,8 +7,9 @@ import type { JsonObject } from "./json.ts";
 import type { NodeLightClient } from "./light_client.ts";
 import { verifyEntry } from "./modules/table_proof.ts";
 
-/** The last two are what a client needs to verify proofs itself. */
-const PASSED = /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|boundaries|certificates\/\d{1,15})$/;
+/** The last three are what a client needs to verify proofs itself. */
+const PASSED =
+  /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|assets|boundaries|(certificates|blocks)\/\d{1,15}|transactions\/[0-9a-f]{64}\/proof)$/;
 
 /** True for a route under `/v1/modules`, and for the own path of a query of `modules`. */
 export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): boolean {
@@ -28,9 +29,22 @@ export async function proveModuleRead(
   { modules, light }: { readonly modules: readonly ModuleApi[]; readonly light: NodeLightClient },
 ): Promise<JsonObject | string> {
   const [, , kind, name, section, tableName = "", action] = url.pathname.split("/");
-  const api = kind === "modules" && section === "tables" && action === "proof" ? modules.find((each) => each.name === name) : undefined;
-  const table = api?.tables[tableName];
-  if (api === undefined || table === undefined) return {};
+  const isProof = kind === "modules" && section === "tables" && action === "proof";
+  const versions = isProof ? modules.filter((each) => each.name === name && Object.hasOwn(each.tables, tableName)) : [];
+  const reasons: string[] = [];
+  // A proof covers the hash of the active declaration, so at most one version verifies.
+  for (const api of versions) {
+    const verdict = await proveEntry({ url, json }, { api, table: api.tables[tableName] as TableApi, light });
+    if (typeof verdict !== "string") return verdict;
+    reasons.push(verdict);
+  }
+  return reasons.find((reason) => reason !== "otherDeclaration" && reason !== "malformed") ?? reasons[0] ?? {};
+}
+
+async function proveEntry(
+  { url, json }: { readonly url: URL; readonly json: JsonObject },
+  { api, table, light }: { readonly api: ModuleApi; readonly table: TableApi; readonly light: NodeLightClient },
+): Promise<JsonObject | string> {
   const [key, shown] = [keyIn(url, table), tableRoutesOf(api, table).prove.response.read(json)];
   if (key === undefined || shown === undefined) return "malformed";
   const verdict = await verifyEntry({ api, table, key }, shown, light);

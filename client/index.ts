@@ -1,4 +1,4 @@
-/** The SDK as one module: `import { createRpc, signOpen } from "sealstone"`. */
+/** The SDK as one module: `import { createClient } from "sealstone"`. */
 
 export { symbols } from "../types/assets/symbols.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
@@ -37,7 +37,7 @@ export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";
-export { type Account, accountFromSeed, generateSeed } from "./keys.ts";
+export { type Account, accountFromSeed, generateSeed, parseId } from "./keys.ts";
 export {
   createLightClient,
   type LightClient,
@@ -92,10 +92,11 @@ export {
   verifyReceipt,
   verifySlot,
 } from "./market_proof.ts";
-export { type ClientOptions, createClient } from "./modules/client.ts";
-export type { ClientError, Failure } from "./modules/failures.ts";
+export type { Asset } from "./modules/assets.ts";
+export { type Client, type ClientExtension, createClient } from "./modules/client.ts";
+export { ClientError } from "./modules/errors.ts";
+export type { Failure, FailureReason } from "./modules/failures.ts";
 export type {
-  Client,
   EventFilter,
   EventPage,
   ModuleClient,
@@ -105,10 +106,15 @@ export type {
   ProofResult,
   ReadOptions,
   ReadResult,
+  Receipt,
   TableClient,
   TablePage,
   TransactionOptions,
+  WaitOptions,
 } from "./modules/interface.ts";
+export type { Balance, BalanceOptions, FaucetOptions, Payment } from "./modules/payments.ts";
+export type { ClientOptions } from "./modules/session.ts";
+export type { WatchedEvent, WatchOptions } from "./modules/watch.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
 export {
   builderRegister,
@@ -127,6 +133,7 @@ export {
 } from "./operations.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
+export type { Signer } from "./signer.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";

@@ -2,7 +2,7 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../crypto/ed25519_noble.ts";
 import { toHex } from "../types/bytes.ts";
-import type { AccountId } from "../types/ids.ts";
+import { type AccountId, parseHash } from "../types/ids.ts";
 
 export interface Account {
   readonly id: AccountId;
@@ -22,4 +22,9 @@ export function accountFromSeed(seed: Uint8Array): Account | undefined {
 /** A seed for a new account. Whoever has it can spend; store it encrypted. */
 export function generateSeed(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(SEED_BYTES));
+}
+
+/** Reads an account id, chain id or hash: 64 hex digits in either case, with or without `0x`. Undefined for anything else. */
+export function parseId<Id extends string = AccountId>(text: string): Id | undefined {
+  return typeof text === "string" ? parseHash<Id>(text.trim().toLowerCase().replace(/^0x/, "")) : undefined;
 }

@@ -29,7 +29,8 @@ import {
 } from "./validator_sets.ts";
 
 /** unanswered: no response, see `failure`. otherChain: the genesis is another chain's. stale: too old, or older than what was proven
- *  before. otherBody: the transactions do not match the header. notFinal: the node does not report the transaction as final. inBundle:
+ *  before. behind: no certified state includes `minHeight` yet.
+ *  otherBody: the transactions do not match the header. notFinal: the node does not report the transaction as final. inBundle:
  *  the node reports that it ran in a builder's bundle, whose transaction hashes no header commits to. */
 export type LightFlaw =
   | BoundaryError
@@ -37,6 +38,7 @@ export type LightFlaw =
   | AccountProofFlaw
   | "otherChain"
   | "stale"
+  | "behind"
   | "otherBody"
   | "notFinal"
   | "inBundle";
@@ -71,11 +73,19 @@ export interface LightClientOptions {
   readonly bls?: ChainTrust["bls"];
 }
 
+export interface BalanceQuery {
+  readonly account: AccountId;
+  readonly asset: number;
+  readonly minHeight?: number | undefined;
+  readonly waitMs?: number | undefined;
+}
+
 export interface LightClient {
   /** The newest final block. */
   head(): Promise<Proven<Height>>;
-  /** An account's spendable balance, or undefined if it is not open. It is a few blocks old; see the header's `executedHeight`. */
-  balance(query: { readonly account: AccountId; readonly asset: number }): Promise<Proven<bigint | undefined>>;
+  /** An account's spendable balance, or undefined if it is not open. It is a few blocks old; see the header's `executedHeight`. With
+   *  `minHeight` it waits for a state that includes that block, and returns "behind" if there is none after `waitMs`, 30 s by default. */
+  balance(query: BalanceQuery): Promise<Proven<bigint | undefined>>;
   /** Verifies a certified header from a "finality" event and returns its height. The node is queried only for blocks that were finalized
    *  by a descendant's certificate. */
   verify(block: CertifiedBlock): Promise<Proven<Height>>;
@@ -115,6 +125,7 @@ const CERTIFIED_BLOCKS_MAX = 1_000;
 const KEY_AGE_MS_MAX = 300_000;
 /** A node's newest block may have been finalized by the certificate of a block that it does not serve yet. */
 const HEAD_RETRIES = { countMax: 10, pauseMs: 100 } as const;
+const MIN_HEIGHT_WAIT = { waitMs: 30_000, pauseMs: 250 } as const;
 
 export function createLightClient(options: LightClientOptions): LightClient {
   return createNodeLightClient(options, createChainKnowledge());
@@ -142,7 +153,8 @@ export function createNodeLightClient(options: LightClientOptions, knowledge: Ch
   }
 
   return {
-    ...{ block: chain.block, trustOf: chain.trustOf },
+    block: chain.block,
+    trustOf: chain.trustOf,
     ...createTransactionProofs(rpc, chain),
     verifyBalance,
     async verifyStateRoot(shown) {
@@ -158,13 +170,14 @@ export function createNodeLightClient(options: LightClientOptions, knowledge: Ch
       const header = await chain.headHeader();
       return "ok" in header ? header : fresh(header.height, header, { newest, blocks: 0 });
     },
-    async balance(query) {
-      const { newest } = knowledge;
-      const began = await chain.learn();
-      if ("ok" in began) return began;
-      const shown = await rpc.account(query, { nonces: 0 });
-      return shown.ok ? verifyBalance({ ...query, certified: shown.value.certified }, newest) : unanswered(shown);
-    },
+    balance: ({ account, asset, ...wanted }) =>
+      awaitHeight(wanted, async () => {
+        const { newest } = knowledge;
+        const began = await chain.learn();
+        if ("ok" in began) return began;
+        const shown = await rpc.account({ account, asset }, { nonces: 0 });
+        return shown.ok ? verifyBalance({ account, asset, certified: shown.value.certified }, newest) : unanswered(shown);
+      }),
     async verify(block) {
       const { newest } = events;
       const known = await chain.learn();
@@ -204,6 +217,21 @@ async function proveKey(
   const named = knowledge.newest?.keyId;
   if (named !== proven.key.keyId && named !== PLAIN_BLOCK.keyId) return { ok: false, reason: "replacedKey" };
   return { ok: true, value: proven.key, header: proven.header };
+}
+
+/** CL15: asks again until the proven state includes `minHeight`. */
+async function awaitHeight<Value>(
+  { minHeight, waitMs = MIN_HEIGHT_WAIT.waitMs }: Pick<BalanceQuery, "minHeight" | "waitMs">,
+  ask: () => Promise<Proven<Value>>,
+): Promise<Proven<Value>> {
+  const endMs = performance.now() + waitMs;
+  for (;;) {
+    const proven = await ask();
+    if (minHeight === undefined || (proven.ok ? proven.header.executedHeight >= minHeight : proven.reason !== "notCertified"))
+      return proven;
+    if (performance.now() >= endMs) return refuse("behind");
+    await new Promise((resolve) => setTimeout(resolve, MIN_HEIGHT_WAIT.pauseMs));
+  }
 }
 
 /** Asks again while the certificate of the newest block is not shown yet. */

@@ -59,3 +59,15 @@ export function noteSigned(account: AccountId, nonce: number): void {
   taken.set(nonce, { untilMs: performance.now() + SIGNED_MS, isSigned: true });
   takenBy.set(account, taken);
 }
+
+/** Reserves the next nonce for a transaction that is about to be signed, however long the signer takes. */
+export function takeNonce(account: AccountId, window: NonceWindow): number {
+  const { base, used } = handOutNonces(account, window, 1);
+  const nonce = (used.at(-1) ?? base - 1) + 1;
+  noteSigned(account, nonce);
+  return nonce;
+}
+
+export function releaseNonce(account: AccountId, nonce: number): void {
+  takenBy.get(account)?.delete(nonce);
+}

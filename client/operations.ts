@@ -5,55 +5,59 @@ import "./codecs.ts";
 
 import { type AccountId, parseHash } from "../types/ids.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
+import { parseId } from "./keys.ts";
 
 export type OperationFlaw = "noOperations" | "tooManyOperations" | "operationOutOfRange";
 
 const NOBODY = "0".repeat(64) as AccountId;
 const UNUSED: Omit<Operation, "kind"> = { flags: 0, index: 0, asset: 0, account: NOBODY, amount: 0n, reference: 0 };
 
+/** An invalid id is kept, and `findOperationsError` reports it. */
+const idOf = (text: string): AccountId => parseId(text) ?? (text as AccountId);
+
 /** Identifies a pending transfer by its payer, the nonce of its transaction and its index in that transaction. */
 export interface PendingName {
-  readonly payer: AccountId;
+  readonly payer: string;
   readonly nonce: number;
   readonly index: number;
 }
 
-export function openAccount(given: { readonly account: AccountId; readonly asset: number }): Operation {
-  return { ...UNUSED, kind: OPERATION_KINDS.openAccount, ...given };
+export function openAccount(given: { readonly account: string; readonly asset: number }): Operation {
+  return { ...UNUSED, kind: OPERATION_KINDS.openAccount, account: idOf(given.account), asset: given.asset };
 }
 
 export function registerAsset(given: { readonly asset: number; readonly decimals: number }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.registerAsset, asset: given.asset, amount: BigInt(given.decimals) };
 }
 
-export function transfer(given: { readonly to: AccountId; readonly asset: number; readonly amount: bigint }): Operation {
-  return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: given.to, asset: given.asset, amount: given.amount };
+export function transfer(given: { readonly to: string; readonly asset: number; readonly amount: bigint }): Operation {
+  return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: idOf(given.to), asset: given.asset, amount: given.amount };
 }
 
 /** `timeToLiveMs` is in block time. With 0 the transfer stays pending until it is posted or voided. */
 export function pend(given: {
-  readonly to: AccountId;
+  readonly to: string;
   readonly asset: number;
   readonly amount: bigint;
   readonly timeToLiveMs: number;
 }): Operation {
   const { to, asset, amount, timeToLiveMs } = given;
-  return { ...UNUSED, kind: OPERATION_KINDS.pend, account: to, asset, amount, reference: timeToLiveMs };
+  return { ...UNUSED, kind: OPERATION_KINDS.pend, account: idOf(to), asset, amount, reference: timeToLiveMs };
 }
 
 export function post(given: PendingName & { readonly amount: bigint }): Operation {
   const { payer, nonce, index, amount } = given;
-  return { ...UNUSED, kind: OPERATION_KINDS.post, account: payer, reference: nonce, index, amount };
+  return { ...UNUSED, kind: OPERATION_KINDS.post, account: idOf(payer), reference: nonce, index, amount };
 }
 
 export function voidPending({ payer, nonce, index }: PendingName): Operation {
-  return { ...UNUSED, kind: OPERATION_KINDS.void, account: payer, reference: nonce, index };
+  return { ...UNUSED, kind: OPERATION_KINDS.void, account: idOf(payer), reference: nonce, index };
 }
 
 /** Closes the sender's account in this asset. The balance goes to `to`, and the deposit back to the depositor. In the fee asset it must
  *  be the last operation of its transaction. Needs rules 2. */
-export function closeAccount(given: { readonly asset: number; readonly to: AccountId }): Operation {
-  return { ...UNUSED, kind: OPERATION_KINDS.closeAccount, asset: given.asset, account: given.to };
+export function closeAccount(given: { readonly asset: number; readonly to: string }): Operation {
+  return { ...UNUSED, kind: OPERATION_KINDS.closeAccount, asset: given.asset, account: idOf(given.to) };
 }
 
 /** Closes the sender's own asset, once nobody else has an account in it. Needs rules 2. */
@@ -64,13 +68,13 @@ export function closeAsset(given: { readonly asset: number }): Operation {
 /** Registers the sender as a builder, or updates its registration. `bond` is added to the existing bond. `endpoint` is where searchers
  *  reach it. */
 export function builderRegister(given: {
-  readonly feeRecipient: AccountId;
+  readonly feeRecipient: string;
   readonly bond: bigint;
   readonly endpoint?: { readonly ipv4: readonly [number, number, number, number]; readonly port: number } | undefined;
 }): Operation {
   const { feeRecipient, bond, endpoint } = given;
   const address = (endpoint?.ipv4 ?? []).reduce((word, byte) => word * 256 + byte, 0);
-  const fields = { account: feeRecipient, amount: bond, asset: address, index: endpoint?.port ?? 0 };
+  const fields = { account: idOf(feeRecipient), amount: bond, asset: address, index: endpoint?.port ?? 0 };
   return { ...UNUSED, kind: OPERATION_KINDS.builderRegister, ...fields };
 }
 
@@ -103,7 +107,8 @@ export function isUnsigned(value: number, bits: 8 | 16 | 32 | 53): boolean {
 
 function isInRange({ kind, flags, index, asset, account, amount, reference }: Operation): boolean {
   const areNumbers = isUnsigned(kind, 8) && isUnsigned(flags, 8) && isUnsigned(index, 16) && isUnsigned(asset, 32);
-  return areNumbers && isUnsigned(reference, 53) && parseHash(account) !== undefined && amount >= 0n && amount < 2n ** 128n;
+  const isAmount = typeof amount === "bigint" && amount >= 0n && amount < 2n ** 128n;
+  return areNumbers && isUnsigned(reference, 53) && parseHash(account) !== undefined && isAmount;
 }
 
 /** The name in earlier releases. */

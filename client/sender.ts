@@ -2,7 +2,7 @@
 
 import "./codecs.ts";
 
-import { type ChainId, Height } from "../types/ids.ts";
+import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { HEIGHT_MAX } from "../types/rpc/values.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
@@ -13,10 +13,12 @@ import type { RpcFailure } from "./http.ts";
 import type { KeyProofFlaw } from "./key_proof.ts";
 import type { Account } from "./keys.ts";
 import { createLightClient, type LightClient, type LightClientOptions, type LightFlaw } from "./light_client.ts";
-import { type PreparedTransaction, signOpen } from "./open.ts";
+import { releaseNonce, takeNonce } from "./nonces.ts";
+import { type PreparedTransaction, type PrepareResult, signOpen } from "./open.ts";
 import type { OperationFlaw } from "./operations.ts";
 import type { Rpc } from "./rpc.ts";
 import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
+import { type Signer, signWith } from "./signer.ts";
 import { RENEWAL_MS } from "./validator_sets.ts";
 
 /** otherChain: the node runs another chain. generating: the validators' distributed key generation is still running. Any other reason
@@ -36,7 +38,7 @@ type Unsent<Reason = SendError> = Extract<SendResult<Reason>, { readonly type: "
 export interface SenderOptions {
   readonly rpc: Rpc;
   readonly chainId: ChainId;
-  readonly account: Account;
+  readonly account: Signer & { readonly id: AccountId };
   /** How long a transaction is followed, 30 s by default. It may still be executed later. */
   readonly deadlineMs?: number | undefined;
   /** Defaults to the suite that runs everywhere. */
@@ -48,9 +50,31 @@ export interface SenderOptions {
   readonly nowMs?: (() => number) | undefined;
 }
 
+export interface DraftOptions {
+  readonly isSealed: boolean;
+  /** The number of blocks after which the transaction can no longer be ordered. */
+  readonly expiresAfter?: number | undefined;
+  /** X28. Default: true. */
+  readonly isPadded?: boolean | undefined;
+}
+
+/** A transaction with its nonce, fee and expiry. Signing it needs no node. */
+export interface Draft {
+  /** False if the node reports that the sender has no account in the fee asset. */
+  readonly isSenderOpen: boolean;
+  /** Rejects if the signer does. */
+  sign(): Promise<PreparedTransaction | Unsent>;
+  /** Frees the nonce. Call it only if no node can execute the transaction. */
+  release(): void;
+}
+
 export interface Sender {
-  /** Signs or seals all operations as one transaction. Calls may overlap, and their transactions are then executed in any order. */
-  prepare(operations: readonly Operation[], how: { readonly isSealed: boolean }): Promise<PreparedTransaction | Unsent>;
+  /** Calls may overlap. Their transactions get different nonces, and are executed in any order. */
+  draft(operations: readonly Operation[], how: DraftOptions): Promise<Draft | Unsent>;
+  /** Drafts and signs all operations as one transaction. */
+  prepare(operations: readonly Operation[], how: DraftOptions): Promise<PreparedTransaction | Unsent>;
+  /** Fetches the sealing key again for the next transaction. */
+  forgetKey(): void;
   /** Submits the transaction through `via`, and follows it there. */
   follow(
     transaction: PreparedTransaction,
@@ -59,8 +83,8 @@ export interface Sender {
 }
 
 export const SEND_DEADLINE_MS = 30_000;
-const PAUSES = { pauseMsMin: 20, pauseMsMax: 500 } as const;
-const EXPIRES_AFTER = 300;
+export const FOLLOW_PAUSES = { pauseMsMin: 20, pauseMsMax: 500 } as const;
+export const EXPIRES_AFTER = 300;
 /** X28: all sealed transactions with up to this many operations look alike. */
 const COMMON_GAS_LIMIT = 3;
 const COMMON_SIZE_CLASS = 0;
@@ -86,14 +110,9 @@ export function createSender(options: SenderOptions, light: LightClient = create
     return chain;
   }
 
-  async function prepare(
-    operations: readonly Operation[],
-    { isSealed }: { readonly isSealed: boolean },
-  ): Promise<PreparedTransaction | Unsent> {
-    const known = await learnChain();
-    if ("type" in known) return known;
-    const { parameters } = known.genesis;
-    const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset: parameters.feeAsset })]);
+  /** The final height and the sender's account. The nonce is not reserved yet. */
+  async function look(asset: number) {
+    const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset }, { nonces: 0 })]);
     if (!status.ok) return unanswered(status.failure);
     if (!own.ok) return unanswered(own.failure);
     renewedMs ??= nowMs();
@@ -105,36 +124,68 @@ export function createSender(options: SenderOptions, light: LightClient = create
     const { finalHeight } = status.value;
     if (finalHeight > HEIGHT_MAX)
       return unanswered({ type: "malformed", message: `the node reports the impossible height ${finalHeight}` });
-    const { base, used } = own.value.nonces ?? { base: 0, used: [] };
-    const expiryHeight = Height.plus(finalHeight, EXPIRES_AFTER);
-    const common = { account, chainId, finalHeight, nonce: (used.at(-1) ?? base - 1) + 1, expiryHeight, operations };
-    const made = isSealed
-      ? await seal(known, common)
-      : signOpen({ ...common, feeMax: BigInt(feeFor(parameters, { gasLimit: operations.length })) });
-    if ("type" in made) return made;
-    return made.ok ? made.transaction : unsent(made.reason);
+    return { finalHeight, own: own.value };
   }
 
-  async function seal(known: GenesisAnswer, common: Omit<Parameters<typeof sealTransaction>[0], "key" | "gasLimit" | "fee">) {
-    const key = await keys.get();
-    if ("type" in key) return key;
-    const isCommon = common.operations.length <= COMMON_GAS_LIMIT;
-    const gasLimit = isCommon ? COMMON_GAS_LIMIT : common.operations.length;
-    const sizeClass = isCommon ? COMMON_SIZE_CLASS : undefined;
-    const fee = feeFor(known.genesis.parameters, { gasLimit });
-    return sealTransaction({ ...common, key, gasLimit, fee, sizeClass, suite: options.suite });
-  }
+  const draft: Sender["draft"] = async (operations, { isSealed, expiresAfter = EXPIRES_AFTER, isPadded = true }) => {
+    const known = await learnChain();
+    if ("type" in known) return known;
+    const { parameters } = known.genesis;
+    const key = isSealed ? await keys.get() : undefined;
+    if (key !== undefined && "type" in key) return key;
+    const seen = await look(parameters.feeAsset);
+    if ("type" in seen) return seen;
+    const { finalHeight, own } = seen;
+    const nonce = takeNonce(account.id, own.nonces ?? { base: 0, used: [] });
+    const terms = { chainId, finalHeight, nonce, expiryHeight: Height.plus(finalHeight, expiresAfter), operations };
+    const build = (signing: Account): PrepareResult<SealFlaw> =>
+      key === undefined
+        ? signOpen({ ...terms, account: signing, feeMax: BigInt(feeFor(parameters, { gasLimit: operations.length })) })
+        : sealTransaction({
+            ...terms,
+            ...sealedPriceOf(operations, parameters, { isPadded }),
+            account: signing,
+            key,
+            suite: options.suite,
+          });
+    const release = (): void => releaseNonce(account.id, nonce);
+    return { isSenderOpen: own.available !== undefined, release, sign: () => signOrRelease(signWith(account, build), release) };
+  };
 
   return {
-    prepare,
+    draft,
+    forgetKey: keys.forget,
+    async prepare(operations, how) {
+      const drafted = await draft(operations, how);
+      return "type" in drafted ? drafted : drafted.sign();
+    },
     async follow(transaction, { via, signal }) {
-      const result = await submitAndFollow(via, transaction, { deadlineMs, signal, ...PAUSES });
+      const result = await submitAndFollow(via, transaction, { deadlineMs, signal, ...FOLLOW_PAUSES });
       if (result.type === "executed") return result;
       // A replaced sealing key may be the reason.
       keys.forget();
       return { ...result, transaction };
     },
   };
+}
+
+async function signOrRelease(signing: Promise<PrepareResult<SealFlaw>>, release: () => void): Promise<PreparedTransaction | Unsent> {
+  let made: PrepareResult<SealFlaw> | undefined;
+  try {
+    made = await signing;
+    return made.ok ? made.transaction : unsent(made.reason);
+  } finally {
+    if (made?.ok !== true) release();
+  }
+}
+
+function sealedPriceOf(
+  { length }: readonly Operation[],
+  parameters: Parameters<typeof feeFor>[0],
+  { isPadded }: { readonly isPadded: boolean },
+) {
+  const gasLimit = isPadded ? Math.max(length, COMMON_GAS_LIMIT) : length;
+  return { gasLimit, fee: feeFor(parameters, { gasLimit }), sizeClass: length <= COMMON_GAS_LIMIT ? COMMON_SIZE_CLASS : undefined };
 }
 
 /** CL1: the sealing key, as the light client verified it. */
@@ -151,7 +202,7 @@ function createKeyCache(rpc: Pick<Rpc, "sealing">, light: Pick<LightClient, "sea
       key = { value: proven.value, untilMs: performance.now() + KEY_MS };
       return key.value;
     },
-    forget(): void {
+    forget: (): void => {
       key = undefined;
     },
   };

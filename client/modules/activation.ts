@@ -1,7 +1,6 @@
-/** CL14: checks that a node runs our chain, and that a module is active there with the declaration that the program was written against. */
+/** CL14: checks that a module is active with the declaration that the program was written against. */
 
 import { declarationHashOf } from "../../crypto/table_proof.ts";
-import type { ChainId } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
@@ -13,10 +12,10 @@ export type CheckModules = (node: Node, apis: readonly ModuleApi[], signal: Abor
 /** How long a node's list of modules is believed. While a plan is pending, it is fetched for every call. */
 const LIST_MS = 10_000;
 
-export function createModuleCheck(chainId: ChainId): CheckModules {
+export function createModuleCheck(): CheckModules {
   const lists = new Map<Node, { readonly list: ModulesResponse; readonly untilMs: number }>();
   const findFailure = (list: ModulesResponse, apis: readonly ModuleApi[]): Failure | undefined =>
-    list.chainId === chainId ? apis.map((api) => findMismatch(list, api)).find((each) => each !== undefined) : fail("otherChain");
+    apis.map((api) => findMismatch(list, api)).find((each) => each !== undefined);
 
   return async (node, apis, signal) => {
     if (apis.length === 0) return undefined;

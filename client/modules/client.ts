@@ -1,42 +1,97 @@
-/** `createClient({ urls, chainId, account }).use(api)`: a typed client for any declared module, derived at run time from its declaration. */
+/** `createClient({ url, account })`: pays, reads balances, sends transactions and watches events through untrusted nodes. `use` adds a typed
+ *  client for any declared module, derived at run time from its declaration. */
 
 import "../codecs.ts";
 
+import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Named } from "../../types/modules/declaration.ts";
-import type { Account } from "../keys.ts";
-import { createSender, type Sender, type SenderOptions } from "../sender.ts";
-import { type CheckModules, createModuleCheck } from "./activation.ts";
-import { type Failure, fail, withAdvice } from "./failures.ts";
-import type { Client, ModuleOperation, OperationMethod } from "./interface.ts";
-import { createNodes, type Node, type Nodes, type NodesOptions } from "./nodes.ts";
-import { createEventMethod, createQueryMethod, createTableClient, type Read } from "./reads.ts";
-import { encodeOperations, executedResult, unfinishedResult } from "./transactions.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import type { GenesisAnswer } from "../genesis.ts";
+import type { Answer } from "../http.ts";
+import type { PreparedTransaction } from "../open.ts";
+import type { Rpc } from "../rpc.ts";
+import type { FaucetReceipt } from "../testnet.ts";
+import { createAssetResolver, type ResolveAsset } from "./assets.ts";
+import { inputError, receiptOrThrow } from "./errors.ts";
+import type { ModuleClient, ModuleOperation, OperationMethod, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "./interface.ts";
+import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
+import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type Read, readRpc } from "./reads.ts";
+import { createTransactions, type Transactions } from "./send.ts";
+import { type ClientOptions, createSession } from "./session.ts";
+import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
 
-export interface ClientOptions extends NodesOptions, Pick<SenderOptions, "suite"> {
-  /** Signs operations and pays their fees. A client that only reads needs none. */
-  readonly account?: Account | undefined;
+/** The methods throw `ClientError`. The client holds no connection or timer between calls, so it needs no closing. */
+export interface Client {
+  /** The id of the signing account. */
+  readonly account: AccountId | undefined;
+  /** Pays, and waits until the result is proven. */
+  pay(payment: Payment): Promise<Receipt>;
+  /** A proven balance that includes this client's last transaction. */
+  balance(options?: BalanceOptions): Promise<Balance>;
+  /** Sends operations such as `transfer(…)`, or those of modules, in one transaction, and waits until the result is proven. */
+  send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<Receipt>;
+  /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
+  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<Receipt>;
+  /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word. */
+  watch(options?: WatchOptions): AsyncGenerator<WatchedEvent, void, undefined>;
+  /** On a testnet: opens and funds an account. */
+  faucet(options?: FaucetOptions): Promise<FaucetReceipt>;
+  /** The number, symbol and decimals of an asset. Takes a symbol or a number; the default is the fee asset. */
+  readonly asset: ResolveAsset;
+  /** The chain id, and the genesis that hashes to it. */
+  chain(): Promise<GenesisAnswer>;
+  /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word. */
+  read<Value>(request: (rpc: Rpc) => Promise<Answer<Value>>, options?: ReadOptions): Promise<Value>;
+  /** Returns this client with one more member, which has the name of the module or extension. */
+  use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
+  use<Name extends string, Members>(extension: ClientExtension<Name, Members>): this & { readonly [K in Name]: Members };
 }
 
-interface Session {
-  readonly options: ClientOptions;
-  readonly nodes: Nodes;
-  readonly checkModules: CheckModules;
-  /** CL15: the block of this client's last transaction. Reads wait for a state that includes it. */
-  writtenHeight: number;
+/** Methods that are written by hand on top of the client, for `use`. */
+export interface ClientExtension<Name extends string = string, Members = unknown> {
+  readonly name: Name;
+  extend(client: Client): Members;
 }
 
-export function createClient(options: ClientOptions): Client {
-  const session: Session = { options, nodes: createNodes(options), checkModules: createModuleCheck(options.chainId), writtenHeight: 0 };
-  const send = createSend(session);
-  const withModules = (modules: object): object => ({
-    ...modules,
-    send,
-    use: (api: ModuleApi) => withModules({ ...modules, [api.name]: createModuleClient(api, { send, read: createRead(session, api) }) }),
-  });
-  return withModules({}) as Client;
+/** Makes no request until a method is called. Throws ClientError "badInput" for an invalid option. */
+export function createClient(options: ClientOptions = {}): Client {
+  const session = createSession(options);
+  const transactions = createTransactions(session);
+  const context = { session, transactions, resolveAsset: createAssetResolver(session) };
+  const explained = { subject: "The transaction", resume: transactions.resume };
+  const methods: Omit<Client, "use"> = {
+    account: session.signer?.id,
+    pay: (payment) => pay(context, payment),
+    balance: (query) => balance(context, query),
+    send: async (operations, how) => receiptOrThrow(await transactions.send(operations, how), explained),
+    resume: async (transaction, how) => receiptOrThrow(await transactions.resume(transaction, how), explained),
+    watch: (filter) => watch(session, filter),
+    faucet: (request) => faucet(context, request),
+    asset: context.resolveAsset,
+    chain: () => chainOf(session),
+    read: (request, how) => readRpc(session, request, how),
+  };
+
+  function membersOf(added: ModuleApi | ClientExtension): unknown {
+    if (typeof added?.name !== "string") throw inputError("`use` takes the declaration of a module, or an extension { name, extend }.");
+    if ("extend" in added) return added.extend(withModules({}));
+    return createModuleClient(added, { send: transactions.send, read: createRead(session, added) });
+  }
+
+  // A module with the name of a method, such as "faucet", hides that method.
+  const withModules = (modules: object): Client =>
+    ({
+      ...methods,
+      ...modules,
+      use(added: ModuleApi | ClientExtension) {
+        const members = membersOf(added);
+        return withModules({ ...modules, [added.name]: members });
+      },
+    }) as Client;
+  return withModules({});
 }
 
-function createModuleClient(api: ModuleApi, { send, read }: { readonly send: Client["send"]; readonly read: Read }): object {
+function createModuleClient(api: ModuleApi, { send, read }: { readonly send: Transactions["send"]; readonly read: Read }): object {
   const operations = mapValues(
     api.operations,
     ({ name }) =>
@@ -58,44 +113,3 @@ function createModuleClient(api: ModuleApi, { send, read }: { readonly send: Cli
 
 const mapValues = <From, To>(record: Named<From>, convert: (value: From) => To): Named<To> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, convert(value)]));
-
-function createRead(session: Session, api: ModuleApi): Read {
-  return ({ minHeight = session.writtenHeight, signal } = {}, question) =>
-    session.nodes.ask(async (node) => {
-      const result = (await session.checkModules(node, [api], signal)) ?? (await question(node, signal));
-      return "height" in result && result.height < minHeight ? fail("behind") : result;
-    }, signal);
-}
-
-function createSend(session: Session): Client["send"] {
-  const { options, nodes, checkModules } = session;
-  const senders = new Map<Node, Sender>();
-  const senderOf = (node: Node, account: Account): Sender => {
-    const sender = senders.get(node) ?? createSender({ ...options, account, rpc: node.rpc }, node.light);
-    senders.set(node, sender);
-    return sender;
-  };
-  const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
-
-  return async (operations, { sealed = false, atomic = true, signal } = {}) => {
-    const { account } = options;
-    if (account === undefined) return notSent(fail("noAccount"));
-    const encoded = encodeOperations(operations, { isAtomic: atomic });
-    if (!encoded.ok) return notSent(encoded);
-    const apis = [...new Set(encoded.parts.flatMap(({ api }) => api ?? []))];
-    // CL13: another node is asked to prepare only while nothing is signed, so an operation never gets two nonces.
-    const prepared = await nodes.ask(async (node) => {
-      const mismatch = await checkModules(node, apis, signal);
-      if (mismatch !== undefined) return mismatch;
-      const sender = senderOf(node, account);
-      const transaction = await sender.prepare(encoded.slots, { isSealed: sealed });
-      return "type" in transaction ? withAdvice(transaction) : ({ ok: true, sender, transaction } as const);
-    }, signal);
-    if (!prepared.ok) return notSent(prepared);
-    const { sender, transaction } = prepared;
-    const result = await sender.follow(transaction, { via: nodes.relay(), signal });
-    if (result.type !== "executed") return unfinishedResult(result);
-    session.writtenHeight = Math.max(session.writtenHeight, result.status.height);
-    return executedResult(transaction, result.status, encoded);
-  };
-}

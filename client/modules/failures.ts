@@ -1,25 +1,45 @@
-/** Why a call of a module's client did not succeed. Every failure is a value with a literal reason and advice (CL4). */
+/** Why a call of the client did not succeed, as a value with a literal reason and advice (CL4). errors.ts makes exceptions of them. */
 
 import type { RpcFailure } from "../http.ts";
 import type { SendError } from "../sender.ts";
 
-/** badInput: a value does not fit its field. noAccount: the client has no account to sign with. moduleInactive, otherDeclaration: the chain does not run
- *  this module, or runs another declaration of it. behind: no node has reached the wanted height. absenceUnprovable: the node says that the key is
- *  missing, and the table is not ordered. */
-export type ClientError = SendError | "badInput" | "noAccount" | "moduleInactive" | "otherDeclaration" | "behind" | "absenceUnprovable";
+/** badInput: an argument is invalid. noAccount: the client has no account to sign with. signerFailed: the signer threw. unknownSender: the
+ *  signing account is not open. noSealing: the chain has no encrypted mempool. noFaucet: the address is no testnet's.
+ *  moduleInactive, otherDeclaration: the chain does not run
+ *  this module, or runs another declaration of it. absenceUnprovable: the node says that the key is missing, and the table is not ordered.
+ *  noResultProof: the chain commits to results, and the node serves no proof of one. */
+export type FailureReason =
+  | SendError
+  | "badInput"
+  | "noAccount"
+  | "signerFailed"
+  | "unknownSender"
+  | "noSealing"
+  | "noFaucet"
+  | "moduleInactive"
+  | "otherDeclaration"
+  | "absenceUnprovable"
+  | "noResultProof";
 
-export type Failure<Reason extends string = ClientError> =
-  | { readonly ok: false; readonly reason: Reason; readonly advice: string }
+export type Failure<Reason extends string = FailureReason> =
+  | { readonly ok: false; readonly reason: Reason; readonly advice: string; readonly cause?: unknown }
   | { readonly ok: false; readonly reason: "unanswered"; readonly advice: string; readonly failure: RpcFailure };
 
 const CHECKPOINT = "Give the client a recent `checkpoint` from a node that you trust.";
-const ADVICE: Partial<Readonly<Record<ClientError, string>>> = {
+const ADVICE: Partial<Readonly<Record<FailureReason, string>>> = {
   noAccount: "Give `createClient` an `account` to sign with.",
-  otherChain: "The node runs another chain. Check `urls` and `chainId`.",
+  otherChain: "The node runs another chain. Check `url` and `chainId`.",
+  noFaucet: "This address has no faucet. Use the one that `sealstone testnet up` prints.",
+  noSealing: "This chain has no encrypted mempool. Send the transaction without sealing.",
+  noResultProof: "The node keeps no history, so it cannot prove results. Add a node that does to `url`, or pass `prove: false`.",
+  inBundle: "The node reports that it ran in a builder's bundle, which this chain cannot prove.",
+  retiredSet: "Only validators that the client no longer trusts have certified it.",
+  wrongEpoch: "The node is behind a change of validators. Try again, or use another node.",
+  replacedValidators: "The node is behind a change of validators. Try again, or use another node.",
   generating: "The validators are generating their sealing key. Try again in a moment.",
   replacedKey: "The node shows a sealing key that was replaced. Try again in a moment.",
   notCertified: "The node has no certified state to show yet. Try again in a moment.",
-  behind: "No node has reached the wanted height. Try again, or add other nodes to `urls`.",
+  behind: "No node has reached the wanted height. Try again, or add other nodes to `url`.",
   stale: "The certified state is too old. Check this machine's clock, and that the chain makes progress.",
   absenceUnprovable: "The node says that there is no such key. Only a table with `ordered: true` can prove that.",
   otherDeclaration: "The chain runs another declaration of the module. Use the one that it runs.",
@@ -27,10 +47,10 @@ const ADVICE: Partial<Readonly<Record<ClientError, string>>> = {
   otherCheckpoint: CHECKPOINT,
   noOperations: "Give at least one operation.",
   tooManyOperations: "The operations take more slots than one transaction has. Send them in several transactions.",
-  operationOutOfRange: "A field of an operation is out of range.",
+  operationOutOfRange: "A field of an operation is out of range. An id has 64 hex digits, and an amount is a bigint in the smallest unit.",
 };
 
-export function fail<Reason extends ClientError>(reason: Reason, advice?: string): Failure<Reason> {
+export function fail<Reason extends FailureReason>(reason: Reason, advice?: string): Failure<Reason> {
   return { ok: false, reason, advice: advice ?? ADVICE[reason] ?? "The node sent invalid data. Use another node." };
 }
 
@@ -43,12 +63,12 @@ export function unanswered(failure: RpcFailure): Failure {
 }
 
 export function adviceOf(failure: RpcFailure): string {
-  if (failure.type === "refused") return `${failure.message}; ${failure.advice}`;
+  if (failure.type === "refused") return `The node answered: ${failure.message}; ${failure.advice}`.replace(/\.?$/, ".");
   if (failure.type === "aborted") return "The caller's signal ended the call.";
-  return `No node answered (${failure.type === "deadline" ? `not within ${failure.deadlineMs} ms` : failure.message}). Check the addresses.`;
+  return `No node answered (${failure.type === "deadline" ? `not within ${failure.deadlineMs} ms` : failure.message}). Check that one is running, and its address.`;
 }
 
 /** A failure of the light client or the sender, with advice. */
 export const withAdvice = (
-  refusal: { readonly reason: ClientError } | { readonly reason: "unanswered"; readonly failure: RpcFailure },
+  refusal: { readonly reason: FailureReason } | { readonly reason: "unanswered"; readonly failure: RpcFailure },
 ): Failure => (refusal.reason === "unanswered" ? unanswered(refusal.failure) : fail(refusal.reason));

@@ -1,25 +1,39 @@
 /** The types of a module's client, computed from the module's declaration. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import type { Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
+import type { AccountId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ExecutedStatus } from "../answers.ts";
-import type { Outlook } from "../follow.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure } from "./failures.ts";
 
-export interface OperationOptions {
-  /** Encrypts the transaction, so that nobody can read it before its position is final. */
-  readonly sealed?: boolean | undefined;
+export interface WaitOptions {
+  /** False returns as soon as one node reports the result, without waiting a few blocks for its proof. */
+  readonly prove?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface TransactionOptions extends OperationOptions {
-  /** False lets each operation succeed or fail alone. Left out: all succeed or none does. */
-  readonly atomic?: boolean | undefined;
+export interface OperationOptions extends WaitOptions {
+  /** Encrypts the transaction, so that nobody can read it before its position is final. Default: true if the chain supports it. */
+  readonly sealed?: boolean | undefined;
+  /** A sealed transaction pays for at least three operations, so that its fee does not reveal how many it has. False pays only for those. */
+  readonly padded?: boolean | undefined;
+  /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300. */
+  readonly expiresAfter?: number | undefined;
+  /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. */
+  readonly onSigned?: ((transaction: PreparedTransaction) => unknown) | undefined;
 }
+
+export interface TransactionOptions extends OperationOptions {
+  /** False lets each operation succeed or fail alone. Default: all succeed or none does. */
+  readonly atomic?: boolean | undefined;
+  /** For extensions: result codes that neither the kernel nor a declaration names. */
+  readonly codes?: Readonly<Record<string, { readonly code: number; readonly meaning: string; readonly advice: string }>> | undefined;
+}
+
+/** The values of fields as a caller gives them: an account is a plain string. */
+export type Input<F extends Fields> = { readonly [K in keyof Values<F>]: Values<F>[K] extends AccountId ? string : Values<F>[K] };
 
 /** An operation of a module that is not sent yet, for `send`. */
 export interface ModuleOperation<A extends ModuleApi = ModuleApi> {
@@ -28,33 +42,47 @@ export interface ModuleOperation<A extends ModuleApi = ModuleApi> {
   readonly input: unknown;
 }
 
-interface Executed {
+/** A transaction that is final and executed. */
+export interface Receipt {
   readonly type: "executed";
   readonly hash: TransactionHash;
   readonly height: Height;
+  /** With the sender and an operation's index, it identifies a pending transfer. */
+  readonly nonce: number;
   /** "ok" or the name of the error, for each operation that was given. Empty if none ran. */
   readonly results: readonly string[];
-  /** The receipt as the node reports it, with one code for each 64-byte slot. */
+  /** What the validators certified. result: the block and the result codes. inclusion: only the block, because the chain does not commit
+   *  to results. none: nothing, because of `prove: false`. */
+  readonly proven: "result" | "inclusion" | "none";
+  /** The node's own receipt, with one code for each 64-byte slot. */
   readonly status: ExecutedStatus;
 }
 
 /** executed: the transaction is final and its fee is paid; `reason` is a declared error or one of the kernel's. notSent: nothing was signed. unfinished:
  *  it was signed and has no result; `mayHappenUntil` says whether it may still be executed, so check that before you send the operation again. */
 export type OperationResult<Error extends string = never> =
-  | (Executed & { readonly ok: true })
-  | (Executed & { readonly ok: false; readonly reason: Error | (string & {}); readonly advice: string })
+  | (Receipt & { readonly ok: true })
+  | (Receipt & {
+      readonly ok: false;
+      readonly reason: Error | (string & {});
+      readonly meaning?: string | undefined;
+      readonly advice: string;
+    })
   | (Failure & { readonly type: "notSent" })
-  | (Outlook & {
+  | {
       readonly ok: false;
       readonly type: "unfinished";
-      /** The code of a node's refusal, or "deadline", "aborted" or "unanswered". */
+      /** The code of a node's refusal, or "deadline", "aborted", "unanswered" or "unproven". */
       readonly reason: string;
       readonly advice: string;
+      /** For `client.resume`. */
       readonly transaction: PreparedTransaction;
-    });
+      /** The last block in which it may be executed. "never" is the word of the node that rejected it. */
+      readonly mayHappenUntil: Height | "never";
+    };
 
 export interface ReadOptions {
-  /** Waits for a state that includes this block. Left out: the block of this client's last transaction. */
+  /** Waits for a state that includes this block. Default: the block of this client's last transaction. */
   readonly minHeight?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -74,24 +102,24 @@ export interface TablePage<T extends TableApi = TableApi> {
 
 export interface TableClient<T extends TableApi = TableApi> {
   /** As one node reports it; undefined if the table has no such key. */
-  get(key: Values<T["key"]["fields"]>, options?: ReadOptions): Promise<ReadResult<Values<T["value"]["fields"]> | undefined>>;
-  /** As one node reports it. `count`: 1 to 100; left out: 50. */
+  get(key: Input<T["key"]["fields"]>, options?: ReadOptions): Promise<ReadResult<Values<T["value"]["fields"]> | undefined>>;
+  /** As one node reports it. `count`: 1 to 100; default: 50. */
   list(
     page?: { readonly after?: string | undefined; readonly count?: number | undefined },
     options?: ReadOptions,
   ): Promise<ReadResult<TablePage<T>>>;
   /** Verified against a state root that the validators certified; undefined if the key is proven absent. */
-  prove(key: Values<T["key"]["fields"]>, options?: ReadOptions): Promise<ProofResult<Values<T["value"]["fields"]> | undefined>>;
+  prove(key: Input<T["key"]["fields"]>, options?: ReadOptions): Promise<ProofResult<Values<T["value"]["fields"]> | undefined>>;
 }
 
 export interface EventFilter<F extends Fields = Fields> {
   /** The value of one field that is declared with `t.indexed`. */
-  readonly where?: Partial<Values<F>> | undefined;
+  readonly where?: Partial<Input<F>> | undefined;
   /** Only the events of this block. */
   readonly height?: number | undefined;
   /** `next` of the page before. */
   readonly before?: string | undefined;
-  /** 1 to 100; left out: 50. */
+  /** 1 to 100; default: 50. */
   readonly count?: number | undefined;
 }
 
@@ -112,13 +140,13 @@ export interface EventPage<F extends Fields = Fields> {
 }
 
 export type OperationMethod<F extends Fields = Fields, Error extends string = never> = (
-  input: Values<F>,
+  input: Input<F>,
   options?: OperationOptions,
 ) => Promise<OperationResult<Error>>;
 
 /** The output is undefined if the query found nothing. */
 export type QueryMethod<Q extends QueryApi = QueryApi> = (
-  input: Values<Q["input"]>,
+  input: Input<Q["input"]>,
   options?: ReadOptions,
 ) => Promise<ReadResult<InferShape<Q["output"]> | undefined>>;
 
@@ -131,12 +159,5 @@ export type ModuleClient<A extends ModuleApi> = {
 } & {
   readonly events: { readonly [K in keyof A["events"]]: EventMethod<A["events"][K]["fields"]> };
   /** Each returns its operation unsent, for `send`. */
-  readonly operations: { readonly [K in keyof A["operations"]]: (input: Values<A["operations"][K]["fields"]>) => ModuleOperation<A> };
+  readonly operations: { readonly [K in keyof A["operations"]]: (input: Input<A["operations"][K]["fields"]>) => ModuleOperation<A> };
 };
-
-export interface Client {
-  /** Returns this client with one more member, which has the module's name. */
-  use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
-  /** Sends operations of modules, and of the kernel such as `transfer(…)`, in one transaction, and waits until it is final. */
-  send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<OperationResult>;
-}

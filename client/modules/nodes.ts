@@ -2,29 +2,38 @@
 
 import type { ChainId } from "../../types/ids.ts";
 import { createChainKnowledge } from "../chain_knowledge.ts";
-import type { Answer, Fetch } from "../http.ts";
+import type { GenesisAnswer } from "../genesis.ts";
+import type { Fetch } from "../http.ts";
 import { createNodeLightClient, type LightClientOptions, type NodeLightClient } from "../light_client.ts";
+import { withoutCredentials } from "../node_address.ts";
 import { type CallRoute, createRouteCaller } from "../route_caller.ts";
-import { createRpc, type Rpc } from "../rpc.ts";
-import { SEND_DEADLINE_MS } from "../sender.ts";
-import { type ClientError, type Failure, fail, unanswered } from "./failures.ts";
+import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
+import { type Failure, type FailureReason, fail, unanswered } from "./failures.ts";
 
 export interface NodesOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax"> {
-  /** Addresses of nodes or gateways, such as `http://127.0.0.1:8080`, in the order in which they are tried. */
+  /** At least one. */
   readonly urls: readonly string[];
-  readonly chainId: ChainId;
-  /** For each request; also how long a node may hold a transaction before the next node gets it too. Left out: 5 s. */
-  readonly requestDeadlineMs?: number | undefined;
-  /** How long a transaction is followed, and how long a read waits for a node to reach a height. Left out: 30 s. */
-  readonly deadlineMs?: number | undefined;
-  /** Left out: the runtime's `fetch`. */
+  /** Undefined: the first node that answers chooses the chain (CL16). */
+  readonly chainId: ChainId | undefined;
+  readonly requestDeadlineMs: number;
+  readonly deadlineMs: number;
   readonly fetch?: Fetch | undefined;
 }
 
+/** A node that has shown the genesis of our chain. */
 export interface Node {
+  readonly ok: true;
+  readonly chain: GenesisAnswer;
+  readonly connection: RpcOptions;
   readonly rpc: Rpc;
   readonly call: CallRoute;
   readonly light: NodeLightClient;
+}
+
+export interface Endpoint {
+  readonly baseUrl: string;
+  /** Checks the node's chain. After a success it makes no more requests. */
+  readonly connect: () => Promise<Node | Failure>;
 }
 
 export interface Nodes {
@@ -33,98 +42,90 @@ export interface Nodes {
     question: (node: Node) => Promise<Success | Failure>,
     signal: AbortSignal | undefined,
   ): Promise<Success | Failure>;
-  /** Submits and follows one transaction, and gives the same bytes to the next node when one fails, loses them or holds them too long. */
-  relay(): Pick<Rpc, "submit" | "transaction">;
+  /** All endpoints, beginning with the preferred one. */
+  inOrder(): readonly Endpoint[];
+  prefer(endpoint: Endpoint): void;
 }
 
-const REQUEST_DEADLINE_MS = 5_000;
 const PAUSE_MS = { min: 20, max: 250 } as const;
 /** Failures that end by themselves as the chain goes on. */
-const PASSING: readonly string[] = ["behind", "notCertified", "generating"] satisfies ClientError[];
+const PASSING: readonly string[] = ["behind", "notCertified", "generating", "replacedKey"] satisfies FailureReason[];
 
 export function createNodes(options: NodesOptions): Nodes {
-  const { urls, fetch, requestDeadlineMs: deadlineMs = REQUEST_DEADLINE_MS } = options;
-  const knowledge = createChainKnowledge();
-  const nodes = urls.map((baseUrl): Node => {
-    const rpc = createRpc({ baseUrl, deadlineMs, fetch });
-    return { rpc, call: createRouteCaller({ baseUrl, deadlineMs, fetch }), light: createNodeLightClient({ ...options, rpc }, knowledge) };
-  });
+  const endpoints = createEndpoints(options);
   let current = 0;
-  const inOrder = (): readonly Node[] => [...nodes.slice(current), ...nodes.slice(0, current)];
-  const prefer = (node: Node): void => {
-    current = nodes.indexOf(node);
+  const inOrder = (): readonly Endpoint[] => [...endpoints.slice(current), ...endpoints.slice(0, current)];
+  const prefer = (endpoint: Endpoint): void => {
+    current = endpoints.indexOf(endpoint);
   };
   return {
+    inOrder,
+    prefer,
     async ask(question, signal) {
-      const endMs = performance.now() + (options.deadlineMs ?? SEND_DEADLINE_MS);
+      const endMs = performance.now() + options.deadlineMs;
       for (let pauseMs: number = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
         const failures: Failure[] = [];
-        for (const node of inOrder()) {
-          const result = await question(node);
+        const round = inOrder();
+        for (const endpoint of round) {
+          const node = await endpoint.connect();
+          const result = node.ok ? await question(node) : node;
           if (signal?.aborted === true) return unanswered({ type: "aborted" });
           if (result.ok) {
-            prefer(node);
+            prefer(endpoint);
             return result;
           }
           failures.push(result);
         }
         const passing = failures.find(({ reason }) => PASSING.includes(reason));
-        if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures);
+        if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures, options.urls);
         // The next round begins with a node that answered.
-        prefer(inOrder()[failures.indexOf(passing)] as Node);
+        prefer(round[failures.indexOf(passing)] as Endpoint);
         await new Promise((resolve) => setTimeout(resolve, pauseMs));
       }
     },
-    relay: () => createRelay(inOrder(), { prefer, patienceMs: deadlineMs }),
   };
 }
 
+function createEndpoints(options: NodesOptions): readonly Endpoint[] {
+  const knowledge = createChainKnowledge();
+  // CL16: a caller who trusts a node for the genesis loses nothing by also trusting all later validator sets.
+  const { checkpoint = options.chainId === undefined ? "genesis" : undefined } = options;
+  let { chainId } = options;
+
+  async function connect(baseUrl: string): Promise<Node | Failure> {
+    const connection = { baseUrl, deadlineMs: options.requestDeadlineMs, fetch: options.fetch };
+    const plain = createRpc(connection);
+    const answer = await plain.genesis();
+    if (!answer.ok) return unanswered(answer.failure);
+    const chain = answer.value;
+    chainId ??= chain.chainId;
+    if (chain.chainId !== chainId) return fail("otherChain", `${withoutCredentials(baseUrl)} runs chain ${chain.chainId}, not ${chainId}.`);
+    const rpc = { ...plain, genesis: () => Promise.resolve(answer) };
+    const light = createNodeLightClient({ ...options, rpc, chainId, checkpoint }, knowledge);
+    return { ok: true, chain, connection, rpc, call: createRouteCaller(connection), light };
+  }
+
+  return options.urls.map((baseUrl) => {
+    let connecting: Promise<Node | Failure> | undefined;
+    return {
+      baseUrl,
+      async connect() {
+        connecting ??= connect(baseUrl);
+        const node = await connecting;
+        if (!node.ok) connecting = undefined;
+        return node;
+      },
+    };
+  });
+}
+
 /** What a node of the right chain said is worth more than that another one is down. */
-function mostInformative(failures: readonly Failure[]): Failure {
+function mostInformative(failures: readonly Failure[], urls: readonly string[]): Failure {
   const rankOf = (each: Failure): number => {
     if (each.reason === "unanswered") return each.failure.type === "refused" ? 2 : 0;
     return each.reason === "otherChain" ? 1 : 3;
   };
-  return failures.toSorted((left, right) => rankOf(right) - rankOf(left))[0] ?? fail("badInput", "Give at least one address in `urls`.");
-}
-
-/** A failure is returned, not retried here: `submitAndFollow` retries, and has to know that a node may have taken the transaction. */
-function createRelay(
-  nodes: readonly Node[],
-  { prefer, patienceMs }: { readonly prefer: (node: Node) => void; readonly patienceMs: number },
-): ReturnType<Nodes["relay"]> {
-  let turn = 0;
-  let sinceMs = performance.now();
-  let bytes: Uint8Array | undefined;
-  const node = (): Node => nodes[turn % nodes.length] as Node;
-
-  function moveOn(): void {
-    turn += 1;
-    sinceMs = performance.now();
-  }
-
-  /** An address that is no node must not end what the other nodes can finish. */
-  function afterFailure(answer: Answer<never> & { readonly ok: false }): Answer<never> {
-    const { failure } = answer;
-    moveOn();
-    const isNoNode = failure.type === "malformed" || (failure.type === "refused" && failure.httpStatus < 422 && failure.httpStatus !== 413);
-    return isNoNode && nodes.length > 1 ? { ok: false, failure: { type: "unreachable", message: failure.message } } : answer;
-  }
-
-  return {
-    async submit(given, options) {
-      bytes = given;
-      const answer = await node().rpc.submit(given, options);
-      return answer.ok ? answer : afterFailure(answer);
-    },
-    async transaction(hash, options) {
-      const answer = await node().rpc.transaction(hash, options);
-      if (!answer.ok) return afterFailure(answer);
-      const status = answer.value;
-      if (status.type === "executed") prefer(node());
-      else if (performance.now() - sinceMs > patienceMs) moveOn();
-      else if (status.type === "unknown" && status.dropped === undefined && bytes !== undefined) await node().rpc.submit(bytes, options);
-      return answer;
-    },
-  };
+  const best = failures.toSorted((left, right) => rankOf(right) - rankOf(left))[0] as Failure;
+  if (rankOf(best) > 0) return best;
+  return { ...best, advice: `${best.advice} Tried ${urls.map(withoutCredentials).join(", ")}.` };
 }

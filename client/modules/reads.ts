@@ -1,13 +1,17 @@
-/** Reads of a module's tables, queries and events. Only `prove` is verified; the others are what one node reports (CL6). */
+/** Reads with failover: any request, and a module's tables, queries and events. Only `prove` is verified; the others are what one node reports (CL6). */
 
 import type { Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
 import { createLayout } from "../../types/modules/layout.ts";
 import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
+import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
+import type { Rpc } from "../rpc.ts";
+import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { EventMethod, EventPage, ProofResult, QueryMethod, ReadOptions, ReadResult, TableClient } from "./interface.ts";
 import type { Node } from "./nodes.ts";
+import type { Session } from "./session.ts";
 import { verifyEntry } from "./table_proof.ts";
 import { checkInput } from "./transactions.ts";
 
@@ -16,6 +20,40 @@ export type Read = <Success extends { readonly ok: true; readonly height: Height
   options: ReadOptions | undefined,
   question: (node: Node, signal: AbortSignal | undefined) => Promise<Success | Failure>,
 ) => Promise<Success | Failure>;
+
+export function createRead(session: Session, api: ModuleApi): Read {
+  return ({ minHeight = session.writtenHeight, signal } = {}, question) =>
+    session.nodes.ask(async (node) => {
+      const result = (await session.checkModules(node, [api], signal)) ?? (await question(node, signal));
+      return "height" in result && result.height < minHeight ? fail("behind") : result;
+    }, signal);
+}
+
+/** Throws ClientError. */
+export async function chainOf({ nodes }: Session): Promise<GenesisAnswer> {
+  return orThrow(await nodes.ask((node) => Promise.resolve(node), undefined), { what: "The client could not connect" }).chain;
+}
+
+/** CL15: makes a request at a node that has executed `minHeight`. Throws ClientError. */
+export async function readRpc<Value>(
+  session: Session,
+  request: (rpc: Rpc) => Promise<Answer<Value>>,
+  options: ReadOptions = {},
+): Promise<Value> {
+  const { nodes, executedHeights, writtenHeight } = session;
+  const { minHeight = writtenHeight, signal } = options;
+  const result = await nodes.ask(async (node) => {
+    if ((executedHeights.get(node) ?? 0) < minHeight) {
+      const status = await node.rpc.status({ signal });
+      if (!status.ok) return unanswered(status.failure);
+      executedHeights.set(node, status.value.executedHeight);
+      if (status.value.executedHeight < minHeight) return fail("behind");
+    }
+    const answer = await request(node.rpc);
+    return answer.ok ? answer : unanswered(answer.failure);
+  }, signal);
+  return orThrow(result, { what: "The request failed" }).value;
+}
 
 function resultOf<Response extends { readonly height: Height }, Value>(
   answer: Answer<Response>,

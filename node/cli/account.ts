@@ -1,26 +1,39 @@
 /** Accounts on the command line: the signing account, and accounts given as arguments. */
 
 import process from "node:process";
-import { type Account, type AccountStatus, accountFromSeed } from "../../client/index.ts";
+import { type Account, type AccountStatus, accountFromSeed, parseId } from "../../client/index.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { type AccountId, Height, parseHash } from "../../types/ids.ts";
+import { type AccountId, Height } from "../../types/ids.ts";
 import { usageFailure } from "../command/failure.ts";
+import { readPassphrase } from "../config/passphrase.ts";
 import { readTextFile } from "../config/text_file.ts";
+import { warn } from "./outcome.ts";
 
 const EXPIRES_AFTER_HEIGHTS = 300;
+const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
 
 /** 64 hex digits in either case, with or without `0x`. */
-export const parseAccount = (text: string): AccountId | undefined => parseHash<AccountId>(text.toLowerCase().replace(/^0x/, ""));
+export const parseAccount = (text: string): AccountId | undefined => parseId(text);
 
-/** The account of a seed file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
+/** The account of a seed file or of a node's key file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
 export async function readAccount(seedFile: string | undefined): Promise<Account> {
   const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
   if (text === undefined)
     throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED; on a testnet, --from 0 will do");
-  const digits = parseAccount(text.trim());
-  if (digits === undefined) throw usageFailure(`${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits`);
-  return accountOfKeys({ ed25519Seed: fromHex(digits) });
+  const digits = parseAccount(text);
+  if (digits !== undefined) return accountOfKeys({ ed25519Seed: fromHex(digits) });
+  if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return accountOfKeyFile(seedFile);
+  const other = seedFile === undefined ? "" : ", or be the encrypted key file that `sealstone keygen --out` writes";
+  throw usageFailure(`${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits, as \`sealstone keys --out\` writes it${other}`);
+}
+
+async function accountOfKeyFile(path: string): Promise<Account> {
+  if (process.env[PASSPHRASE_ENV] === undefined)
+    throw usageFailure(`${path} is an encrypted key file; set ${PASSPHRASE_ENV} to its passphrase to sign with its account`);
+  // Loaded only here, because it needs native addons.
+  const { readKeyFile } = await import("../config/key_store.ts");
+  return accountOfKeys(await readKeyFile(path, await readPassphrase(PASSPHRASE_ENV, undefined), warn));
 }
 
 export function accountOfKeys({ ed25519Seed }: { readonly ed25519Seed: Uint8Array }): Account {

@@ -2,48 +2,32 @@
  *  declarations that the node serves. */
 
 import { Command } from "commander";
-import { createClient } from "../../client/index.ts";
+import type { Client, TableClient } from "../../client/index.ts";
 import { createRouteCaller } from "../../client/route_caller.ts";
+import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { clientOf, executed, orFail, printable, succeeded, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
-import {
-  answered,
-  baseUrlOf,
-  checkpointOf,
-  describeFailure,
-  type NodeChoice,
-  nameOf,
-  nodeOption,
-  REQUEST_DEADLINE_MS,
-} from "../../node/cli/node_option.ts";
+import { answered, baseUrlOf, describeFailure, type NodeChoice, nameOf, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { asksForHelp } from "../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
+import type { Named } from "../../types/modules/declaration.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { meantHint } from "../../types/near.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
-import { addMembers, type ModuleSession, printable } from "./module_members.ts";
+import { addMembers, type ModuleSession } from "./module_members.ts";
 
-interface ModuleOptions extends NodeChoice, JsonChoice {
-  readonly chain?: string;
-  readonly checkpoint?: string;
-}
+interface ModuleOptions extends TrustChoice, JsonChoice {}
 
 export function addModule(program: Command, ending: Ending): void {
-  program
-    .command("module")
+  withTrustOptions(program.command("module"))
     .helpGroup(HELP_GROUPS.chain)
     .summary("list the chain's modules, and call them")
     .description("List the chain's modules, send their operations, read their tables and events, and run their queries.")
     .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
     .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")
-    .option("--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)")
-    .option(
-      "--checkpoint <epoch:hash[:timeMs]>",
-      'a validator set that you trust, or "genesis"; needed with --chain if the set can change and the chain is older than ten days',
-    )
-    .addOption(nodeOption())
     // The flags of a module, and its help, are known only when the node has answered.
     .allowUnknownOption()
     .helpOption(false)
@@ -94,7 +78,7 @@ function printModules(list: ModulesResponse, { json }: JsonChoice): void {
   printResult({ modules, plan }, { json, text: table + pending });
 }
 
-function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
+function sessionOf(name: string, { modules, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
   const active = modules.find((each) => each.name === name);
   if (active === undefined) {
     const names = modules.map((each) => each.name);
@@ -108,19 +92,34 @@ function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, op
   if ("error" in read)
     throw new CommandFailure("environment", printable(`this release cannot read the node's declaration of "${name}": ${read.error}`));
   const { api } = read;
-  const connection = {
-    urls: [baseUrlOf(options.node)],
-    chainId,
-    checkpoint: checkpointOf(options),
-    requestDeadlineMs: REQUEST_DEADLINE_MS,
-  };
-  const memberOf = (client: object): unknown => (client as Record<string, unknown>)[api.name];
+  const client = clientOf(options);
+  const reader = (client.use(api) as unknown as Named<ModuleSession["reader"]>)[api.name] as ModuleSession["reader"];
   return {
     api,
     json: options.json,
-    reader: memberOf(createClient(connection).use(api)) as ModuleSession["reader"],
-    async send(operation, { sealed, ...signer }) {
-      return createClient({ ...connection, account: await readSigner({ ...signer, node: options.node }) }).send([operation], { sealed });
+    reader,
+    async send(operation, { sealed = false, ...signer }) {
+      const account = await readSigner({ ...signer, node: options.node });
+      if (options.chain !== undefined) await proveDeclaration({ api, reader, client, minHeight: active.fromHeight });
+      return executed(clientOf(options, account).send([operation], { sealed, prove: false }));
     },
   };
+}
+
+/** CL14: a node that served a false declaration could make the user sign other values than the flags say. Every table proof covers the
+ *  declaration's hash. A module without a provable entry must have the declaration that the genesis names. */
+async function proveDeclaration(given: Pick<ModuleSession, "api" | "reader"> & { readonly client: Client; readonly minHeight: number }) {
+  const { api, reader, client, minHeight } = given;
+  for (const { name, key, ordered } of Object.values(api.tables)) {
+    const table = reader[name] as TableClient;
+    const provable = ordered ? key.decode(new Uint8Array(key.bytes), 0) : succeeded(await table.list({ count: 1 })).value.entries[0]?.key;
+    if (provable === undefined) continue;
+    const proof = await table.prove(provable, { minHeight });
+    if (proof.ok || proof.reason !== "absenceUnprovable") return void succeeded(proof);
+  }
+  const { genesis } = await orFail(client.chain());
+  if (genesis.plan?.modules.some(({ declaration }) => declaration === declarationHashOf(api)) === true) return;
+  throw usageFailure(
+    `nothing proves the declaration of "${api.name}", since its tables are empty; leave out --chain if you trust the node`,
+  );
 }

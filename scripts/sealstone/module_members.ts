@@ -1,12 +1,13 @@
 /** The commands of one module: one for each operation, table, query and event, with a flag for each field. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Failure, ModuleOperation, OperationResult, TableClient } from "../../client/index.ts";
+import type { ModuleOperation, TableClient } from "../../client/index.ts";
 import type { EventMethod, QueryMethod } from "../../client/modules/interface.ts";
+import { type Executed, printable, succeeded } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption } from "../../node/cli/testnet_account.ts";
-import { CommandFailure, EXIT_CODES, type FailureCode, usageFailure } from "../../node/command/failure.ts";
+import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
@@ -16,10 +17,7 @@ import { type Field, type Scalar, t } from "../../types/schema/index.ts";
 export interface ModuleSession extends JsonChoice {
   readonly api: ModuleApi;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
-  send(
-    operation: ModuleOperation,
-    how: { readonly seedFile?: string; readonly from?: string; readonly sealed?: true },
-  ): Promise<OperationResult>;
+  send(operation: ModuleOperation, how: { readonly seedFile?: string; readonly from?: string; readonly sealed?: true }): Promise<Executed>;
 }
 
 /** A field with one of these names gets the flag `--field-NAME`. */
@@ -60,10 +58,10 @@ function addOperation(
     .option("--sealed", "encrypt the operation until its position in the chain is final");
   const input = addFields(command, operation.fields, { isRequired: true });
   command.action(async (how: Parameters<ModuleSession["send"]>[1]) => {
-    const { hash, height, ...outcome } = executed(await session.send({ api: session.api, name: operation.name, input: input() }, how));
-    print(session, { hash, height, result: outcome.ok ? "ok" : outcome.reason, advice: outcome.ok ? undefined : outcome.advice });
-    if (outcome.ok) return;
-    warn(printable(`${outcome.reason}: ${outcome.advice}`));
+    const { receipt, error } = await session.send({ api: session.api, name: operation.name, input: input() }, how);
+    print(session, { hash: receipt.hash, height: receipt.height, result: error?.reason ?? "ok", advice: error?.advice });
+    if (error === undefined) return;
+    warn(printable(`${error.reason}: ${error.advice}`));
     ending.exitCode = EXIT_CODES.usage;
   });
 }
@@ -153,47 +151,8 @@ const countOption = (): Option =>
   scalarOption("--count <number>", t.integer(1, PAGE_COUNT_MAX), `the size of a page, 1 to ${PAGE_COUNT_MAX} (default: 50)`);
 const namesOf = (record: object): string => Object.keys(record).join(", ");
 
-/** Text from a node must not control the terminal. */
-export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
-
 function print({ json }: JsonChoice, value: object): void {
   const replace = (_: string, each: unknown): unknown =>
     each instanceof Uint8Array ? toHex(each) : typeof each === "bigint" ? `${each}` : each;
   printResult(JSON.parse(JSON.stringify(value, replace)), { json });
-}
-
-/** Throws CommandFailure unless the transaction was executed, whatever its result. */
-export function executed(result: OperationResult): Extract<OperationResult, { readonly type: "executed" }> {
-  if (result.type === "executed") return result;
-  if (result.type === "notSent") return succeeded<never>(result);
-  const { mayHappenUntil: until, transaction } = result;
-  const why = printable(`${result.reason}: ${result.advice}`);
-  if (until === "never") throw usageFailure(`not executed: ${why}`);
-  const limit = until === undefined ? "" : ` until height ${until}`;
-  throw new CommandFailure(
-    "liveness",
-    `not executed yet: ${why} It may still happen${limit}: see sealstone query transaction ${transaction.hash}`,
-  );
-}
-
-const USERS_MOVE = [
-  "badInput",
-  "moduleInactive",
-  "otherDeclaration",
-  "absenceUnprovable",
-  "otherChain",
-  "checkpointNeeded",
-  "otherCheckpoint",
-];
-const NO_PROGRESS = ["behind", "stale", "notCertified", "generating", "replacedKey"];
-
-function succeeded<Success extends { readonly ok: true }>(result: Success | Failure): Success {
-  if (result.ok) return result;
-  throw new CommandFailure(failureCodeOf(result), printable(`${result.reason}: ${result.advice}`));
-}
-
-function failureCodeOf(failure: Failure): FailureCode {
-  if (failure.reason === "unanswered") return failure.failure.type === "refused" ? "usage" : "environment";
-  if (USERS_MOVE.includes(failure.reason)) return "usage";
-  return NO_PROGRESS.includes(failure.reason) ? "liveness" : "safety";
 }

@@ -1,115 +1,89 @@
-/** `sealstone pay`: sends one payment, open or sealed, and follows it until it is executed. Exit code 128 means that it was not, and the
- *  output says until when it still may be. */
+/** `sealstone pay`: sends one payment and waits until it is executed. Exit code 1 means that it failed. 128 means that it was not executed,
+ *  and the message says until when it still may be. */
 
 import type { Command } from "commander";
-import {
-  type ChainId,
-  createLightClient,
-  type ExecutedStatus,
-  feeFor,
-  openAccount,
-  type Rpc,
-  sealTransaction,
-  signOpen,
-  transfer,
-} from "../../client/index.ts";
-import { nextEnvelope, parseAccount, readAccount } from "../../node/cli/account.ts";
+import type { Receipt } from "../../client/index.ts";
+import { clientOf, executed, orFail, printable, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
-import {
-  answered,
-  CHECKPOINT,
-  checkpointOf,
-  describeFailure,
-  type NodeChoice,
-  nameOf,
-  nodeOption,
-  rpcOf,
-} from "../../node/cli/node_option.ts";
-import { exitCodeOfStatus, submitAndReport, warn } from "../../node/cli/outcome.ts";
-import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
-import { integerOf } from "../../node/command/options.ts";
+import { warn } from "../../node/cli/outcome.ts";
+import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../node/cli/testnet_account.ts";
+import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
+import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 
-interface PayOptions extends NodeChoice {
+interface PayOptions extends TrustChoice, SignerChoice, JsonChoice {
   readonly to: string;
-  readonly amount: string;
+  readonly amount?: string;
   readonly asset?: string;
-  readonly seedFile?: string;
-  readonly chain?: string;
   readonly open?: true;
   readonly sealed?: true;
-  readonly checkpoint?: string;
+  readonly prove?: true;
 }
-
-const UNFINISHED = { not: "not paid", again: "do not pay again before" };
 
 export function addPay(program: Command, ending: Ending): void {
-  program
+  const command = program
     .command("pay")
     .alias("tx")
-    .description("pay from your account and wait until the payment is executed")
-    .requiredOption("--to <account>", "who gets it: 64 hex digits")
-    .requiredOption("--amount <units>", "in the smallest unit of the asset")
-    .option("--asset <number>", "the chain's fee asset when left out")
-    .option("--seed-file <file>", "the paying account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
-    .option("--open", "open the payee's account in this asset first, if it has none; you pay its deposit")
-    .option("--chain <id>", "refuse to pay on any other chain")
-    .option("--sealed", "nobody can read the payment before its position is final")
-    .option(
-      "--checkpoint <epoch:hash[:timeMs]>",
-      'with --sealed, on a chain with members that is older than ten days: a set that you trust, or "genesis"',
-    )
-    .addOption(nodeOption())
-    .action(async (options: PayOptions) => {
-      const status = await pay(options);
-      if (status.operationCodeNames.includes("payeeNotFound")) warn("If --to is right, --open does that.");
-      ending.exitCode = exitCodeOfStatus(status);
-    });
+    .description("pay an account, and wait until the payment is executed")
+    .argument("[amount]", "a decimal in whole units, such as 12.50")
+    .argument("[asset]", "a symbol such as USD, or an asset's number; default: the chain's fee asset")
+    .requiredOption("--to <account>", "the payee: 64 hex digits, or on a testnet the index of a funded account")
+    .option("--amount <units>", "in place of the argument: a whole number of the asset's smallest units")
+    .option("--asset <asset>", "in place of the argument: a symbol or a number")
+    .option("--seed-file <file>", "the payer: a file of `sealstone keys`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
+    .addOption(fromOption())
+    .option("--open", "open the payee's account in this asset if it has none; you pay the deposit")
+    .option("--sealed", "encrypt the payment, so that nobody can read it before its position is final")
+    .option("--prove", "wait a few more blocks, until the validators have certified the result");
+  withTrustOptions(command).action(async (amount: string | undefined, asset: string | undefined, options: PayOptions) => {
+    ending.exitCode = await pay({ amount, asset }, options);
+  });
 }
 
-async function pay(options: PayOptions): Promise<ExecutedStatus> {
-  const to = parseAccount(options.to);
-  if (to === undefined) throw usageFailure(`--to must be an account's 64 hex digits, not ${JSON.stringify(options.to)}`);
-  if (!/^[1-9]\d{0,38}$/.test(options.amount)) {
-    throw usageFailure(`--amount must be a whole number above 0, in the asset's smallest unit, not ${JSON.stringify(options.amount)}`);
-  }
-  const account = await readAccount(options.seedFile);
-  const rpc = rpcOf(options);
-  const { chainId, genesis } = answered(await rpc.genesis(), options);
-  if (options.chain !== undefined && options.chain.toLowerCase() !== chainId) {
-    throw usageFailure(`${nameOf(options.node)} runs chain ${chainId}, not the one that you named`);
-  }
-  const { parameters } = genesis;
-  const asset = integerOf(options.asset, { name: "--asset", min: 1, max: 0xffff_ffff, fallback: parameters.feeAsset });
-  const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset: parameters.feeAsset })]);
-  const { finalHeight } = answered(status, options);
-  const envelope = nextEnvelope(answered(own, options), finalHeight);
-  const payee = { account: to, asset };
-  const isOpening = options.open === true && answered(await rpc.account(payee), options).available === undefined;
-  const operations = [...(isOpening ? [openAccount(payee)] : []), transfer({ to: payee.account, asset, amount: BigInt(options.amount) })];
-  const gasLimit = operations.length;
-  const common = { account, chainId, finalHeight, operations, ...envelope };
-  const fee = feeFor(parameters, { gasLimit });
-  const made =
-    options.sealed === true
-      ? sealTransaction({ ...common, gasLimit, fee, key: await sealingKey(rpc, chainId, options) })
-      : signOpen({ ...common, feeMax: BigInt(fee) });
-  if (!made.ok) throw usageFailure(`the payment cannot be made: ${made.reason}`);
-  return submitAndReport(made.transaction, { rpc, node: options.node, words: UNFINISHED });
+async function pay(
+  words: { readonly amount: string | undefined; readonly asset: string | undefined },
+  options: PayOptions,
+): Promise<number> {
+  const amount = amountOf(words.amount, options);
+  if (words.asset !== undefined && options.asset !== undefined)
+    throw usageFailure("name the asset once: after the amount, or with --asset");
+  const asset = words.asset ?? options.asset;
+  const to = await resolveAccount(options.to, { name: "--to", node: options.node });
+  const client = clientOf(options, await readSigner(options));
+  const what =
+    typeof amount === "string"
+      ? `${amount} ${(await orFail(client.asset(asset))).symbol}`
+      : `${amount} smallest units of ${asset === undefined ? "the fee asset" : asset.replace(/^\d+$/, "asset $&")}`;
+  // Scripts rely on these defaults, and on the fee, which padding would raise.
+  const { open = false, sealed = false, prove = false } = options;
+  const { receipt, error } = await executed(client.pay({ to, amount, asset, open, sealed, prove, padded: false }), {
+    rejected: "liveness",
+  });
+  const text = `${error === undefined ? "Paid" : "Failed to pay"} ${what} to ${to}\n${describeReceipt(receipt)}`;
+  printResult({ ...receipt.status, hash: receipt.hash, proven: receipt.proven }, { json: options.json, text });
+  if (error === undefined) return EXIT_CODES.ok;
+  warn(printable(error.message));
+  if (error.reason === "payeeNotFound") warn("If --to is right, --open does that.");
+  return EXIT_CODES.usage;
 }
 
-async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
-  const light = createLightClient({ rpc, chainId, checkpoint: checkpointOf(choice) });
-  const answer = answered(await rpc.sealing(), choice);
-  if (answer.type === "generating") throw new CommandFailure("environment", `nothing can be sealed yet: ${answer.detail}`);
-  const proven = await light.sealingKey(answer.proof);
-  if (proven.ok) return proven.value;
-  if (proven.reason === "stale" || proven.reason === "notCertified")
-    throw new CommandFailure(
-      "liveness",
-      `${nameOf(choice.node)} shows no recent block, so its sealing key may be an old one; check your clock, or ask another node`,
-    );
-  if (proven.reason === "unanswered") throw new CommandFailure("environment", describeFailure(proven.failure, choice.node));
-  if (proven.reason === "checkpointNeeded")
-    throw usageFailure(`the validators may have changed since what you trust, which is over ten days old; give --checkpoint ${CHECKPOINT}`);
-  throw new CommandFailure("safety", `${nameOf(choice.node)} shows a key that the validators have not certified (${proven.reason})`);
+/** `--amount` always counts smallest units, and the argument always whole ones, so that 2 and 2.0 never differ. */
+function amountOf(decimal: string | undefined, { amount }: PayOptions): string | bigint {
+  if (decimal !== undefined && amount !== undefined) throw usageFailure("give the amount once: as an argument, or with --amount");
+  if (decimal !== undefined) {
+    if (/^\d*\.?\d+$/.test(decimal)) return decimal;
+    throw usageFailure(`the amount must be a decimal such as 12.50, with the asset as a separate word, not ${JSON.stringify(decimal)}`);
+  }
+  const example = "for whole units write: sealstone pay 12.50 USD --to ACCOUNT";
+  if (amount === undefined) throw usageFailure(`no amount, and required option '--amount <units>' not specified; ${example}`);
+  if (/^[1-9]\d{0,38}$/.test(amount)) return BigInt(amount);
+  throw usageFailure(`--amount must be a whole number above 0, in the asset's smallest unit, not ${JSON.stringify(amount)}; ${example}`);
+}
+
+const PROOFS = { result: "result proven", inclusion: "inclusion proven; the result is the node's word", none: "as the node reports" };
+
+function describeReceipt({ hash, height, proven, status }: Receipt): string {
+  return formatTable([
+    ["Transaction", hash],
+    ["Block", `${height} (${status.lane === "sealed" ? "sealed, " : ""}${PROOFS[proven]})`],
+  ]);
 }

@@ -8,6 +8,7 @@ import { EXIT_CODES } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
+import { addBalance } from "./balance.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
 import { addInit } from "./init.ts";
@@ -49,7 +50,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   for (const [index, { name, purpose, group }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
   program.commandsGroup(HELP_GROUPS.accounts);
-  for (const add of [addInit, addKeys, addPay, addQuery, addWatch, addWhy, addCheckpoint, addModule, addUpgrade, addStore])
+  for (const add of [addInit, addKeys, addPay, addBalance, addQuery, addWatch, addWhy, addCheckpoint, addModule, addUpgrade, addStore])
     add(program, ending);
   // The default for the commands of modules.
   program.commandsGroup(HELP_GROUPS.trading);

@@ -2,12 +2,11 @@
 
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { createClient } from "../../client/index.ts";
 import { createRouteCaller } from "../../client/route_caller.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
-
+import { clientOf, executed, printable } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
@@ -26,7 +25,6 @@ import { planOperations, planSigningBytes, type SignedPlan, signedPlanCodec } fr
 import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_routes.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
-import { executed, printable } from "./module_members.ts";
 import { isSamePlan, type PlanFile, type PlannableModule, readPlanFile, signatureFileText } from "./upgrade_files.ts";
 import { planText, upgradesText } from "./upgrade_text.ts";
 
@@ -135,19 +133,19 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
   const { signedWeight, neededWeight } = report.signatures;
   const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
   if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));
-  const client = createClient({ urls: [baseUrlOf(options.node)], chainId: list.chainId, account, requestDeadlineMs: REQUEST_DEADLINE_MS });
+  const client = clientOf({ node: options.node }, account);
   // The slots are one operation already, so nothing is to be linked.
-  const outcome = executed(await client.send(planOperations(signed), { atomic: false }));
+  const { receipt, error } = await executed(client.send(planOperations(signed), { atomic: false, sealed: false, prove: false }));
   // Until a chain has accepted its first plan, the receipt of a refused one says only "unknownKind".
-  const { result, advice } = outcome.ok ? { result: "ok", advice: undefined } : await whyRefused(outcome, signed, options);
-  const verdict = outcome.ok ? `The chain accepted the plan at height ${outcome.height}.` : "The chain refused the plan.";
+  const { result, advice } = error === undefined ? { result: "ok", advice: undefined } : await whyRefused(error, signed, options);
+  const verdict = error === undefined ? `The chain accepted the plan at height ${receipt.height}.` : "The chain refused the plan.";
   printResult(
-    { ...report, result, advice, transaction: outcome.hash, acceptedAtHeight: outcome.ok ? outcome.height : null },
+    { ...report, result, advice, transaction: receipt.hash, acceptedAtHeight: error === undefined ? receipt.height : null },
     { json: options.json, text: `${planText(report)}\n\n${verdict}` },
   );
-  if (outcome.ok) warnOfMissing(report);
+  if (error === undefined) warnOfMissing(report);
   else warn(printable(`${result}: ${advice}`));
-  return outcome.ok ? EXIT_CODES.ok : EXIT_CODES.usage;
+  return error === undefined ? EXIT_CODES.ok : EXIT_CODES.usage;
 }
 
 async function whyRefused(

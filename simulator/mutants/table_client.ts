@@ -131,7 +131,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     name: "read-before-own-write",
     rule: "CL15",
     class: "certificates",
-    file: "client/modules/client.ts",
+    file: "client/modules/reads.ts",
     find: "minHeight = session.writtenHeight",
     replace: "minHeight = 0",
     what: "A proof right after an operation shows the state before it.",

@@ -55,11 +55,12 @@ t.test("a declared error comes with its name and advice, in the result and in th
 t.test("send: several operations succeed together or not at all, unless atomic is false", async (t) => {
   const tooMuch = transfer({ to: bob.id, asset: FEE_ASSET, amount: 2n ** 120n });
   const operations = [shop.operations.offer(offerOf("b")), tooMuch, shop.operations.offer(offerOf("c"))];
-  const failed = await client.send(operations);
-  t.hasStrict(failed, { reason: "insufficientFunds", results: ["linkedOperationFailed", "insufficientFunds", "linkedOperationFailed"] });
+  const failed = await client.send(operations).catch((error) => error);
+  t.equal(failed.reason, "insufficientFunds");
+  t.strictSame(failed.receipt.results, ["linkedOperationFailed", "insufficientFunds", "linkedOperationFailed"]);
   t.match(failed.advice, /^Fund the payer/);
   t.equal((await shop.offers.get({ item: "b" })).value, undefined);
-  t.hasStrict(await client.send(operations, { atomic: false }), { ok: false, results: ["ok", "insufficientFunds", "ok"] });
+  await t.rejects(client.send(operations, { atomic: false }), { message: /Its operations: ok, insufficientFunds, ok\.$/ });
   const overlapping = await Promise.all(["d", "e"].map((item) => shop.offer(offerOf(item))));
   t.match(overlapping, [{ ok: true }, { ok: true }], "calls that overlap take different nonces");
 });
@@ -179,9 +180,12 @@ t.test("gateway: passes the routes of modules, and verifies the table proofs of 
   t.hasStrict(await ask("modules/shop/tables/offers/proof?item=b"), { value: { price: "7" }, proven: { value: { price: "7" } } });
   t.hasStrict(await ask("shop/b?times=3"), { output: { total: "21" }, proven: {} });
   t.match(await ask("shop/b/more"), { error: { code: "notFound" } });
+  const both = createGateway({ nodes: [node.rpcUrl], chainId, modules: [secondVersion, api], deadlineMs: 60_000 });
+  const ofActive = await both.fetch(new Request("http://gateway/v1/modules/shop/tables/offers/proof?item=b"));
+  t.hasStrict(await ofActive.json(), { proven: { value: { price: "7" } } }, "verified with the version that is active");
   const through: Fetch = (url, init) => gateway.fetch(new Request(url, init));
   const { shop: far } = createClient({ ...PATIENT, urls: ["http://gateway"], account: bob, fetch: through }).use(api);
-  t.match(await far.offer(offerOf("j"), { sealed: true }), { ok: true });
+  t.match(await far.offer(offerOf("j"), { sealed: true }), { ok: true, proven: "result" });
   t.equal((await far.offers.prove({ item: "j" })).value.seller, bob.id);
 });
 

@@ -1,0 +1,110 @@
+/** The one error that the client's own methods throw. Its message says what failed, why, and what to do. */
+
+import type { Height } from "../../types/ids.ts";
+import { meantHint } from "../../types/near.ts";
+import type { PreparedTransaction } from "../open.ts";
+import type { Failure } from "./failures.ts";
+import type { OperationResult, Receipt, WaitOptions } from "./interface.ts";
+
+type Retry = (options?: WaitOptions) => Promise<Receipt>;
+
+interface Details extends Pick<ClientError, "type" | "reason" | "advice"> {
+  readonly receipt?: Receipt;
+  readonly transaction?: PreparedTransaction;
+  readonly mayHappenUntil?: Height | "never" | undefined;
+  readonly retry?: Retry;
+  readonly cause?: unknown;
+}
+
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+  /** notSent: no node has the transaction. executed: it is final and failed. unfinished: it was submitted and has no proven result.
+   *  read: the call was no transaction. */
+  readonly type: "notSent" | "executed" | "unfinished" | "read";
+  /** A result code such as "insufficientFunds", the code of a node's refusal, or a `FailureReason`. */
+  readonly reason: string;
+  readonly advice: string;
+  /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect. */
+  readonly mayHappenUntil: Height | "never";
+  /** If `type` is "executed". */
+  declare readonly receipt: Receipt | undefined;
+  /** If `type` is "unfinished". It is not enumerable, so that logs do not show bytes that can still be submitted. */
+  declare readonly transaction: PreparedTransaction | undefined;
+  readonly #retry: Retry | undefined;
+
+  constructor(message: string, { type, reason, advice, receipt, transaction, mayHappenUntil = "never", retry, cause }: Details) {
+    super(message, cause === undefined ? {} : { cause });
+    this.type = type;
+    this.reason = reason;
+    this.advice = advice;
+    this.mayHappenUntil = mayHappenUntil;
+    this.#retry = retry;
+    Object.defineProperties(this, { receipt: { value: receipt }, transaction: { value: transaction } });
+  }
+
+  /** CL17: submits the same signed bytes again and waits for their result, so it never pays twice. Unless `type` is "unfinished" there is
+   *  nothing to wait for, and it rejects with this error. */
+  retry(options?: WaitOptions): Promise<Receipt> {
+    return this.#retry?.(options) ?? Promise.reject(this);
+  }
+}
+
+/** For an invalid argument. */
+export const inputError = (advice: string): ClientError => new ClientError(advice, { type: "notSent", reason: "badInput", advice });
+
+/** Throws ClientError "badInput" unless `given` is an object with only these keys. */
+export function checkKeys(given: unknown, keys: readonly string[], example: string): void {
+  if (typeof given !== "object" || given === null) throw inputError(`Expected an object, as in ${example}.`);
+  const unknown = Object.keys(given).find((key) => !keys.includes(key));
+  if (unknown !== undefined)
+    throw inputError(`There is no option ${show(unknown)}${meantHint(unknown, keys)}. The options are ${keys.join(", ")}.`);
+}
+
+/** A caller's value in a message. */
+export function show(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}…` : value);
+  if (typeof value === "bigint") return `${value}n`;
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+}
+
+/** Returns a success, and throws a failure. `what` begins the message, as in "The balance could not be read". */
+export function orThrow<Success extends { readonly ok: true }>(
+  result: Success | Failure,
+  { what, type = "read" }: { readonly what: string; readonly type?: "notSent" | "read" },
+): Success {
+  if (result.ok) return result;
+  const cause = "failure" in result ? result.failure : result.cause;
+  throw new ClientError(`${what} (${result.reason}). ${result.advice}`, { type, reason: result.reason, advice: result.advice, cause });
+}
+
+/** `subject` names the transaction, as in "The payment of 5 USD to ab12cd34…". */
+export function receiptOrThrow(
+  result: OperationResult,
+  context: {
+    readonly subject: string;
+    readonly resume: (transaction: PreparedTransaction, options?: WaitOptions) => Promise<OperationResult>;
+  },
+): Receipt {
+  if (result.ok) return result;
+  const { subject, resume } = context;
+  if (result.type === "notSent") return orThrow<never>(result, { what: `${subject} was not sent`, type: "notSent" });
+  const { type, reason, advice } = result;
+  if (result.type === "executed") {
+    const others = result.results.length > 1 && result.results.includes("ok") ? ` Its operations: ${result.results.join(", ")}.` : "";
+    const why = [result.meaning, advice].filter((text) => text !== undefined).join(" ");
+    throw new ClientError(`${subject} failed in block ${result.height} (${reason}). ${why}${others}`, {
+      type,
+      reason,
+      advice,
+      receipt: result,
+    });
+  }
+  const { transaction, mayHappenUntil } = result;
+  const message =
+    mayHappenUntil === "never"
+      ? `${subject} was rejected (${reason}). ${advice}`
+      : `${subject} has no result yet (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
+        "Do not send a new one: call retry() on this error, which can never execute it twice.";
+  const retry: Retry = async (options) => receiptOrThrow(await resume(transaction, options), context);
+  throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, retry });
+}

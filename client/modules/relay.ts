@@ -1,0 +1,70 @@
+/** CL13: submits and follows one transaction, and gives the same bytes to the next node when one fails, loses them or holds them too long.
+ *  A failure is returned, not retried here: `submitAndFollow` retries, and has to know that a node may have taken the transaction. */
+
+import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
+import { refusalOf } from "../../types/transactions/result_codes.ts";
+import type { TransactionStatus } from "../answers.ts";
+import type { Answer } from "../http.ts";
+import type { PreparedTransaction } from "../open.ts";
+import type { CallOptions, Rpc } from "../rpc.ts";
+import type { Endpoint, Nodes } from "./nodes.ts";
+
+export interface Relayed extends PreparedTransaction {
+  readonly expiryHeight: number;
+}
+
+/** The longest lifetime that the client gives a transaction, in blocks. */
+export const EXPIRES_AFTER_MAX: number = SEALED_EXPIRY_HEIGHTS_MAX;
+
+export function createRelay(
+  nodes: Nodes,
+  { transaction, patienceMs }: { readonly transaction: Relayed; readonly patienceMs: number },
+): Pick<Rpc, "submit" | "transaction"> {
+  const endpoints = nodes.inOrder();
+  let turn = 0;
+  let sinceMs = performance.now();
+  const current = (): Endpoint => endpoints[turn % endpoints.length] as Endpoint;
+
+  function moveOn(): void {
+    turn += 1;
+    sinceMs = performance.now();
+  }
+
+  async function ask<Value>(request: (rpc: Rpc) => Promise<Answer<Value>>): Promise<Answer<Value>> {
+    const node = await current().connect();
+    const answer: Answer<Value> = node.ok ? await request(node.rpc) : unreachable(node.advice);
+    if (answer.ok) return answer;
+    moveOn();
+    // An address that is no node must not end what the other nodes can finish.
+    const { failure } = answer;
+    const isNoNode = failure.type === "malformed" || (failure.type === "refused" && failure.httpStatus < 422 && failure.httpStatus !== 413);
+    return isNoNode && endpoints.length > 1 ? unreachable(failure.message) : answer;
+  }
+
+  return {
+    submit: (bytes, options) => ask((rpc) => rpc.submit(bytes, options)),
+    async transaction(_, options) {
+      const answer = await ask((rpc) => statusAt(rpc, transaction, options));
+      if (answer.ok && answer.value.type === "executed") nodes.prefer(current());
+      else if (answer.ok && performance.now() - sinceMs > patienceMs) moveOn();
+      return answer;
+    },
+  };
+}
+
+const unreachable = (message: string): Answer<never> => ({ ok: false, failure: { type: "unreachable", message } });
+
+/** Submits the transaction again if the node does not know it. CL17: it counts as expired only if the node still does not know it after
+ *  refusing it as expired, and has every block that could contain it. */
+export async function statusAt(rpc: Rpc, transaction: Relayed, options: CallOptions | undefined): Promise<Answer<TransactionStatus>> {
+  const answer = await rpc.transaction(transaction.hash, options);
+  if (!answer.ok || answer.value.type !== "unknown" || answer.value.dropped?.code === "expired") return answer;
+  const sent = await rpc.submit(transaction.bytes, options);
+  if (sent.ok) return { ok: true, value: { type: "pending" } };
+  if (sent.failure.type !== "refused" || sent.failure.code !== "expired") return answer;
+  const after = await rpc.transaction(transaction.hash, options);
+  if (!after.ok || after.value.type !== "unknown") return after;
+  const { oldestHeight = 1 } = after.value;
+  const hasAllBlocks = oldestHeight <= Math.max(1, transaction.expiryHeight - EXPIRES_AFTER_MAX);
+  return hasAllBlocks ? { ok: true, value: { type: "unknown", dropped: refusalOf("expired") } } : after;
+}

@@ -1,0 +1,168 @@
+/** Sends one transaction: drafts it with one node, signs it once, follows it on any node, and proves its result. */
+
+import { hashTransaction } from "../../crypto/hashes.ts";
+import { assert } from "../../types/assert.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { envelopeOf, submitAndFollow } from "../follow.ts";
+import type { PreparedTransaction } from "../open.ts";
+import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
+import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
+import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
+import type { Node } from "./nodes.ts";
+import { createRelay, EXPIRES_AFTER_MAX } from "./relay.ts";
+import { executedResult, type Naming, type Outcome, proveResult, whyUnfinished } from "./results.ts";
+import type { Session } from "./session.ts";
+import { type EncodedOperations, encodeOperations } from "./transactions.ts";
+
+export interface Transactions {
+  send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<OperationResult>;
+  /** CL17: submits bytes that may have been submitted before, and waits for their result. */
+  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<OperationResult>;
+}
+
+/** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
+const IN_FLIGHT_MAX = 64;
+
+const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
+
+export function createTransactions(session: Session): Transactions {
+  const senders = new Map<Node, Sender>();
+  /** So that a transaction that is resumed is explained and proven as it was asked for. */
+  const sentWith = new WeakMap<object, Naming & WaitOptions>();
+  const inTurn = createLimiter(IN_FLIGHT_MAX);
+
+  async function submit(encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
+    const { prove, codes, signal } = options;
+    const drafted = await session.nodes.ask((node) => draftAt(node, { session, senders, encoded, options }), signal);
+    if (!drafted.ok) return notSent(drafted);
+    const signed = await sign(drafted.draft, options);
+    if (!signed.ok) return notSent(signed);
+    const how = { parts: encoded.parts, codes, prove };
+    sentWith.set(signed.transaction, how);
+    const result = await awaitResult(session, signed.transaction, { ...how, signal, wasSent: false });
+    if (result.type !== "unfinished") return result;
+    // A replaced sealing key may be the reason.
+    for (const sender of senders.values()) sender.forgetKey();
+    if (result.mayHappenUntil === "never") drafted.draft.release();
+    return result;
+  }
+
+  return {
+    async send(operations, options = {}) {
+      const { atomic = true, expiresAfter = EXPIRES_AFTER } = options;
+      if (session.signer === undefined) return notSent(fail("noAccount"));
+      if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
+        return notSent(fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`));
+      const encoded = encodeOperations(operations, { isAtomic: atomic });
+      return encoded.ok ? inTurn(() => submit(encoded, options)) : notSent(encoded);
+    },
+    async resume(given, options) {
+      const bytes = given instanceof Uint8Array ? given : given?.bytes;
+      if (!(bytes instanceof Uint8Array) || envelopeOf(bytes) === undefined)
+        return notSent(fail("badInput", "Give the `transaction` of an error, or the bytes that `onSigned` got."));
+      const transaction = { hash: hashTransaction(bytes), bytes };
+      const how = sentWith.get(given) ?? {};
+      sentWith.set(transaction, how);
+      return awaitResult(session, transaction, { ...how, ...options, wasSent: true });
+    },
+  };
+}
+
+interface Drafting {
+  readonly session: Session;
+  readonly senders: Map<Node, Sender>;
+  readonly encoded: EncodedOperations;
+  readonly options: TransactionOptions;
+}
+
+/** CL13: another node is asked for a draft only while nothing is signed, so an operation never gets two nonces. */
+async function draftAt(
+  node: Node,
+  { session, senders, encoded, options }: Drafting,
+): Promise<{ readonly ok: true; readonly draft: Draft } | Failure> {
+  const { signer: account } = session;
+  if (account === undefined) return fail("noAccount");
+  const { chainId, genesis } = node.chain;
+  // The genesis decides, so that no node can talk the client out of sealing.
+  const canSeal = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
+  const { sealed: isSealed = canSeal, expiresAfter, padded: isPadded, signal } = options;
+  if (isSealed && !canSeal) return fail("noSealing");
+  const mismatch = await session.checkModules(node, [...new Set(encoded.parts.flatMap(({ api }) => api ?? []))], signal);
+  if (mismatch !== undefined) return mismatch;
+  const sender = senders.get(node) ?? createSender({ ...session.options, chainId, account, rpc: node.rpc }, node.light);
+  senders.set(node, sender);
+  const draft = await sender.draft(encoded.slots, { isSealed, expiresAfter, isPadded });
+  if ("type" in draft) return withAdvice(draft);
+  if (draft.isSenderOpen && signal?.aborted !== true) return { ok: true, draft };
+  draft.release();
+  return fail("unknownSender", `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`);
+}
+
+/** A signer may wait for a person, so only the caller's signal limits it. */
+async function sign(
+  draft: Draft,
+  { onSigned, signal }: TransactionOptions,
+): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
+  const aborted = Promise.withResolvers<undefined>();
+  const abort = (): void => aborted.resolve(undefined);
+  signal?.addEventListener("abort", abort, { once: true });
+  let transaction: Awaited<ReturnType<Draft["sign"]>> | undefined;
+  try {
+    transaction = await Promise.race([draft.sign(), aborted.promise]);
+  } catch (cause) {
+    const advice = `The signer failed: ${cause instanceof Error ? cause.message : String(cause)}`;
+    return { ok: false, reason: "signerFailed", advice, cause };
+  } finally {
+    signal?.removeEventListener("abort", abort);
+  }
+  if (transaction === undefined) return unanswered({ type: "aborted" });
+  if ("type" in transaction) return withAdvice(transaction);
+  await onSigned?.(transaction);
+  return { ok: true, transaction };
+}
+
+async function awaitResult(
+  session: Session,
+  transaction: PreparedTransaction,
+  how: Naming & WaitOptions & { readonly wasSent: boolean },
+): Promise<OperationResult> {
+  const { nodes, options } = session;
+  const { prove = true, signal, wasSent } = how;
+  const envelope = envelopeOf(transaction.bytes);
+  assert(envelope !== undefined, "the transaction was built or decoded here");
+  const { nonce, expiryHeight } = envelope;
+  const relayed = { ...transaction, expiryHeight };
+  // The expiry comes from the signed bytes, since a node could report an earlier one.
+  const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
+  const relay = createRelay(nodes, { transaction: relayed, patienceMs: options.requestDeadlineMs });
+  const followed = await submitAndFollow(relay, transaction, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
+  if (followed.type !== "executed")
+    return { ...unfinished, ...whyUnfinished(followed), mayHappenUntil: followed.mayHappenUntil === "never" ? "never" : expiryHeight };
+  const outcome: Outcome | Failure = prove
+    ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)
+    : { ok: true, status: followed.status, proven: "none" };
+  if (!outcome.ok) {
+    const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
+    return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };
+  }
+  session.writtenHeight = Math.max(session.writtenHeight, outcome.status.height);
+  return executedResult({ hash: transaction.hash, nonce }, outcome, how);
+}
+
+/** Runs at most `countMax` tasks at a time, in the order of the calls. */
+function createLimiter(countMax: number): <T>(task: () => Promise<T>) => Promise<T> {
+  const waiting: (() => void)[] = [];
+  let running = 0;
+  return async (task) => {
+    if (running < countMax) running += 1;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await task();
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) running -= 1;
+      else next();
+    }
+  };
+}

@@ -1,0 +1,105 @@
+/** The options of `createClient`, and the state that all methods of one client share. */
+
+import { fromHex } from "../../types/bytes.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { Fetch } from "../http.ts";
+import { accountFromSeed, parseId } from "../keys.ts";
+import type { LightClientOptions } from "../light_client.ts";
+import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
+import type { Signer } from "../signer.ts";
+import { DEFAULT_URL } from "../testnet.ts";
+import { type CheckModules, createModuleCheck } from "./activation.ts";
+import { checkKeys, inputError, show } from "./errors.ts";
+import { createNodes, type Node, type Nodes } from "./nodes.ts";
+
+export interface ClientOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">, Pick<SenderOptions, "suite"> {
+  /** One node or gateway, or several in the order in which they are tried. Default: the local testnet. */
+  readonly url?: string | readonly string[] | undefined;
+  /** Another name for `url`. */
+  readonly urls?: readonly string[] | undefined;
+  /** The only thing that the client trusts. Without it, the first node that answers chooses the chain, and so the validators and assets. */
+  readonly chainId?: string | undefined;
+  /** Signs and pays fees: a signer, or a 32-byte seed as bytes or hex. A client that only reads needs none. */
+  readonly account?: Signer | Uint8Array | string | undefined;
+  /** How long each stage of a call may wait: for a usable node, for the result, and for its proof. Default: 30 s. */
+  readonly deadlineMs?: number | undefined;
+  /** For each request; also how long a node may hold a transaction before the next node gets it too. Default: 5 s. */
+  readonly requestDeadlineMs?: number | undefined;
+  /** Default: the runtime's `fetch`. */
+  readonly fetch?: Fetch | undefined;
+}
+
+export interface Session {
+  readonly options: ClientOptions & { readonly deadlineMs: number; readonly requestDeadlineMs: number };
+  readonly signer: SenderOptions["account"] | undefined;
+  readonly nodes: Nodes;
+  readonly checkModules: CheckModules;
+  /** CL15: the block of this client's last transaction. Reads wait for a state that includes it. */
+  writtenHeight: number;
+  /** The highest block that each node has reported as executed. */
+  readonly executedHeights: Map<Node, number>;
+}
+
+const OPTION_KEYS = [
+  "url",
+  "urls",
+  "chainId",
+  "account",
+  "checkpoint",
+  "deadlineMs",
+  "requestDeadlineMs",
+  "fetch",
+  "bls",
+  "suite",
+  "nowMs",
+  "ageMsMax",
+] satisfies (keyof ClientOptions)[];
+const REQUEST_DEADLINE_MS = 5_000;
+/** Timers fire at once above this. */
+const DEADLINE_MS_MAX = 2 ** 31 - 1;
+
+/** Throws ClientError "badInput". Makes no request. */
+export function createSession(given: ClientOptions): Session {
+  // A misspelt `chainId` would otherwise switch verification off.
+  checkKeys(given, OPTION_KEYS, "createClient({ url, account })");
+  const { deadlineMs = SEND_DEADLINE_MS, requestDeadlineMs = REQUEST_DEADLINE_MS } = given;
+  for (const [name, ms] of Object.entries({ deadlineMs, requestDeadlineMs }))
+    if (typeof ms !== "number" || !(ms > 0 && ms <= DEADLINE_MS_MAX))
+      throw inputError(`\`${name}\` must be a number of ms above 0, not ${show(ms)}.`);
+  const urls = [given.url ?? given.urls ?? DEFAULT_URL].flat();
+  if (urls.length === 0 || !urls.every((url) => typeof url === "string"))
+    throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);
+  const chainId = given.chainId === undefined ? undefined : idOf<ChainId>(given.chainId, "chainId");
+  const options = { ...given, deadlineMs, requestDeadlineMs };
+  const nodes = createNodes({ ...options, urls, chainId });
+  return {
+    options,
+    signer: signerOf(given.account),
+    nodes,
+    checkModules: createModuleCheck(),
+    writtenHeight: 0,
+    executedHeights: new Map(),
+  };
+}
+
+/** Throws ClientError "badInput". */
+export function idOf<Id extends string = AccountId>(text: string, name: string): Id {
+  const id = parseId<Id>(text);
+  if (id === undefined) throw inputError(`\`${name}\` must be 64 hex digits, not ${show(text)}.`);
+  return id;
+}
+
+/** No message repeats `account`, since it may be a seed. */
+function signerOf(account: ClientOptions["account"]): Session["signer"] {
+  if (account === undefined) return undefined;
+  if (typeof account === "object" && account !== null && "sign" in account)
+    return { id: idOf(account.id, "account.id"), sign: (message) => account.sign(message) };
+  const hex = typeof account === "string" ? parseId(account) : undefined;
+  const seed = hex === undefined ? account : fromHex(hex);
+  const signer = seed instanceof Uint8Array ? accountFromSeed(seed) : undefined;
+  if (signer === undefined)
+    throw inputError(
+      "`account` must be a signer { id, sign }, or a seed of 32 bytes or 64 hex digits. On a testnet, testnetAccount(0) is funded.",
+    );
+  return signer;
+}

@@ -1,0 +1,57 @@
+/** Signing with a key that lives elsewhere, such as in a wallet, a KMS or WebCrypto. */
+
+import "./codecs.ts";
+
+import { hashTransaction } from "../crypto/hashes.ts";
+import { assert } from "../types/assert.ts";
+import type { AccountId } from "../types/ids.ts";
+import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
+import { signedTransactionCodec } from "../types/transactions/transaction.ts";
+import type { Account } from "./keys.ts";
+import type { PrepareResult } from "./open.ts";
+
+/** An Ed25519 key that may sign asynchronously. An `Account` is one. */
+export interface Signer {
+  /** The public key as 64 hex digits, which is the account's id. */
+  readonly id: string;
+  /** Returns the 64-byte Ed25519 signature (RFC 8032, no prehash) of `message`. It is called once for each transaction. */
+  sign(message: Uint8Array<ArrayBuffer>): Signature | Promise<Signature>;
+}
+
+type Signature = Uint8Array | ArrayBuffer;
+
+const SIGNATURE_BYTES = 64;
+
+/** Runs `signOpen` or `sealTransaction` with a signer. Those are synchronous, so a signature that comes later replaces a blank one. Rejects
+ *  if the signer does, or if it returns no signature. */
+export async function signWith<Reason extends string>(
+  signer: Signer & { readonly id: AccountId },
+  build: (account: Account) => PrepareResult<Reason>,
+): Promise<PrepareResult<Reason>> {
+  let awaited: Promise<Signature> | undefined;
+  const built = build({
+    id: signer.id,
+    sign(message) {
+      const signature = signer.sign(new Uint8Array(message));
+      if (signature instanceof Uint8Array) return checked(signature);
+      awaited = Promise.resolve(signature);
+      return new Uint8Array(SIGNATURE_BYTES);
+    },
+  });
+  if (awaited === undefined || !built.ok) return built;
+  const bytes = withSignature(built.transaction.bytes, checked(await awaited));
+  return { ok: true, transaction: { hash: hashTransaction(bytes), bytes } };
+}
+
+function checked(signature: Signature): Uint8Array {
+  if (signature?.byteLength === SIGNATURE_BYTES) return new Uint8Array(signature);
+  throw new TypeError(`sign() must return an Ed25519 signature of ${SIGNATURE_BYTES} bytes, as a Uint8Array or an ArrayBuffer`);
+}
+
+function withSignature(bytes: Uint8Array, signature: Uint8Array): Uint8Array {
+  const sealed = sealedEnvelopeCodec.decode(bytes);
+  if (sealed.ok) return sealedEnvelopeCodec.encode({ ...sealed.value, signature });
+  const open = signedTransactionCodec.decode(bytes);
+  assert(open.ok, "a transaction that we built is open or sealed");
+  return signedTransactionCodec.encode({ ...open.value, signature });
+}

@@ -1,0 +1,86 @@
+/** The SDK's client for a command, and how its errors become exit codes. */
+
+import type { Command } from "commander";
+import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
+import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
+import { baseUrlOf, CHECKPOINT, checkpointOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
+
+export interface TrustChoice extends NodeChoice {
+  readonly chain?: string | undefined;
+  readonly checkpoint?: string | undefined;
+}
+
+export const withTrustOptions = (command: Command): Command =>
+  command
+    .option("--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)")
+    .option(
+      "--checkpoint <epoch:hash[:timeMs]>",
+      'a validator set that you trust, or "genesis"; needed with --chain if the set can change and the chain is older than ten days',
+    )
+    .addOption(nodeOption());
+
+export function clientOf(choice: TrustChoice, account?: Signer): Client {
+  const { chain: chainId } = choice;
+  if (chainId !== undefined && parseId(chainId) === undefined)
+    throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
+  const checkpoint = checkpointOf(choice);
+  return createClient({ url: baseUrlOf(choice.node), chainId, checkpoint, account, requestDeadlineMs: REQUEST_DEADLINE_MS });
+}
+
+export interface Executed {
+  readonly receipt: Receipt;
+  /** Undefined if it succeeded. */
+  readonly error: ClientError | undefined;
+}
+
+/** Throws CommandFailure unless the transaction was executed, whatever its result. `rejected` is the exit code for one that no node takes. */
+export async function executed(
+  sending: Promise<Receipt>,
+  { rejected }: { readonly rejected: FailureCode } = { rejected: "usage" },
+): Promise<Executed> {
+  try {
+    return { receipt: await sending, error: undefined };
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    const { receipt, transaction, mayHappenUntil, reason } = error;
+    if (receipt !== undefined) return { receipt, error };
+    if (transaction === undefined && reason !== "unknownSender") throw failureOf(reason, error.message, error.cause);
+    const why = printable(`${reason}: ${error.advice}`);
+    if (transaction === undefined || mayHappenUntil === "never") throw new CommandFailure(rejected, `not executed: ${why}`);
+    const next = `Before you send it again, see: sealstone query transaction ${transaction.hash}`;
+    throw new CommandFailure("liveness", `not executed yet: ${why} It may still happen until height ${mayHappenUntil}. ${next}`);
+  }
+}
+
+/** Turns a ClientError into a CommandFailure. */
+export async function orFail<T>(call: Promise<T>): Promise<T> {
+  try {
+    return await call;
+  } catch (error) {
+    throw error instanceof ClientError ? failureOf(error.reason, error.message, error.cause) : error;
+  }
+}
+
+/** The value of a module's read. Throws CommandFailure. */
+export function succeeded<Success extends { readonly ok: true }>(result: Success | Failure): Success {
+  if (result.ok) return result;
+  throw failureOf(result.reason, `${result.reason}: ${result.advice}`, "failure" in result ? result.failure : undefined);
+}
+
+/** Any other reason means that the node sent invalid data. */
+const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly string[]>> = {
+  usage: ["badInput", "moduleInactive", "otherDeclaration", "absenceUnprovable", "otherChain", "noSealing", "operationOutOfRange"],
+  environment: ["generating", "unanswered"],
+  liveness: ["behind", "stale", "notCertified", "replacedKey"],
+};
+
+function failureOf(reason: string, message: string, failure: unknown): CommandFailure {
+  if (reason === "checkpointNeeded" || reason === "otherCheckpoint")
+    return usageFailure(`the validators may have changed since the set that you trust (${reason}); give --checkpoint ${CHECKPOINT}`);
+  const isRefused = reason === "unanswered" && (failure as { readonly type?: string } | undefined)?.type === "refused";
+  const code = isRefused ? "usage" : (Object.entries(EXITS).find(([, reasons]) => reasons.includes(reason))?.[0] ?? "safety");
+  return new CommandFailure(code as FailureCode, printable(message));
+}
+
+/** Text from a node must not control the terminal. */
+export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
