@@ -3,6 +3,7 @@
 
 import { assetsRoute } from "../types/assets/routes.ts";
 import type { AccountId } from "../types/ids.ts";
+import { grainOf } from "../types/markets/listing.ts";
 import type { FeeLevel, MarketState } from "../types/markets/markets.ts";
 import { marketsRoute } from "../types/markets/routes.ts";
 import { meantHint } from "../types/near.ts";
@@ -12,7 +13,7 @@ import { LIST_MAX } from "../types/rpc/values.ts";
 import { t } from "../types/schema/index.ts";
 import { type Answer, malformed } from "./http.ts";
 import type { CallRoute } from "./route_caller.ts";
-import { type Decimal, formatSteps, formatUnits, InputError, parseSteps, type Step, stepOfDecimals } from "./units.ts";
+import { type Decimal, formatSteps, formatUnits, InputError, parseCount, type Step } from "./units.ts";
 
 export interface AssetInfo {
   readonly asset: number;
@@ -158,19 +159,6 @@ export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: num
 export const parsePrice = (terms: MarketTerms, price: Decimal): number => parseCount(price, tickOf(terms), "the price", 2 ** 30);
 export const parseSize = (terms: MarketTerms, size: Decimal): number => parseCount(size, lotOf(terms), "the size", 2 ** 32);
 export const parseGrains = (asset: TradedAsset, amount: Decimal): number => parseCount(amount, grainOf(asset), "the amount", 2 ** 52);
-
-/** X1, X2: a count from 1 and below `end`. */
-export function parseCount(value: Decimal, step: Step, what: string, end: number): number {
-  const count = parseSteps(value, step, what);
-  if (count === 0n) throw new InputError(`${what} must be at least ${formatSteps(1n, step)}`);
-  if (count >= end) throw new InputError(`${what} must be at most ${formatSteps(BigInt(end - 1), step)}`);
-  return Number(count);
-}
-
-export const grainOf = ({ decimals, grainDigits }: Pick<TradedAsset, "decimals" | "grainDigits">): Step => ({
-  ...stepOfDecimals(decimals),
-  numerator: 10n ** BigInt(grainDigits),
-});
 
 export function lotOf({ base, lot }: Pick<MarketTerms, "base" | "lot">): Step {
   const { numerator, denominator } = grainOf(base);

@@ -15,6 +15,7 @@ import {
 } from "../types/genesis.ts";
 import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
+import { LISTED_MARKETS_MAX } from "../types/markets/markets.ts";
 import { PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../types/modules/limits.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
@@ -74,6 +75,12 @@ const genesisJson = t.object({
   balances: t.list(t.object({ account: t.account, asset: t.u32, amount: t.u128 }), GENESIS_BALANCES_MAX),
   members: t.optional(members),
   markets: t.optional(t.object({ venue: t.account, subaccountFee: t.u128, orderUnitsMin: t.u32, bandPpm: t.u32, feeLevels })),
+  listings: t.optional(
+    t.object({
+      assets: t.list(t.object({ asset: t.u32, grainDigits: t.u8, unit: count }), GENESIS_ASSETS_MAX),
+      markets: t.list(t.object({ base: t.u32, quote: t.u32, lot: count, tickValue: count }), LISTED_MARKETS_MAX),
+    }),
+  ),
   origin: t.optional(t.object({ chainId: t.id<ChainId>(), height, stateRoot: t.id<StateRoot>() })),
   plan: t.optional(t.object({ name, sequence: t.u32, height: count, modules: t.list(plannedModule, PLAN_MODULES_MAX) })),
 });

@@ -39,5 +39,7 @@ export const MODULES: readonly ModuleEntry[] = [
     api: symbols,
     state: () => import("./symbols/state/index.ts"),
     node: () => import("./symbols/node.ts"),
+    sim: () => import("./symbols/sim/index.ts"),
+    testnet: () => import("./symbols/sim/testnet/index.ts"),
   },
 ];

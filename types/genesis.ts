@@ -5,6 +5,7 @@
  *  6: one of the others, plus markets.
  *  7: the chain starts with the state of another chain.
  *  8: one of the others, plus an upgrade plan for height 0.
+ *  9: one of the others, plus markets that are open from the start.
  *
  *  No format holds `members.epochRules2FromHeight` (E41), so a running chain can set it and keep its id. */
 
@@ -12,7 +13,7 @@ import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "./ids.ts";
 import { VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
-import type { FeeLevel, MarketParameters } from "./markets/markets.ts";
+import { type FeeLevel, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "./markets/markets.ts";
 import type { MembersParameters } from "./members/members.ts";
 import { PLAN_BYTES_MAX, type UpgradePlan, upgradePlanCodec } from "./modules/upgrade_plan.ts";
 import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
@@ -90,6 +91,8 @@ export interface Genesis {
   readonly origin?: GenesisOrigin | undefined;
   /** Undefined: the chain begins without markets. */
   readonly markets?: MarketParameters | undefined;
+  /** Only with `markets`. Undefined: the venue opens all markets later. */
+  readonly listings?: Listings | undefined;
   /** Parameters of a changing validator set (E13). Undefined if the set is fixed. */
   readonly members?: MembersParameters | undefined;
   /** UP8: the declared modules that the chain begins with. Its sequence and height are 0. */
@@ -342,10 +345,35 @@ export const plannedGenesisCodec: Codec<Genesis> = defineCodec({
   },
 });
 
-export const genesisCodec: Codec<Genesis> = {
-  name: firstGenesisCodec.name,
-  version: plannedGenesisCodec.version,
-  bytesMax: GENESIS_BYTES_MAX,
+const unlistedGenesisCodec: typeof plainGenesisCodec = {
   encode: (genesis) => (genesis.plan === undefined ? unplannedGenesisCodec : plannedGenesisCodec).encode(genesis),
   decode: (bytes) => (bytes[0] === plannedGenesisCodec.version ? plannedGenesisCodec : unplannedGenesisCodec).decode(bytes),
+};
+
+const admissionType = ssz.container({ asset: ssz.uint32, grainDigits: ssz.uint8, unit: ssz.uint64 }, "Admission");
+const listingType = ssz.container({ base: ssz.uint32, quote: ssz.uint32, lot: ssz.uint64, tickValue: ssz.uint64 }, "Listing");
+const listingsFields = { assets: ssz.list(admissionType, GENESIS_ASSETS_MAX), markets: ssz.list(listingType, LISTED_MARKETS_MAX) };
+
+/** Format 9. */
+export const listedGenesisCodec: Codec<Genesis> = defineCodec({
+  name: "ListedGenesis",
+  version: 9,
+  type: ssz.container({ genesis: ssz.byteList(GENESIS_BYTES_MAX), ...listingsFields }, "ListedGenesis"),
+  bytesMax: GENESIS_BYTES_MAX,
+  toSsz({ listings, ...genesis }: Genesis) {
+    assert(listings !== undefined, "this format is for chains that begin with open markets");
+    return { genesis: unlistedGenesisCodec.encode(genesis), assets: [...listings.assets], markets: [...listings.markets] };
+  },
+  fromSsz({ genesis, ...listings }) {
+    const unlisted = unlistedGenesisCodec.decode(genesis);
+    return unlisted.ok ? { ...unlisted.value, listings } : undefined;
+  },
+});
+
+export const genesisCodec: Codec<Genesis> = {
+  name: firstGenesisCodec.name,
+  version: listedGenesisCodec.version,
+  bytesMax: GENESIS_BYTES_MAX,
+  encode: (genesis) => (genesis.listings === undefined ? unlistedGenesisCodec : listedGenesisCodec).encode(genesis),
+  decode: (bytes) => (bytes[0] === listedGenesisCodec.version ? listedGenesisCodec : unlistedGenesisCodec).decode(bytes),
 };

@@ -17,7 +17,7 @@ import {
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
-import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/markets.ts";
+import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
@@ -27,11 +27,11 @@ import { CommandFailure, messageOf } from "../command/failure.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
 import { amountBelow } from "./whole_number.ts";
 
-const hex = (bytes: number) => {
+export const hex = (bytes: number) => {
   const error = `must be ${bytes} bytes as ${2 * bytes} lower-case hex digits`;
   return z.string({ error }).refine((text) => tryFromHex(text)?.length === bytes, { error });
 };
-const integer = (min: number, max: number) => {
+export const integer = (min: number, max: number) => {
   const error = `must be a whole number from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });
 };
@@ -43,13 +43,13 @@ const nameError = "must be 1 to 64 printable ASCII characters: letters without a
 export const chainName = z.string({ error: nameError }).regex(/^[ -~]{1,64}$/, { error: nameError });
 
 /** Unknown fields are errors: ignoring one that a later release added would give a different chain id. */
-const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
+export const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
   z.strictObject(shape, {
     error: (issue) => {
       const allowed = Object.keys(shape).join(", ");
       if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
       const unknown = issue.keys.map((key) => JSON.stringify(key)).join(", ");
-      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 8`;
+      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 9`;
     },
   });
 
@@ -64,11 +64,11 @@ export const validatorSchema = strict({
 
 export type ValidatorJson = z.output<typeof validatorSchema>;
 
-const application = z
+export const application = z
   .enum(["ledger", "null"], { error: 'must be "ledger" or "null"' })
   .describe("What executes transactions. `null` only orders opaque bytes.");
-const timeMs = integer(0, Number.MAX_SAFE_INTEGER).describe("The time of genesis, in ms since 1970. A template defaults to now.");
-const parameterFields = {
+export const timeMs = integer(0, Number.MAX_SAFE_INTEGER).describe("The time of genesis, in ms since 1970. A template defaults to now.");
+export const parameterFields = {
   deltaMsMin: integer(1, 600_000).describe("The lower bound of the adaptive message delay, from which view timeouts are derived."),
   deltaMsMax: integer(1, 600_000).describe("The upper bound of that delay."),
   heartbeatMs: integer(10, 86_400_000).describe("An idle chain makes a block this often."),
@@ -80,7 +80,7 @@ const parameterFields = {
   builderBondMin: amount.describe("The minimum bond of a builder. 0 disables builders."),
 };
 const rulesError = `must be a whole number from ${FIRST_RULES} to ${LATEST_RULES}; a chain of later rules needs a later release`;
-const laterParameterFields = {
+export const laterParameterFields = {
   rules: z
     .int({ error: rulesError })
     .min(FIRST_RULES, { error: rulesError })
@@ -91,9 +91,9 @@ const laterParameterFields = {
   assetDeposit: amount.describe("The deposit for registering an asset."),
   feeBurnPercent: integer(0, 100).describe("The percentage of each fee that is burned."),
 };
-const deltaRule = ({ deltaMsMin, deltaMsMax }: Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">) => deltaMsMin <= deltaMsMax;
-const deltaError = { error: "deltaMsMin must not exceed deltaMsMax" };
-const formatError = { error: "accountDeposit, assetDeposit and feeBurnPercent need rules 2" };
+export const deltaRule = ({ deltaMsMin, deltaMsMax }: Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">) => deltaMsMin <= deltaMsMax;
+export const deltaError = { error: "deltaMsMin must not exceed deltaMsMax" };
+export const formatError = { error: "accountDeposit, assetDeposit and feeBurnPercent need rules 2" };
 /** A chain that begins with protocol rules 1 has none of the later parameters. */
 const parametersSchema = strict({ ...parameterFields, ...z.strictObject(laterParameterFields).partial().shape })
   .transform((chosen) => ({ ...FIRST_RULES_PARAMETERS, ...definedOf(chosen) }) as ChainParameters)
@@ -118,32 +118,22 @@ export const DEFAULT_PARAMETERS: ChainParameters = {
   feeBurnPercent: 50,
 };
 
-const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
-
-const assets = z
-  .array(
-    strict({
-      asset: uint32.describe("The number of the asset."),
-      decimals: integer(0, 38).describe("Digits after the decimal point. With 6, one unit is 1000000 smallest units."),
-      issuer: hex(32).describe("The account that can issue any amount of the asset."),
-    }),
-  )
-  .max(GENESIS_ASSETS_MAX)
-  .describe("The assets that exist from the start. A ledger needs at least its fee asset.");
-const balances = z
-  .array(
-    strict({
-      account: hex(32).describe("The owner."),
-      asset: uint32.describe("The number of an asset in `assets`."),
-      amount: amount.describe("The balance, in the smallest unit of the asset."),
-    }),
-  )
-  .max(GENESIS_BALANCES_MAX)
-  .describe("The accounts that are open and funded from the start.");
+export const assetFields = {
+  asset: uint32.describe("The number of the asset."),
+  decimals: integer(0, 38).describe("Digits after the decimal point. With 6, one unit is 1000000 smallest units."),
+  issuer: hex(32).describe("The account that can issue any amount of the asset."),
+};
+export const ASSETS_ABOUT = "The assets that exist from the start. A ledger needs at least its fee asset.";
+export const balanceFields = {
+  account: hex(32).describe("The owner."),
+  asset: uint32.describe("The number of an asset in `assets`."),
+  amount: amount.describe("The balance, in the smallest unit of the asset."),
+};
+export const BALANCES_ABOUT = "The accounts that are open and funded from the start.";
 
 const PPM = 1_000_000;
 const ppm = integer(-PPM, PPM);
-const marketsFields = {
+export const marketsFields = {
   venue: hex(32).describe("The account that admits assets and opens markets. Its subaccount 0 receives the trading fees."),
   subaccountFee: amount.describe("The fee for opening a subaccount, in the fee asset. It must be above 0."),
   orderUnitsMin: uint32.describe("The minimum value of a new order, in units of the quote asset."),
@@ -169,11 +159,25 @@ export function marketsFromJson(json: z.output<typeof marketsSchema>): MarketPar
   return { ...json, venue: json.venue as AccountId };
 }
 
-/** About ten times the default cost of an account. */
-const DEFAULT_MARKETS = { subaccountFee: 10_000n, ...DEFAULT_MARKET_FIGURES };
+const grains = integer(0, 2 ** 52 - 1);
+const admission = strict({
+  asset: uint32.describe("The number of an asset in `assets`."),
+  grainDigits: integer(0, 38).describe("The markets count the asset in grains of 10 to this power of its smallest units."),
+  unit: grains.describe("The grains in which `orderUnitsMin` and `fromUnits` count. With 0, no prices can be quoted in the asset."),
+});
+const listing = strict({
+  base: uint32.describe("The asset that is traded."),
+  quote: uint32.describe("The asset that prices are in."),
+  lot: grains.describe("The grains of the base asset in a lot."),
+  tickValue: grains.describe("The grains of the quote asset that a lot is worth at a price of one tick."),
+});
+const listingsSchema = strict({
+  assets: z.array(admission).max(GENESIS_ASSETS_MAX).describe("The admitted assets."),
+  markets: z.array(listing).max(LISTED_MARKETS_MAX).describe("The markets, which are numbered from 1 in this order."),
+});
 
 const timeSpan = integer(1, 10 * 365 * 86_400_000);
-const membersFields = {
+export const membersFields = {
   epochMsMin: timeSpan.describe("The minimum duration of an epoch. The validator set changes only between epochs."),
   answerMs: timeSpan.describe("The time that the next validator set has to prove that it is ready."),
   absentMs: timeSpan.describe("How long a member is left out of the set after downtime or a missing readiness proof."),
@@ -211,7 +215,7 @@ const plannedModule = strict({
 });
 const zero = z.literal(0, { error: "must be 0 in a genesis" });
 /** UP8: the upgrade plan that activates modules from genesis on. */
-const planSchema = strict({
+export const planSchema = strict({
   name: chainName.describe("A label for the plan."),
   sequence: zero.describe("The number of the plan."),
   height: zero.describe("The activation height."),
@@ -222,7 +226,7 @@ const planSchema = strict({
     .describe("The modules to activate, in ascending order of id."),
 });
 
-const planFromJson = (json: z.output<typeof planSchema>): UpgradePlan => ({
+export const planFromJson = (json: z.output<typeof planSchema>): UpgradePlan => ({
   ...json,
   modules: json.modules.map((module) => ({ ...module, parameters: fromHex(module.parameters) })),
 });
@@ -245,8 +249,8 @@ export const genesisSchema = strict({
     .min(1)
     .max(VALIDATORS_MAX)
     .describe("The first validator set, as `sealstone keygen` prints each entry. A validator's position is its index."),
-  assets,
-  balances,
+  assets: z.array(strict(assetFields)).max(GENESIS_ASSETS_MAX).describe(ASSETS_ABOUT),
+  balances: z.array(strict(balanceFields)).max(GENESIS_BALANCES_MAX).describe(BALANCES_ABOUT),
   origin: strict({
     chainId: hex(32).describe("The id of the earlier chain."),
     height: integer(1, Number.MAX_SAFE_INTEGER).describe("Its last height."),
@@ -255,31 +259,9 @@ export const genesisSchema = strict({
     .optional()
     .describe("The chain whose final state this one starts with. `sealstone genesis --from-store` sets it."),
   markets: marketsSchema.optional().describe("Enables order books."),
+  listings: listingsSchema.optional().describe("The markets that are open from the start. `markets.list` of a template sets it."),
   members: membersSchema.optional().describe("Enables validator set changes and slashing. In a template, `{}` takes all defaults."),
   plan: planSchema.optional().describe("Modules that are active from the start. `sealstone genesis --application` sets it."),
-});
-
-/** What an operator may decide before the validators are known. Everything has a default. */
-export const genesisTemplateSchema = strict({
-  application: application.default("ledger"),
-  timeMs: timeMs.optional(),
-  parameters: strict({ ...parameterFields, ...laterParameterFields })
-    .partial()
-    .transform((chosen) => ({ ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS), ...definedOf(chosen) }))
-    .refine(deltaRule, deltaError)
-    .refine(areParametersOfOneFormat, formatError)
-    .prefault({}),
-  assets: assets.default([]).transform((items) => items.map((item) => ({ ...item, issuer: item.issuer as AccountId }))),
-  balances: balances.default([]).transform((items) => items.map((item) => ({ ...item, account: item.account as AccountId }))),
-  markets: strict({ ...strict(marketsFields).partial().shape, venue: marketsFields.venue })
-    .transform((chosen): MarketParameters => ({ ...DEFAULT_MARKETS, ...definedOf(chosen), venue: chosen.venue as AccountId }))
-    .optional(),
-  /** `{}` enables validator set changes with the default parameters. */
-  members: strict(membersFields)
-    .partial()
-    .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
-    .optional(),
-  plan: planSchema.transform(planFromJson).optional(),
 });
 
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
@@ -317,10 +299,11 @@ function membersToJson({ bondMin, ...figures }: MembersParameters) {
 }
 
 /** The JSON value that `readGenesis` reads back to an equal genesis. */
-export function genesisToJson({ markets, members, plan, ...genesis }: Genesis): z.input<typeof genesisSchema> {
+export function genesisToJson({ markets, listings, members, plan, ...genesis }: Genesis): z.input<typeof genesisSchema> {
   return {
     ...genesis,
     ...(markets === undefined ? {} : { markets: marketsToJson(markets) }),
+    ...(listings === undefined ? {} : { listings: { assets: [...listings.assets], markets: [...listings.markets] } }),
     ...(members === undefined ? {} : { members: membersToJson(members) }),
     ...(plan === undefined ? {} : { plan: planToJson(plan) }),
     application: genesis.application === "null" ? "null" : "ledger",
@@ -356,7 +339,7 @@ export async function writeGenesis(path: string, genesis: Genesis): Promise<void
   }
 }
 
-function definedOf<T extends object>(value: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+export function definedOf<T extends object>(value: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;
   };

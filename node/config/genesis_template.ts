@@ -1,8 +1,55 @@
 /** Reads the template from which `genesis` makes a genesis. */
 
-import type { z } from "zod";
-import { genesisTemplateSchema } from "./genesis_file.ts";
+import * as z from "zod";
+import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS, GENESIS_ASSETS_MAX } from "../../types/genesis.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import {
+  ASSETS_ABOUT,
+  application,
+  BALANCES_ABOUT,
+  DEFAULT_PARAMETERS,
+  definedOf,
+  deltaError,
+  deltaRule,
+  formatError,
+  laterParameterFields,
+  membersFields,
+  parameterFields,
+  planFromJson,
+  planSchema,
+  strict,
+  timeMs,
+} from "./genesis_file.ts";
+import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
+
+const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
+
+/** What an operator may decide before the validators are known. Everything has a default. */
+export const genesisTemplateSchema = strict({
+  application: application.default("ledger"),
+  timeMs: timeMs.optional(),
+  parameters: strict({ ...parameterFields, ...laterParameterFields })
+    .partial()
+    .transform((chosen) => ({ ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS), ...definedOf(chosen) }))
+    .refine(deltaRule, deltaError)
+    .refine(areParametersOfOneFormat, formatError)
+    .prefault({}),
+  assets: z.array(templateAsset).max(GENESIS_ASSETS_MAX).default([]).describe(ASSETS_ABOUT),
+  balances: templateBalances.default([]).describe(BALANCES_ABOUT),
+  registrar: templateRegistrar,
+  markets: templateMarkets.optional(),
+  /** `{}` enables validator set changes with the default parameters. */
+  members: strict(membersFields)
+    .partial()
+    .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
+    .optional(),
+  plan: planSchema.transform(planFromJson).optional(),
+}).transform((template, context) => {
+  const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
+  return { ...rest, ...resolveVenue(template, context) };
+});
 
 /** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
 export async function readTemplate(path: string, warn: Warn): Promise<z.output<typeof genesisTemplateSchema>> {

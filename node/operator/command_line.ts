@@ -9,8 +9,8 @@ import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts
 import { asksForHelp, helpOf, integerOf, JSON_OPTION, readOptions, readOptionsAndWords, required } from "../command/options.ts";
 import { printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
-import { genesisTemplateSchema, readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
-import { readTemplate } from "../config/genesis_template.ts";
+import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
+import { genesisTemplateSchema, readTemplate } from "../config/genesis_template.ts";
 import { readJsonFile } from "../config/json_file.ts";
 import { newKeys, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";

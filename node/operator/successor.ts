@@ -57,6 +57,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       origin: { chainId, height, stateRoot },
       parameters: { ...old.parameters, rules: last.rules },
       markets: old.markets ?? switched,
+      listings: undefined,
       // UP8: the state carries its modules, which may be later versions than the old genesis names.
       plan: undefined,
     };

@@ -14,6 +14,8 @@ export interface DeclaredHooks {
   readonly state?: ModuleState | undefined;
   /** An independent implementation, which the auditor runs on the kernel's model. Left out: the auditor runs `state` there. */
   readonly model?: ModuleState | undefined;
+  /** For a plan that gives none. Left out: they are drawn from their field types. */
+  readonly parameters?: Values | undefined;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
@@ -51,14 +53,15 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
 /** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */
 export function plannedModulesOf(choices: readonly ModuleChoice[], seed: number, modules: readonly DeclaredHooks[]): PlannedModule[] {
   const planned = choices.map((choice) => {
-    const api = findChosen(modules, choice)?.state.api as ModuleApi;
+    const chosen = findChosen(modules, choice);
+    const api = chosen?.state.api as ModuleApi;
     const source = {
       stream: createStream(seed, `parameters/${api.name}`),
       accounts: ["1".repeat(64)],
       now: () => ({ height: 0, timeMs: 0 }),
     };
     const given = choice.parameters && (api.parameters.schema.read(choice.parameters) as Values);
-    return plannedModuleOf(api, given ?? createDrawValues(source)(api.parameters));
+    return plannedModuleOf(api, given ?? chosen?.parameters ?? createDrawValues(source)(api.parameters));
   });
   return planned.sort((left, right) => left.id - right.id);
 }

@@ -23,6 +23,7 @@ import type { Codec } from "../../types/codec.ts";
 import {
   firstGenesisCodec,
   laterGenesisCodec,
+  listedGenesisCodec,
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
@@ -159,6 +160,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
     plannedGenesisCodec,
     [samples.genesis, { ...samples.genesis, origin: samples.origin }].map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),
   ),
+  codecCases(listedGenesisCodec, [{ ...samples.genesis, listings: samples.listings }]),
 ];
 
 export const GOLDEN_MESSAGES: readonly Message[] = [

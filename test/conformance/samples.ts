@@ -343,3 +343,11 @@ export const messages: readonly Message[] = [
 ];
 
 export const domain: SigningDomain = { chainId: CHAIN_ID, epoch: Epoch.of(1), validatorSetHash: hash<ValidatorSetHash>(0x12) };
+
+export const listings = {
+  assets: [
+    { asset: 1, grainDigits: 0, unit: 1_000_000 },
+    { asset: 2, grainDigits: 12, unit: 0 },
+  ],
+  markets: [{ base: 2, quote: 1, lot: 1_000, tickValue: 10 }],
+};

@@ -8,6 +8,7 @@ import type { Codec, DecodeFailure } from "../../types/codec.ts";
 import {
   firstGenesisCodec,
   laterGenesisCodec,
+  listedGenesisCodec,
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
@@ -48,7 +49,7 @@ import * as epochs from "../conformance/epoch_samples.ts";
 import { HASHED_MEMBERS_PARAMETERS } from "../conformance/epoch_samples.ts";
 import { handoverMessage } from "../conformance/keygen_samples.ts";
 import * as modules from "../conformance/module_samples.ts";
-import { origin } from "../conformance/samples.ts";
+import { listings, origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as markets from "./market_arbitraries.ts";
@@ -169,6 +170,10 @@ export const CODECS: readonly WireType[] = [
   wireType(
     plannedGenesisCodec,
     arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),
+  ),
+  wireType(
+    listedGenesisCodec,
+    arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, listings })),
   ),
 ];
 

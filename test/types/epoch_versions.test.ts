@@ -3,7 +3,8 @@
 import t from "tap";
 import { genesisAnswerOf, genesisOf } from "../../client/genesis.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { genesisSchema, genesisTemplateSchema, genesisToJson } from "../../node/config/genesis_file.ts";
+import { genesisSchema, genesisToJson } from "../../node/config/genesis_file.ts";
+import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { blockCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { blockHeaderCodec } from "../../types/blocks/block_header.ts";
 import { concatBytes } from "../../types/bytes.ts";

@@ -76,6 +76,18 @@ export interface Market {
   readonly state: MarketState;
 }
 
+/** The arguments of `assetAdmit` and `marketOpen`. */
+export type Admission = Omit<MarketAsset, "held">;
+export type Listing = Omit<Market, "market" | "state">;
+
+/** X63: the assets that are admitted and the markets that are open from genesis on. */
+export interface Listings {
+  readonly assets: readonly Admission[];
+  readonly markets: readonly Listing[];
+}
+
+export const LISTED_MARKETS_MAX = 4_096;
+
 export interface BookLevel {
   /** In ticks. */
   readonly price: number;

@@ -12,11 +12,12 @@ import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../.
 import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
-import { findMarketsError, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
+import { findListingsError, findMarketsError, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { MarketBlock } from "./market_block.ts";
 import { MarketExecutor } from "./market_executor.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
+import { addAsset, addMarket } from "./venue_executor.ts";
 
 /** X8: the height and parameters with which a chain that began without markets gets them. */
 export type MarketsSwitch = Activation<MarketParameters>;
@@ -33,7 +34,10 @@ export function marketsWithLimits(limits: MarketLimits): ModuleState {
       return decoded.ok ? { ...genesis, markets: decoded.value } : undefined;
     },
     accountsIn: (genesis) => ({ reserved: genesis.markets && MARKETS_ACCOUNT }),
-    findGenesisError: ({ markets }, findReservedError) => markets && (findReservedError(markets.venue) ?? findMarketsError(markets)),
+    findGenesisError(genesis, findReservedError) {
+      const { markets } = genesis;
+      return (markets && (findReservedError(markets.venue) ?? findMarketsError(markets))) ?? findListingsError(genesis);
+    },
     genesisAdvice: MARKETS_GENESIS_ADVICE,
     open: (context) => open(context, limits),
   };
@@ -51,7 +55,7 @@ export function frozenMarketsOf(frozen: Pick<FrozenAccounts, "service">): Frozen
 }
 
 function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): ModuleStore {
-  const { state: ledger, activation } = context;
+  const { state: ledger, genesis, activation } = context;
   assert(activation !== undefined, "X8: markets are opened at their activation");
   const { batch, undo, seed } = ledger;
   const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed });
@@ -59,7 +63,12 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
     tables: markets.tables,
     meta: markets.meta,
     tableSizes: () => markets.tableSizes(),
-    activate: () => markets.openVenue(),
+    activate() {
+      markets.openVenue();
+      // X63
+      for (const admission of genesis.listings?.assets ?? []) addAsset(ledger, markets, admission);
+      for (const listing of genesis.listings?.markets ?? []) addMarket(markets, listing);
+    },
     rebuild: () => markets.rebuild(),
     inherit: (_, lastHeight) => markets.rebaseHeights(lastHeight),
     freeze: () => freezeMarkets(ledger, markets),

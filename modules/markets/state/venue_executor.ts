@@ -7,7 +7,8 @@ import { ASSET_DECIMALS_MAX } from "../../../ledger/limits.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { assert } from "../../../types/assert.ts";
-import { MARKET_STATES, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { unitMaxOf } from "../../../types/markets/listing.ts";
+import { type Admission, type Listing, MARKET_STATES, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { MARKET_CODES as CODES } from "../codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
@@ -21,15 +22,13 @@ export class VenueExecutor {
   readonly #ledger: KernelState;
   readonly #state: MarketsState;
   readonly #words: Uint32Array;
-  /** X1: with a larger unit the highest fee level could not be counted in grains. */
   readonly #unitMax: number;
 
   constructor({ ledger, state, words }: { readonly ledger: KernelState; readonly state: MarketsState; readonly words: Uint32Array }) {
     this.#ledger = ledger;
     this.#state = state;
     this.#words = words;
-    const { feeLevels, orderUnitsMin } = state.parameters;
-    this.#unitMax = Math.floor((GRAINS_MAX - 1) / Math.max(1, orderUnitsMin, ...feeLevels.map(({ fromUnits }) => fromUnits)));
+    this.#unitMax = unitMaxOf(state.parameters);
   }
 
   admitAsset(at: number): number {
@@ -41,21 +40,16 @@ export class VenueExecutor {
     if (grainDigits > ASSET_DECIMALS_MAX || unit > this.#unitMax) return CODES.termsOutOfRange;
     if (!this.#isVenue()) return CODES.notVenue;
     if (!this.#ledger.assets.has(asset)) return CODES.assetNotRegistered;
-    const key = Uint32Array.of(asset);
-    if (assets.find(key) !== 0) return CODES.assetAdmitted;
-    const vault = accountKey(MARKETS_ACCOUNT, asset);
-    const hasVault = this.#ledger.accounts.find(vault) !== 0;
+    if (assets.find(Uint32Array.of(asset)) !== 0) return CODES.assetAdmitted;
+    const hasVault = this.#ledger.accounts.find(accountKey(MARKETS_ACCOUNT, asset)) !== 0;
     if (assets.count >= limits.assetsMax || (!hasVault && this.#ledger.isAccountTableFull)) return CODES.noRoom;
-    if (!hasVault) this.#ledger.openAccount(vault, { isIssuer: false });
-    const slot = assets.add(key);
-    assets.set(slot, MARKET_ASSET.grainDigits, grainDigits);
-    assets.setInteger(slot, MARKET_ASSET.unit, unit);
+    addAsset(this.#ledger, this.#state, { asset, grainDigits, unit });
     return ok;
   }
 
   openMarket(at: number): number {
     const words = this.#words;
-    const { assets, markets, holdings, limits, venueSubaccount } = this.#state;
+    const { assets, markets, limits } = this.#state;
     const [base, quote] = [words[at + FIELD.base] as number, words[at + FIELD.quote] as number];
     const [lot, tickValue] = [readInteger(words, at + FIELD.lot), readInteger(words, at + FIELD.tickValue)];
     if (lot === 0 || lot >= GRAINS_MAX || tickValue === 0 || tickValue >= GRAINS_MAX) return CODES.termsOutOfRange;
@@ -66,13 +60,8 @@ export class VenueExecutor {
     if (assets.getInteger(quoteAsset, MARKET_ASSET.unit) === 0) return CODES.assetWithoutUnit;
     if (words[at + FIELD.subject] !== markets.count + 1) return CODES.marketNumberWrong;
     if (markets.count >= limits.marketsMax) return CODES.noRoom;
-    const market = markets.add(new Uint32Array(MARKET.keyWords));
+    const market = addMarket(this.#state, { base, quote, lot, tickValue });
     assert(market === words[at + FIELD.subject], "X2: a market's number is its slot");
-    markets.set(market, MARKET.base, base);
-    markets.set(market, MARKET.quote, quote);
-    markets.setInteger(market, MARKET.lot, lot);
-    markets.setInteger(market, MARKET.tickValue, tickValue);
-    holdings.open(venueSubaccount, quote);
     return ok;
   }
 
@@ -91,4 +80,24 @@ export class VenueExecutor {
   #isVenue(): boolean {
     return this.#state.isVenue(this.#words, PAYLOAD.sender);
   }
+}
+
+/** Writes an admission that has been validated, and opens the vault's account in the asset. */
+export function addAsset(ledger: KernelState, { assets }: MarketsState, { asset, grainDigits, unit }: Admission): void {
+  const vault = accountKey(MARKETS_ACCOUNT, asset);
+  if (ledger.accounts.find(vault) === 0) ledger.openAccount(vault, { isIssuer: false });
+  const slot = assets.add(Uint32Array.of(asset));
+  assets.set(slot, MARKET_ASSET.grainDigits, grainDigits);
+  assets.setInteger(slot, MARKET_ASSET.unit, unit);
+}
+
+/** Writes a market that has been validated, and returns its number. */
+export function addMarket({ markets, holdings, venueSubaccount }: MarketsState, { base, quote, lot, tickValue }: Listing): number {
+  const market = markets.add(new Uint32Array(MARKET.keyWords));
+  markets.set(market, MARKET.base, base);
+  markets.set(market, MARKET.quote, quote);
+  markets.setInteger(market, MARKET.lot, lot);
+  markets.setInteger(market, MARKET.tickValue, tickValue);
+  holdings.open(venueSubaccount, quote);
+  return market;
 }
