@@ -28,6 +28,10 @@ export interface NetworkLimits {
   readonly dialRetryMsMax: number;
   /** Of two validators, the one with the lower index dials at once, and the other waits this long. */
   readonly dialYieldMs: number;
+  /** Peer exchange: a validator sends a peer one list of addresses in the first interval, and dials changed addresses of one validator
+   *  once in the second. */
+  readonly addressIntervalMs: number;
+  readonly addressChangeMs: number;
   /** An unreachable peer is reported after the first interval, and again after each repeat interval. */
   readonly unreachableMs: number;
   readonly unreachableRepeatMs: number;
@@ -155,6 +159,8 @@ export const NETWORK_LIMITS: NetworkLimits = {
   dialRetryMsMin: 50,
   dialRetryMsMax: 5_000,
   dialYieldMs: 400,
+  addressIntervalMs: 1_000,
+  addressChangeMs: 60_000,
   unreachableMs: 10_000,
   unreachableRepeatMs: 60_000,
   noPeersMs: 2_000,

@@ -18,10 +18,12 @@ import { isCarried, isLowPriority, isNeverRelayed, linkRoleOf, needsV2, readFram
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
+import { type AddressExchange, createAddressExchange } from "./peers/address_exchange.ts";
 import { createAdmission } from "./peers/admission.ts";
 import { type Contacts, createContacts } from "./peers/contacts.ts";
 import { createDialer, type Dialer } from "./peers/dialer.ts";
 import { describeIdentity, hasMoved, type ProvenIdentity } from "./peers/handshake.ts";
+import { createIsolationWatch } from "./peers/isolation.ts";
 import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peers/peer_table.ts";
 import { createScoreTable, type ScoreTable } from "./peers/scores.ts";
 import { createSessions, type Sessions } from "./peers/sessions.ts";
@@ -65,6 +67,8 @@ class LibP2pNetwork implements Network {
   readonly #links: Links;
   readonly #dialer: Dialer;
   readonly #contacts: Contacts;
+  readonly #addresses: AddressExchange;
+  readonly #isNoPeersDue: ReturnType<typeof createIsolationWatch>;
   readonly #gossip: Gossip;
   readonly #requests: Requests;
   readonly #batcher: TransactionBatcher;
@@ -75,7 +79,6 @@ class LibP2pNetwork implements Network {
   readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
   readonly #throttled = new Set<PeerKey>();
   #ticker: ReturnType<typeof setInterval> | undefined;
-  #noPeersDueMs: number | undefined;
   #isStopping = false;
 
   constructor(parts: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
@@ -147,6 +150,9 @@ class LibP2pNetwork implements Network {
       report: (code, detail) => this.#report(code, detail, undefined),
     });
     this.#contacts = createContacts({ addresses: options.contacts ?? [], peers: this.#peers, sessions: this.#sessions });
+    const [peers, sessions, dialer] = [this.#peers, this.#sessions, this.#dialer];
+    this.#addresses = createAddressExchange({ network: options, host, peers, sessions, dialer, penalize });
+    this.#isNoPeersDue = createIsolationWatch(limits);
   }
 
   get addresses(): readonly string[] {
@@ -188,6 +194,7 @@ class LibP2pNetwork implements Network {
     host.addEventListener("connection:open", ({ detail }) => this.#sessions.onOpen(detail));
     host.addEventListener("connection:close", ({ detail }) => this.#onConnectionClosed(detail));
     await host.start();
+    await this.#addresses.start();
     this.#gossip.start();
     this.#dialer.start();
     this.#ticker = setInterval(() => this.#tick(), TICK_MS);
@@ -239,7 +246,7 @@ class LibP2pNetwork implements Network {
   }
 
   renumber(peers: readonly PeerAddresses[]): void {
-    this.#dialer.setPeers(peers);
+    this.#addresses.setPeers(peers);
     const moved = [...this.#peers.all].filter(({ identity }) => hasMoved(identity, this.#options.numbers));
     for (const peer of moved) this.#drop(peer, "it is known by another number now");
   }
@@ -376,7 +383,9 @@ class LibP2pNetwork implements Network {
     this.#statuses.tick(nowMs);
     this.#inquiries.tick(nowMs);
     this.#contacts.tick(nowMs);
-    this.#reportNoPeers(nowMs);
+    this.#addresses.tick(nowMs);
+    const isIsolated = this.#peers.count === 0 && this.#options.peers.length > 0;
+    if (this.#isNoPeersDue({ isIsolated, nowMs })) this.#report("noPeers", "connected with nobody; dialing goes on", undefined);
   }
 
   /** Closes the connection gracefully before the cipher's nonces run out. The dial loop reconnects at once. */
@@ -384,16 +393,5 @@ class LibP2pNetwork implements Network {
     peer.link?.flush();
     this.#removePeer(peer, "connection is renewed after many frames");
     peer.connection.close().catch((error: unknown) => peer.connection.abort(error instanceof Error ? error : new Error(String(error))));
-  }
-
-  #reportNoPeers(nowMs: number): void {
-    if (this.#peers.count > 0 || this.#options.peers.length === 0) {
-      this.#noPeersDueMs = undefined;
-      return;
-    }
-    this.#noPeersDueMs ??= nowMs + this.#options.limits.noPeersMs;
-    if (nowMs < this.#noPeersDueMs) return;
-    this.#noPeersDueMs = nowMs + this.#options.limits.noPeersRepeatMs;
-    this.#report("noPeers", "connected with nobody; dialing goes on", undefined);
   }
 }

@@ -41,6 +41,8 @@ export interface NetworkOptions {
   readonly peers: readonly PeerAddresses[];
   /** Bootstrap addresses of any nodes of the chain, dialed when no validator is reachable. Default: none. */
   readonly contacts?: readonly string[] | undefined;
+  /** Whether a validator publishes its addresses and dials those that others publish (PX1). Default: no. */
+  readonly exchangesAddresses?: boolean | undefined;
   /** Inquiries to send and serve besides the clock inquiry. Default: none. */
   readonly inquiries?: readonly Inquiry[] | undefined;
   readonly handlers: NetworkHandlers;

@@ -36,6 +36,8 @@ export const CONSENSUS_V2_PROTOCOL = "/sealstone/consensus/2";
 export const BATCH_PROTOCOL = "/sealstone/batches/1";
 /** The protocols of all streams that make up a direct link. */
 export const LINK_PROTOCOLS: readonly string[] = [CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL, BATCH_PROTOCOL];
+/** Peer exchange between validators (peers/address_exchange.ts). Releases before 0.3 refuse it. */
+export const ADDRESSES_PROTOCOL = "/sealstone/addresses/1";
 export const SYNC_PROTOCOL = "/sealstone/sync/1";
 /** Requests that nodes of release 35ac78c do not know (`CHAIN_REQUESTS`): they refuse the protocol, and nobody is blamed. */
 export const CHAIN_PROTOCOL = "/sealstone/chain/1";

@@ -46,12 +46,12 @@ function quorumWarnings({ validators, self, hasMembers }: PeerSetting, others: r
     `"peers" cannot make a quorum: this validator and those that it lists have weight ${reached} of ${total}, ` +
     `and a quorum needs ${Math.floor((2 * total) / 3) + 1}.`;
   const advice = `Add the ${missing.length === 1 ? "address" : "addresses"} of ${nameAll(missing)}.`;
-  if (hasMembers) return [`${lack} It depends on the others dialing it, or on addresses that they have published on chain. ${advice}`];
-  if (others.length === 0) return [`${lack} It will not sign until another validator dials it. ${advice}`];
+  const onChain = hasMembers ? " Addresses that validators have published on chain count as well." : "";
+  if (others.length === 0) return [`${lack} It depends on another validator dialing it.${onChain} ${advice}`];
   const exchange =
     `It depends on the others dialing it, or on learning their addresses from ${nameAll(others)}. ` +
     "That needs a listed validator to be up, and release 0.3 or later on the validators involved.";
-  return [`${lack} ${exchange} ${advice}`];
+  return [`${lack} ${exchange}${onChain} ${advice}`];
 }
 
 const nameAll = (indices: readonly number[]): string => `${indices.length === 1 ? "validator" : "validators"} ${indices.join(", ")}`;

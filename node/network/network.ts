@@ -112,6 +112,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       peers: peers.filter(({ validator }) => validator !== self),
       // The current validators may differ from those that the configuration was written for.
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
+      exchangesAddresses: true,
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       handlers: {
         ...arrivals,

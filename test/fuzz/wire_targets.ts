@@ -9,6 +9,7 @@ import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.t
 import { parseTransaction } from "../../ledger/transactions/transaction_bytes.ts";
 import { parseMemberRequest, parseReport } from "../../modules/members/state/member_transactions.ts";
 import { createFrameParser } from "../../p2p/links/frame_parser.ts";
+import { addressRecordsCodec } from "../../p2p/peers/address_record.ts";
 import * as wire from "../../p2p/wire.ts";
 import type { ParseResult } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -85,7 +86,9 @@ function linkTargets(): readonly Target[] {
     concatBytes([controls, wire.lengthPrefixed(body)]),
   );
   const batch = wire.batchFrame(samples.transactionBatch.slice(0, 2));
+  const record = { validator: ValidatorIndex.of(3), sequence: 7, addresses: ["/dns/a.example/tcp/1"], signature: samples.counting(64, 3) };
   return [
+    binaryTarget("wire/address-records", [addressRecordsCodec.encode([record])], codecCheck(addressRecordsCodec)),
     binaryTarget("wire/link-status", [linkStatus], codecCheck(wire.linkStatusCodec)),
     binaryTarget("wire/handshake", handshakes, codecCheck(wire.handshakeCodec)),
     binaryTarget("wire/address", [address], roundTrip(wire.addressOf, wire.addressBytes)),

@@ -24,7 +24,7 @@ t.test("peerWarningsOf: without a quorum it says what the validator depends on, 
       /weight 2 of 4, and a quorum needs 3\. .* learning their addresses from validator 1\. .* addresses of validators 2, 3\.$/,
     ],
     [warningsFor([0, 1, 1]), /weight 2 of 4/],
-    [warningsFor([]), /weight 1 of 4.* will not sign until another validator dials it\. .* validators 1, 2, 3\.$/],
+    [warningsFor([]), /weight 1 of 4.* depends on another validator dialing it\. .* validators 1, 2, 3\.$/],
     [
       warningsFor([1], { validators: [1, 1, 1].map((weight) => ({ weight })) }),
       /weight 2 of 3, and a quorum needs 3.* address of validator 2\.$/,
