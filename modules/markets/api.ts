@@ -1,8 +1,8 @@
 /** The declaration of the markets module: order books with subaccounts (SPEC.md). Its wire types are in types/markets/. */
 
+import { MARKET_CODES } from "../../types/markets/codes.ts";
 import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
-import { MARKET_CODES } from "./codes.ts";
 
 export const markets = defineModule({
   id: 1,

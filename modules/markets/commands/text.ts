@@ -3,9 +3,9 @@
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
 import { describeFailure } from "../../../node/cli/node_option.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
+import { MARKET_CODE_DESCRIPTIONS } from "../../../types/markets/codes.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../types/transactions/result_codes.ts";
-import { MARKET_CODE_DESCRIPTIONS } from "../codes.ts";
 
 /** Explains the minimum order value. */
 export function leastOrderIn({ market, quote, tickValue, orderValueMin }: ListedMarket): string {

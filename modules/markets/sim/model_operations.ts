@@ -1,10 +1,10 @@
 /** Market operations in the model (X9 to X19). Each returns all conditions that fail. If there are none, it has been executed. Shares
  *  only result codes with `state/`. */
 
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import { MARKET_CODES as CODES } from "../codes.ts";
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
 import { ModelOrderOperations } from "./model_orders.ts";

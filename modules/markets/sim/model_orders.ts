@@ -1,8 +1,8 @@
 /** Placing, cancelling and quoting in the model, and cancellation on silence (X14 to X18). The sender acts for its own subaccounts or as
  *  an agent (X10). */
 
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
-import { MARKET_CODES as CODES } from "../codes.ts";
 import type { ModelFields } from "./model_fields.ts";
 import { assetPaid } from "./model_money.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";

@@ -1,6 +1,6 @@
 /** The base for validating market operations in the model. It collects all conditions that fail. */
 
-import { MARKET_CODES as CODES } from "../codes.ts";
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelFields } from "./model_fields.ts";
 import type { ModelMarket, ModelSubaccount } from "./model_records.ts";

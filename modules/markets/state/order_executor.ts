@@ -5,11 +5,11 @@
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../codes.ts";
 import { GRAINS_MAX, PRICE_MAX } from "../limits.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";

@@ -5,9 +5,9 @@ import { copyWords } from "../../../ledger/bank/amounts.ts";
 import { ID_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../codes.ts";
 import { AGENT, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
