@@ -15,7 +15,7 @@ import { onSmallDisk } from "./disk/small_disk.ts";
 import type { Watch } from "./facts/watches.ts";
 import { launcherOf } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
-import { activationPlanOf } from "./modules/activation.ts";
+import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
 import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
@@ -73,6 +73,10 @@ export interface ClusterOptions {
   readonly application: ApplicationName;
   /** Declared modules of the list that a new genesis activates. */
   readonly activated?: readonly TestnetModule[] | undefined;
+  /** The parameters of the application, or else of the last of `activated`. */
+  readonly parameters?: GivenParameters | undefined;
+  /** Makes it the development chain of the testnet with this name. */
+  readonly devName?: string | undefined;
   /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
   readonly applicationFile?: string | undefined;
   readonly accounts: number;
@@ -183,6 +187,7 @@ export function createCluster(options: ClusterOptions): Cluster {
         ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },
       chain: options.chain,
+      devName: options.devName,
       plan,
       ...{ route: options.route, isForOlderNodes: options.checkoutOf !== undefined },
       bls,
@@ -270,13 +275,16 @@ export function createCluster(options: ClusterOptions): Cluster {
 }
 
 /** Also loads the file where no plan is needed, so that a mistake in it is reported once, and not as the crash of every validator. */
-async function applicationPlanOf({ activated = [], applicationFile, chain, directory }: ClusterOptions): Promise<NetworkPlan["plan"]> {
-  const ofModules = await activationPlanOf(activated);
+async function applicationPlanOf(options: ClusterOptions): Promise<NetworkPlan["plan"]> {
+  const { activated = [], applicationFile, parameters, chain, directory } = options;
+  const ofModules = await activationPlanOf(activated, applicationFile === undefined ? parameters : undefined);
   if (applicationFile === undefined) return ofModules;
   const { genesisPlanOf, loadApplication } = await import("../node/modules/application_file.ts");
   const loaded = await loadApplication(applicationFile);
   if (directory.kept !== undefined) await (await import("./kept_network.ts")).requireKeptApplication(directory.path, loaded);
-  return directory.kept !== undefined || (chain !== undefined && "plan" in chain) ? undefined : genesisPlanOf(loaded, ofModules);
+  if (directory.kept !== undefined || (chain !== undefined && "plan" in chain)) return undefined;
+  const hasParameters = parameters !== undefined || loaded.api.parameters.bytes > 0;
+  return hasParameters ? withPlanned(ofModules, loaded.api, parameters ?? {}) : genesisPlanOf(loaded, ofModules);
 }
 
 /** `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */

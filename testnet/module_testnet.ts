@@ -8,13 +8,14 @@ import type { KeptNetwork } from "./directory.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
 
-/** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. */
+/** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
+ *  export any part of this, such as `parameters` alone. */
 export interface ModuleTestnet<Settings = unknown> {
   /** Options of `testnet` and `testnet up`. */
   readonly options: OptionTable;
-  /** An example for `testnet --help`, and a line for `testnet up --help`. */
-  readonly help: { readonly example: string; readonly up: string };
-  /** The parameters with which `--module NAME` activates a declared module. By default they are drawn from their field types. */
+  /** An example for `testnet --help`. */
+  readonly help: { readonly example: string };
+  /** Defaults for the parameters that `--parameters` leaves out. Without them, values are drawn from the field types. */
   readonly parameters?: Values;
   /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
@@ -37,6 +38,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly extraAssets: number;
   /** The option that switches this traffic off, for advice when a network has too few accounts. */
   readonly offOption: string;
+  /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */
+  readonly traffic?: string | undefined;
   /** An option that the resumed network cannot satisfy, with the reason in parentheses. */
   readonly contradiction?: string;
 }

@@ -1,6 +1,6 @@
 /** Writes the keys, genesis and configurations of a disposable cluster into one directory: `genesis.json`, `accounts.json`,
- *  `v<i>/{config.json, keys.json, data/, log}` for each validator, and `b<i>/` likewise for each builder. The keys are random and not
- *  protected: their passphrase is a constant and their scrypt cost is the minimum. */
+ *  `v<i>/{config.json, keys.json, data/, log}` for each validator, and `b<i>/` likewise for each builder. The keys are not protected: their
+ *  passphrase is a constant and their scrypt cost is the minimum. They are random, except on a development chain (TN20). */
 
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -23,6 +23,7 @@ import type { MembersParameters } from "../types/members/members.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
+import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withSymbols } from "./dev_chain.ts";
 import { writeRoster } from "./facts/roster.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
@@ -45,6 +46,8 @@ export interface NetworkFiles {
   readonly accounts: readonly FundedAccount[];
   /** Issuer of the fee asset; holds none of it. */
   readonly issuer: FundedAccount;
+  /** The public accounts of a development chain, which own every asset. They are not among `accounts`. */
+  readonly devAccounts?: readonly FundedAccount[];
   readonly accountsPath: string;
   readonly validators: readonly ValidatorFiles[];
   /** Each builder's files and bidding account. */
@@ -116,27 +119,38 @@ export interface NetworkPlan {
   readonly bls: BlsSuite;
   readonly sealing: SealingSuite;
   readonly chain?: GivenChain | undefined;
+  /** Makes it the development chain of the testnet with this name. */
+  readonly devName?: string | undefined;
 }
+
+/** The account that may open markets and name assets. */
+export const operatorOf = ({ devAccounts, issuer }: Pick<NetworkFiles, "devAccounts" | "issuer">): FundedAccount =>
+  devAccounts?.[0] ?? issuer;
 
 /** Generates keys, genesis, accounts and configurations; the directory exists and holds none yet. */
 export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles> {
   const { directory } = plan;
-  const keys = Array.from({ length: plan.validators }, (_, index) =>
-    generateKeys(plan.bls, (plan.chain?.members ?? plan.chain)?.seeds?.[index]),
-  );
-  const builderKeys = Array.from({ length: plan.builders }, (_, index) => generateKeys(plan.bls, plan.chain?.builders[index]?.seed));
-  const [issuer, ...accounts] = deriveAccounts(randomBytes(32), plan.accounts + 1);
+  const nextSeed = plan.devName === undefined ? (): Uint8Array => new Uint8Array(randomBytes(32)) : createDevSeeds(plan.devName);
+  const [issuer, ...accounts] = deriveAccounts(nextSeed(), plan.accounts + 1);
+  const devAccounts = plan.devName === undefined || plan.application === "null" ? [] : createDevAccounts();
+  const keysOf = (ed25519Seed = nextSeed()): ValidatorKeys => ({
+    blsSecretKey: plan.bls.deriveSecretKey(nextSeed()),
+    ed25519Seed,
+    nodeSeed: nextSeed(),
+  });
+  const keys = Array.from({ length: plan.validators }, (_, index) => keysOf((plan.chain?.members ?? plan.chain)?.seeds?.[index]));
+  const builderKeys = Array.from({ length: plan.builders }, (_, index) => keysOf(plan.chain?.builders[index]?.seed));
   assert(issuer !== undefined, "the first derived account is the issuer");
   const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...strategyIn(plan.chain, index) }));
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
-  const genesis = genesisOf(plan, { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners });
+  const genesis = genesisOf(plan, { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts });
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
   const accountsPath = join(directory, "accounts.json");
   await Promise.all([
     writeGenesis(join(directory, "genesis.json"), genesis),
-    writeFile(accountsPath, accountsJson(issuer, accounts), { mode: 0o600 }),
+    writeFile(accountsPath, accountsJson(issuer, [...devAccounts, ...accounts]), { mode: 0o600 }),
     ...owned.map(([name, key], index) => {
       const passphrase = plan.protection?.passphrases[index] ?? TESTNET_PASSPHRASE;
       return writeKeyFile(join(directory, name, "keys.json"), key, passphrase, { cost: plan.protection?.cost ?? KEY_FILE_COST_MIN });
@@ -144,7 +158,19 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   ]);
   if (plan.chain?.members !== undefined) await writeMembersFiles(directory, plan.chain.members, [...validators, ...builders]);
   const { takesBids, route, isForOlderNodes = false } = plan;
-  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, route, isForOlderNodes };
+  const files = {
+    directory,
+    genesis,
+    accounts,
+    issuer,
+    devAccounts,
+    accountsPath,
+    validators,
+    builders,
+    takesBids,
+    route,
+    isForOlderNodes,
+  };
   await writeConfigurations(files);
   return files;
 }
@@ -261,35 +287,35 @@ export function builderFilesOf(directory: string, index: number, { ed25519Seed: 
   };
 }
 
-function generateKeys(bls: BlsSuite, ed25519Seed?: Uint8Array): ValidatorKeys {
-  const random = (): Uint8Array => new Uint8Array(randomBytes(32));
-  return { blsSecretKey: bls.deriveSecretKey(random()), ed25519Seed: ed25519Seed ?? random(), nodeSeed: random() };
-}
-
 interface Owners {
   readonly keys: readonly ValidatorKeys[];
   readonly accounts: readonly FundedAccount[];
   readonly issuer: FundedAccount;
   /** These accounts own some of every asset. */
   readonly extraAssetOwners: readonly FundedAccount[];
+  readonly devAccounts: readonly FundedAccount[];
 }
 
-function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners }: Owners): Genesis {
-  const extraAssets = Array.from({ length: plan.extraAssets?.count ?? 0 }, (_, index) => FEE_ASSET + index + 1);
+function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners, devAccounts }: Owners): Genesis {
+  const isDev = plan.devName !== undefined;
+  const operator = operatorOf({ devAccounts, issuer }).account;
+  const extraCount = Math.max(plan.extraAssets?.count ?? 0, isDev ? DEV_EXTRA_ASSETS : 0);
+  const extraAssets = Array.from({ length: extraCount }, (_, index) => FEE_ASSET + index + 1);
   const assets = plan.application === "ledger" ? [FEE_ASSET, ...extraAssets] : [];
-  const ownersOf = (asset: number): readonly FundedAccount[] => (asset === FEE_ASSET ? accounts : extraAssetOwners);
+  const ownersOf = (asset: number): readonly FundedAccount[] => [...devAccounts, ...(asset === FEE_ASSET ? accounts : extraAssetOwners)];
   const own = {
     assets: assets.map((asset) => ({ asset, decimals: 6, issuer: issuer.account })),
     balances: assets.flatMap((asset) => ownersOf(asset).map(({ account }) => ({ account, asset, amount: PREFUNDED_AMOUNT }))),
-    markets: plan.receipts === true ? { ...DEFAULT_MARKET_FIGURES, venue: issuer.account, subaccountFee: 1_000n } : undefined,
+    markets: plan.receipts === true ? { ...DEFAULT_MARKET_FIGURES, venue: operator, subaccountFee: 1_000n } : undefined,
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
   const members = plan.chain?.members;
-  const firstPlan = plan.chain?.plan ?? plan.plan;
+  const hasSymbols = plan.chain === undefined && plan.application === "ledger" && extraCount > 0;
+  const firstPlan = hasSymbols ? withSymbols(plan.plan, { assets: given, registrar: operator }) : (plan.chain?.plan ?? plan.plan);
   return {
     name: "sealstone-testnet",
     application: plan.application,
-    timeMs: TimestampMs.of(Date.now()),
+    timeMs: isDev ? DEV_GENESIS_TIME_MS : TimestampMs.of(Date.now()),
     epoch: Epoch.ZERO,
     parameters: plan.chain?.parameters ?? plan.parameters,
     validators: keys.slice(0, members?.seats).map((key, index) => ({
@@ -299,7 +325,8 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners
       sealingPublicKey: sealingPublicKeyOf(plan.sealing, key.ed25519Seed),
       weight: plan.chain?.weights[index] ?? 1,
     })),
-    ...{ assets: given, balances },
+    assets: given,
+    balances,
     ...(firstPlan === undefined ? {} : { plan: firstPlan }),
     ...(markets === undefined ? {} : { markets }),
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),

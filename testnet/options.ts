@@ -6,7 +6,7 @@ import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
-import { activatedOf, MODULE_OPTION } from "./modules/activation.ts";
+import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 
@@ -30,6 +30,7 @@ export interface TestnetOptions {
   readonly applicationFile?: string | undefined;
   /** The module that `--module` names, after those that it needs. */
   readonly activated?: readonly TestnetModule[] | undefined;
+  readonly parameters?: GivenParameters | undefined;
   /** Bytes of one opaque transaction of the null application. */
   readonly payloadBytes: number;
   /** From the first final block on; undefined: until Ctrl-C. */
@@ -52,7 +53,7 @@ export const TESTNET_VALIDATORS_MAX = 64;
 const LOAD_MAX = 1_000_000;
 /** One process seals all of them, in less than 1 ms each. */
 const SEALED_MAX = 1_000;
-const BUILDERS_MAX = 16;
+export const BUILDERS_MAX = 16;
 /** Less than one builder accepts per second. */
 const BUNDLES_MAX = 400;
 const LOAD_PER_BUNDLE = 10;
@@ -182,6 +183,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
     application,
     applicationFile,
     ...(values.module !== undefined && { activated: activatedOf(modules, { moduleName: values.module, application }) }),
+    ...(values.parameters !== undefined && { parameters: givenParametersOf(values, { applicationFile }) }),
     payloadBytes: integerOf(values["payload-bytes"], {
       name: "--payload-bytes",
       min: PAYLOAD_BYTES_MIN,
@@ -205,7 +207,8 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
 type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
 
 /** Refuses options that contradict the genesis of a resumed network. Running fewer builders is allowed. */
-function requireKept({ validators, builders, modulePlans, receipts, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
+function requireKept(options: TestnetOptions, kept: KeptNetwork): void {
+  const { validators, builders, modulePlans, receipts, application, parameters, dataDirectory } = options;
   const contradictions = [
     validators === kept.validators ? [] : [`--validators ${validators} (it has ${kept.validators})`],
     builders <= kept.builders ? [] : [`--builders ${builders} (it has ${kept.builders === 0 ? "none" : kept.builders})`],
@@ -214,6 +217,7 @@ function requireKept({ validators, builders, modulePlans, receipts, application,
       ? []
       : [receipts ? "--receipts (its genesis has no root over results)" : "--no-receipts (its genesis has that root)"],
     application === kept.application ? [] : [`--application ${application} (it runs ${kept.application})`],
+    parameters === undefined ? [] : ["--parameters (its genesis has fixed them)"],
   ].flat();
   if (contradictions.length === 0) return;
   const what = `${contradictions.join(" and ")} ${contradictions.length === 1 ? "contradicts" : "contradict"} the network that ${dataDirectory} keeps`;

@@ -170,6 +170,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     application: options.application,
     applicationFile: options.applicationFile,
     activated: options.activated,
+    parameters: options.parameters,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
     extraAssets: extraAssetsOf(options.modulePlans),

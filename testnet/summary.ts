@@ -180,10 +180,13 @@ export function summaryOf(result: RunResult): Summary {
 /** The summary for people. */
 export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<string, ModuleReport> = new Map()): string {
   const { transactions } = summary;
+  const verdict = summary.ok ? "OK" : `FAILED (exit code ${summary.exitCode}): ${summary.failure?.message ?? ""}`;
+  // A run that never had a final block has measured nothing.
+  if ((summary.firstFinalMs ?? undefined) === undefined) return verdict;
   const lines = [
-    summary.ok ? "OK" : `FAILED (exit code ${summary.exitCode}): ${summary.failure?.message ?? ""}`,
+    verdict,
     `  final height ${summary.finalizedHeight}; ${summary.blocks} blocks compared on ${summary.validators} validators (${summary.runtime}), ${summary.conflicts} conflicts, state roots ${summary.stateRootsEqual ? "equal" : "DIFFER"}`,
-    `  first final block after ${summary.firstFinalMs ?? "–"} ms`,
+    `  first final block after ${summary.firstFinalMs} ms`,
     `  transactions: ${transactions.submitted} submitted, ${transactions.finalized} final, ${transactions.refused} refused, ${transactions.unfinished} unfinished, ${transactions.heldBack} held back`,
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
   ];

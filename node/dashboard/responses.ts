@@ -12,6 +12,10 @@ export interface Site {
   readonly testnet: "live" | "run" | null;
   /** The Byzantine strategies of the testnet, by the names that commands use. */
   readonly strategies?: readonly string[];
+  /** The page may post to `/v1/faucet`. */
+  readonly faucet?: boolean;
+  /** Tells a testnet from an earlier one with the same chain id. */
+  readonly startedMs?: number;
 }
 
 export interface PageResponse {

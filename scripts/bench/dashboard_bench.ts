@@ -32,7 +32,7 @@ export async function benchDashboard(): Promise<object> {
 }
 
 async function benchMotion(browser: BrowserContext): Promise<object> {
-  await using testnet = await startTestnet({ validators: 1, load: BLOCKS_PER_SECOND });
+  await using testnet = await startTestnet({ validators: 1, load: BLOCKS_PER_SECOND, receipts: false });
   // Waits until the chart of votes is full.
   await pause(2 * PHASE_MS);
   return await measurePage(browser, await originOf(testnet));
@@ -42,7 +42,7 @@ async function benchMotion(browser: BrowserContext): Promise<object> {
 const originOf = async (testnet: Testnet): Promise<string> => new URL(await testnet.openDashboard()).origin;
 
 async function benchFinality(browser: BrowserContext): Promise<object> {
-  await using testnet = await startTestnet({ validators: 4, load: LOAD });
+  await using testnet = await startTestnet({ validators: 4, load: LOAD, receipts: false });
   const origin = await originOf(testnet);
   await pause(2 * PHASE_MS);
   const one = await measurePage(browser, origin);

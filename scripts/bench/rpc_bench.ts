@@ -19,7 +19,7 @@ export async function benchRpc(): Promise<object> {
 }
 
 async function benchReads(): Promise<Readonly<Record<string, number>>> {
-  await using testnet = await startTestnet({ validators: 1, load: 2 });
+  await using testnet = await startTestnet({ validators: 1, load: 2, receipts: false });
   const [url = ""] = testnet.urls;
   const [account] = testnet.accounts;
   await pause(1_000);
@@ -59,7 +59,7 @@ async function readFor(url: string, durationMs: number): Promise<number> {
 }
 
 async function benchFollowers(): Promise<Readonly<Record<string, number>>> {
-  await using testnet = await startTestnet({ validators: 4, load: LOAD });
+  await using testnet = await startTestnet({ validators: 4, load: LOAD, receipts: false });
   await pause(PHASE_MS / 2);
   const counts = { alone: [] as number[], followed: [] as number[] };
   let bytes = 0;

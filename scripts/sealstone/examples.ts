@@ -3,6 +3,7 @@
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
+  faucet: ["faucet ACCOUNT", "faucet ACCOUNT 12.5 ETH", "faucet --seed-file alice.seed"],
   init: ["init", "init my-application"],
   keys: ["keys --out alice.seed"],
   module: [

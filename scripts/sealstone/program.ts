@@ -11,6 +11,7 @@ import { softwareVersion } from "../../node/rpc/software.ts";
 import { addBalance } from "./balance.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
+import { addFaucet } from "./faucet.ts";
 import { addInit } from "./init.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
@@ -50,7 +51,20 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   for (const [index, { name, purpose, group }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
   program.commandsGroup(HELP_GROUPS.accounts);
-  for (const add of [addInit, addKeys, addPay, addBalance, addQuery, addWatch, addWhy, addCheckpoint, addModule, addUpgrade, addStore])
+  for (const add of [
+    addInit,
+    addFaucet,
+    addKeys,
+    addPay,
+    addBalance,
+    addQuery,
+    addWatch,
+    addWhy,
+    addCheckpoint,
+    addModule,
+    addUpgrade,
+    addStore,
+  ])
     add(program, ending);
   // The default for the commands of modules.
   program.commandsGroup(HELP_GROUPS.trading);

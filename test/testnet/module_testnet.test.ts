@@ -20,7 +20,7 @@ import { MODULES } from "../support/modules.ts";
 /** Its report shows what it was started with. */
 const trial: ModuleTestnet<{ readonly users: number }> = {
   options: { users: { type: "string", value: "N", about: "trial users" } },
-  help: { example: "npm run testnet -- --users 2", up: "--users N" },
+  help: { example: "npm run testnet -- --users 2" },
   plan: ({ users }) =>
     users === undefined
       ? undefined

@@ -79,6 +79,7 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
         accounts: 13,
         extraAssets: 3,
         offOption: "--markets 0",
+        traffic: "4 makers and 9 takers on 3 markets",
       },
     ],
     receipts: true,

@@ -1,24 +1,14 @@
-/** `npm run testnet -- up …`, and the commands that control a running testnet from another terminal. */
+/** `sealstone testnet up`, and the commands that control a running testnet from another terminal. */
 
-import { spawn } from "node:child_process";
-import { closeSync, existsSync, openSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import process from "node:process";
-import { createInterface } from "node:readline";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { choiceOf, integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
+import { helpOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { applicationChoiceOf } from "../../node/modules/application_option.ts";
-import { assert } from "../../types/assert.ts";
-import { moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
-import { activatedOf, MODULE_OPTION } from "../modules/activation.ts";
-import { TESTNET_VALIDATORS_MAX } from "../options.ts";
-import { readLogTail } from "../processes.ts";
-import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
+import type { TestnetModule } from "../module_testnet.ts";
+import { describeAccess, type TestnetAccess } from "./banner.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 import {
-  claimDirectory,
   clear,
   findNames,
   findProcesses,
@@ -29,58 +19,51 @@ import {
   testnetDirectoryOf,
 } from "./directories.ts";
 import { FAULT_HELP } from "./fault_commands.ts";
-import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
-import { readableLine } from "./log_lines.ts";
+import { printLogs } from "./logs.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";
+import { up } from "./up.ts";
+import { hostPlanOf, type UP_OPTIONS, upOptionsOf } from "./up_options.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
-import { commandOf, validatorOf } from "./words.ts";
+import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./words.ts";
 
-export const liveUsageOf = (
-  modules: readonly TestnetModule[],
-): string => `Usage: npm run testnet -- COMMAND [words] [--name NAME] [--json]        (with Deno: deno task testnet COMMAND …)
-
-Keeps a testnet running, and does things to it from any terminal.
-
-  up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results),
-                         --module NAME (a declared module, with its operations as the load)${modules.map(({ help }) => (help === undefined ? "" : `,\n                         ${help.up}`)).join("")}
-  status                 is it final, who is behind, which faults are active, and why nothing is final
-  logs 2                 the last lines of a validator's log
-  resume 1               let a paused validator go on
-  backup 2               copy a validator's store as it is now
-  add                    a full node joins: it follows the chain and signs nothing
-  twin 3                 a second process with the key of validator 3 joins, and must end by itself
-  load 500               transactions per second to submit, 0 to ${LIVE_LOAD_MAX}
-  down                   end it and remove its files; also what a crashed one left
-
-${FAULT_HELP}
-
---name is needed only where several testnets run. --json prints one JSON object.`;
-
-const OPTIONS = {
-  name: { type: "string" },
-  json: { type: "boolean" },
-  help: { type: "boolean", short: "h" },
-  kind: { type: "string" },
-  "resume-signing": { type: "boolean" },
-  validators: { type: "string" },
-  load: { type: "string" },
-  runtime: { type: "string" },
-  application: { type: "string" },
-  ...MODULE_OPTION,
-  ...RECEIPTS_OPTIONS,
+const COMMON_OPTIONS = {
+  follow: { type: "boolean", short: "f", about: "with logs: keep printing new lines until Ctrl-C or the end of the testnet" },
+  json: { type: "boolean", about: "print JSON, one object on each line" },
+  help: { type: "boolean", short: "h", about: "this text" },
+  ...COMMAND_OPTIONS,
 } as const;
-type Values = OptionValues<typeof OPTIONS>;
+type Values = OptionValues<typeof UP_OPTIONS & typeof COMMON_OPTIONS>;
 
-const UP_OPTIONS = ["validators", "load", "runtime", "application", "module", "receipts", "no-receipts"] as const;
-const DEFAULT_NAME = "local";
+const liveOptionsOf = (modules: readonly TestnetModule[]) => ({ ...upOptionsOf(modules), ...COMMON_OPTIONS });
+
+export const liveUsageOf = (modules: readonly TestnetModule[]): string =>
+  helpOf(liveOptionsOf(modules), {
+    usage: "sealstone testnet COMMAND [words] [options]",
+    about:
+      "Keeps a testnet running in the background, and controls it from any terminal.\n" +
+      "The options are those of up, except --name, --follow and --json. --name is needed only if several testnets run.",
+    examples: ["sealstone testnet up", "sealstone testnet up --name demo --validators 7 --markets 2", "sealstone testnet logs -f"],
+    notes: `Commands:
+  up          start a testnet, and print its addresses and funded accounts
+  status      the same again, and whether blocks are final, who is behind, and which faults are active
+  logs 2      the last lines of a validator's log, or of all logs without the number
+  load 500    transactions per second that the testnet sends, 0 to ${LIVE_LOAD_MAX}
+  resume 1    let a paused validator go on
+  backup 2    copy a validator's store as it is now
+  add         add a full node, which follows the chain and signs nothing
+  twin 3      start a second process with the key of validator 3, which must end by itself
+  down        stop the testnet and remove its files, also those of one that crashed
+
+${FAULT_HELP}`,
+  });
+
 /** Allows a minute for a validator's restart, and covers the deadlines of all steps of `down`. */
 const ANSWER_MS_MAX = 75_000;
 const DOWN_MS_MAX = 20_000;
 
 /** Resolves to the exit code. */
 export async function runLiveCommand(args: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
-  const { values, words } = readOptionsAndWords(args, { ...moduleOptionsOf(modules), ...OPTIONS });
+  const { values, words } = readOptionsAndWords(args, liveOptionsOf(modules));
   if (values.help === true) {
     process.stdout.write(`${liveUsageOf(modules)}\n`);
     return EXIT_CODES.ok;
@@ -101,105 +84,30 @@ export async function runLiveCommand(args: readonly string[], modules: readonly 
 
 async function perform(words: readonly string[], values: Values, output: Output, modules: readonly TestnetModule[]): Promise<void> {
   const [command = "", ...rest] = words;
-  if (command === "up") return up(rest, values, output, modules);
-  const misplaced = [...UP_OPTIONS, ...Object.keys(moduleOptionsOf(modules))].find((option) => option in values);
+  if (values.follow === true && command !== "logs") throw usage("--follow goes with logs: logs -f");
+  if (command === "up") {
+    if (rest.length > 0) throw usage(`up takes options only, not ${JSON.stringify(rest[0])}: up --name demo --validators 7`);
+    if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
+    return up(hostPlanOf(values, modules), output);
+  }
+  const misplaced = Object.keys(upOptionsOf(modules)).find((option) => option !== "name" && option in values);
   if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "up --help"`);
-  const place = await chooseDirectory(values.name);
+  const place = await chooseDirectory(values.name, { skipsCrashed: command !== "down" });
   if (command === "down") return down(rest, place, output);
   const state = stateOf(place);
-  if (command === "logs") return logs(rest, { place, state }, output);
-  const kinds = values.kind === undefined ? [] : values.kind.split(",");
-  const live = commandOf(words, { validators: state.validators, kinds, resumesSigning: values["resume-signing"] === true });
+  if (command === "logs") return logs(rest, { place, state, isFollowing: values.follow === true }, output);
+  const live = typedCommandOf(words, values, state.validators);
   const result = await askOrExplain(place, state, live);
   if (live.type === "status") {
-    const status = result as LiveStatus & { readonly ended: readonly string[] };
-    output.say([describeStatus(status), ...status.ended].join("\n\n"));
+    // The testnet of a chaos scenario has no banner, and neither has one that is still starting.
+    const status = result as LiveStatus & { readonly ended: readonly string[] } & (TestnetAccess | { readonly url?: undefined });
+    output.say([describeStatus(status), ...status.ended, ...(status.url === undefined ? [] : [describeAccess(status)])].join("\n\n"));
     output.event({ type: "status", ...status });
     return;
   }
   const { done } = result as { readonly done: string };
   output.say(done);
   output.event({ type: command, name: place.name, done });
-}
-
-async function up(words: readonly string[], values: Values, output: Output, modules: readonly TestnetModule[]): Promise<void> {
-  if (words.length > 0) throw usage(`up takes options only, not ${JSON.stringify(words[0])}: up --name demo --validators 7`);
-  if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
-  const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
-  const network = { application, kept: undefined };
-  const modulePlans = planModules(modules, values, network);
-  const plan: HostPlan = {
-    name: values.name ?? DEFAULT_NAME,
-    validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
-    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: modulePlans.length === 0 ? 20 : 0 }),
-    runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
-    application,
-    applicationFile,
-    receipts: receiptsOf(values, network),
-    modulePlans,
-    moduleName: activatedOf(modules, { moduleName: values.module, application }).at(-1)?.name,
-  };
-  const place = testnetDirectoryOf(plan.name);
-  claimDirectory(place);
-  let dashboard: string | undefined;
-  const update = await startHost(place, plan, {
-    output,
-    onDashboard(address) {
-      output.say(`dashboard: ${address}`);
-      dashboard = address;
-    },
-  });
-  if (update.type === "failed") throw new CommandFailure(update.code, update.message);
-  const { status } = update;
-  output.say(describeStatus(status));
-  const address = status.validators.find(({ rpc }) => rpc)?.rpc;
-  if (address) output.say(`\nA node to ask: ${address}`);
-  if (application === "ledger") output.say(`Funded accounts and their seeds: ${join(place.network, "accounts.json")}`);
-  const name = plan.name === DEFAULT_NAME && findNames().length === 1 ? "" : ` --name ${plan.name}`;
-  output.say(`\nIt goes on until: npm run testnet -- down${name}\nOther commands: npm run testnet -- up --help`);
-  output.event({ type: "up", directory: place.network, dashboard, ...status });
-}
-
-/** Starts the host process and resolves with its last update. The host outlives this process. */
-async function startHost(
-  place: TestnetDirectory,
-  plan: HostPlan,
-  { output, onDashboard }: { readonly output: Output; readonly onDashboard: (address: string) => void },
-): Promise<Extract<HostUpdate, { readonly type: "up" | "failed" }>> {
-  const line = commandLineOf(OWN_RUNTIME, "scripts/programs/host.ts", [JSON.stringify(plan), place.path]);
-  const log = openSync(place.log, "a", 0o600);
-  const child = spawn(line.command, line.args, {
-    cwd: PROJECT_ROOT,
-    env: { ...process.env, ...line.env },
-    stdio: ["pipe", "pipe", log],
-    detached: true,
-    windowsHide: true,
-  });
-  closeSync(log);
-  const { stdin, stdout } = child;
-  assert(stdin !== null && stdout !== null, "both are pipes");
-  stdin.on("error", () => undefined);
-  const { promise, resolve } = Promise.withResolvers<Extract<HostUpdate, { readonly type: "up" | "failed" }>>();
-  createInterface({ input: stdout }).on("line", (text) => {
-    const update = JSON.parse(text) as HostUpdate;
-    if (update.type === "progress") output.live(update.text);
-    else if (update.type === "dashboard") onDashboard(update.address);
-    else resolve(update);
-  });
-  const exited = new Promise<void>((ended) => {
-    child.once("exit", () => ended());
-    child.once("error", () => ended());
-  });
-  const update = await Promise.race([promise, exited]);
-  if (update?.type === "up") {
-    await new Promise<void>((reported) => stdin.end(`${STAY}\n`, () => reported()));
-    return update;
-  }
-  // The host cleans up first, and we remove what it leaves.
-  await exited;
-  const tail = (await readLogTail(place.log)).join("\n");
-  await clear(place);
-  return update ?? { type: "failed", code: "crash", message: `the testnet ended before it was up. ${tail}` };
 }
 
 async function down(words: readonly string[], place: TestnetDirectory, output: Output): Promise<void> {
@@ -220,36 +128,41 @@ async function down(words: readonly string[], place: TestnetDirectory, output: O
 }
 
 async function logs(
-  words: readonly string[],
-  { place, state }: { readonly place: TestnetDirectory; readonly state: TestnetState },
+  [word, ...more]: readonly string[],
+  { place, state, isFollowing }: { readonly place: TestnetDirectory; readonly state: TestnetState; readonly isFollowing: boolean },
   output: Output,
 ): Promise<void> {
-  const [word, ...more] = words;
-  if (word === undefined || more.length > 0) throw usage("logs takes one validator: logs 2");
-  const validator = validatorOf(word, state.validators);
-  const path = join(place.network, `v${validator}`, "log");
-  const lines = await readLogTail(path);
-  output.say([...lines.map(readableLine), `(all of it: ${path})`].join("\n"));
-  output.event({ type: "logs", name: place.name, validator, path, lines });
+  if (more.length > 0) throw usage("logs takes one validator, or none for all: logs 2");
+  const validators = word === undefined ? [...Array(state.validators).keys()] : [validatorOf(word, state.validators)];
+  let isClosed = false;
+  process.stdout.once("error", () => {
+    isClosed = true;
+  });
+  // Another token means that a new testnet has taken the name.
+  const shouldFollow = async (): Promise<boolean> => !isClosed && readState(place)?.token === state.token && isKept(place.socket);
+  await printLogs({ directory: place, validators, output, shouldFollow: isFollowing ? shouldFollow : undefined });
 }
 
-/** The testnet with this name, or the only one. */
-async function chooseDirectory(name: string | undefined): Promise<TestnetDirectory> {
+/** The testnet with this name, or else the only one. With `skipsCrashed`, the only one that runs will do. */
+async function chooseDirectory(name: string | undefined, { skipsCrashed }: { readonly skipsCrashed: boolean }): Promise<TestnetDirectory> {
   const names = findNames();
   const [first, ...others] = names;
-  if (first === undefined) throw usage("no testnet is up; start one: npm run testnet -- up --name demo --validators 4");
+  if (first === undefined) throw usage("no testnet is up; start one: sealstone testnet up");
   if (name === undefined && others.length > 0) {
-    throw usage(`several testnets are there: say --name, one of ${(await Promise.all(names.map(nameOf))).join(", ")}`);
+    const areRunning = await Promise.all(names.map(isRunning));
+    const [running, ...more] = names.filter((_, index) => areRunning[index]);
+    if (skipsCrashed && running !== undefined && more.length === 0) return testnetDirectoryOf(running);
+    const listed = names.map((each, index) => (areRunning[index] ? each : `${each} (crashed)`));
+    throw usage(`several testnets are there: say --name, one of ${listed.join(", ")}`);
   }
   const place = testnetDirectoryOf(name ?? first);
   if (!names.includes(place.name)) throw usage(`there is no testnet "${place.name}"; there is ${names.join(", ")}`);
   return place;
 }
 
-/** Marks a testnet whose host process is gone. */
-async function nameOf(name: string): Promise<string> {
+async function isRunning(name: string): Promise<boolean> {
   const place = testnetDirectoryOf(name);
-  return isBeginning(place) || (await isKept(place.socket)) ? name : `${name} (crashed)`;
+  return isBeginning(place) || isKept(place.socket);
 }
 
 function stateOf(place: TestnetDirectory): TestnetState {

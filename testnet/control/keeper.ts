@@ -4,8 +4,9 @@ import { randomBytes } from "node:crypto";
 import process from "node:process";
 import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
-import { type Dashboard, openDashboard } from "../dashboard/server.ts";
-import { removeDirectory, testnetDirectoryOf, writeState } from "./directories.ts";
+import { type Dashboard, type DashboardOptions, openDashboard } from "../dashboard/server.ts";
+import type { TestnetAccess } from "./banner.ts";
+import { removeDirectory, type TestnetDirectory, testnetDirectoryOf, writeState } from "./directories.ts";
 import { createLiveTestnet, type LiveOptions, type LiveTestnet } from "./live_testnet.ts";
 import type { LiveStatus } from "./status.ts";
 import { openControl } from "./wire.ts";
@@ -17,22 +18,36 @@ export type KeeperOptions = Omit<LiveOptions, "directory" | "control" | "onProce
   /** Called when a validator reaches the trigger of this fault. Returns once the fault has been started, or false if the chaos run has
    *  not begun. */
   readonly onReached?: (fault: number) => boolean;
+  /** What `status` shows beside the state of the validators. Undefined until the testnet has started. */
+  readonly access?: () => TestnetAccess | undefined;
 };
 
 export interface KeptTestnet {
   readonly testnet: LiveTestnet;
   /** Serves the dashboard with its chaos console, and returns its address. */
-  openDashboard(): Promise<string>;
+  openDashboard(options?: Pick<DashboardOptions, "ports" | "started" | "faucet" | "lend">): Promise<string>;
   /** Shuts down all processes, and removes all files and sockets. */
   end(): Promise<void>;
 }
 
 const ANSWER_MS = 100;
 
-/** The directory must have been claimed. Nothing starts before `testnet.start`. */
+/** The directory must have been claimed. Nothing starts before `testnet.start`. TN25: if this throws, the directory is gone. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
+  const directory = testnetDirectoryOf(options.name);
+  const undo: (() => unknown)[] = [];
+  try {
+    return await keep(options, directory, undo);
+  } catch (error) {
+    for (const step of undo) await step();
+    removeDirectory(directory);
+    throw error;
+  }
+}
+
+/** Appends to `undo` whatever ends the things that it has created. */
+async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, undo: (() => unknown)[]): Promise<KeptTestnet> {
   const { name, validators, onDown } = options;
-  const testnetDirectory = testnetDirectoryOf(name);
   const token = randomBytes(32).toString("hex");
   const processes: number[] = [];
   const gone = Promise.withResolvers<void>();
@@ -43,6 +58,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
     ...options,
     onLook(seen) {
       status = seen;
+      dashboard?.review();
       options.onLook?.(seen);
     },
     directory: testnetDirectory.network,
@@ -55,18 +71,21 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   });
   const killAllNow = (): void => testnet.killAllNow();
   process.on("exit", killAllNow);
+  undo.push(testnet.stop, () => process.off("exit", killAllNow));
   const control = await openControl({
     path: testnetDirectory.socket,
     token,
     faults: () => testnet.inForce,
     async onCommand(command) {
       if (isReached(command)) return options.onReached?.(command.fault);
-      if (!isDown(command)) return testnet.perform(command);
+      if (hasType(command, "status")) return { ...((await testnet.perform(command)) as LiveStatus), ...options.access?.() };
+      if (!hasType(command, "down")) return testnet.perform(command);
       onDown();
       await gone.promise;
       return { done: `${name} has ended, and nothing of it is left` };
     },
   });
+  undo.push(control.close);
   note();
   /** Runs a command as typed in a terminal. `status` uses the latest poll, since every open page asks for it constantly. */
   const performWords = async (text: string): Promise<unknown> => {
@@ -76,10 +95,13 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   };
   return {
     testnet,
-    async openDashboard() {
+    async openDashboard(more) {
       const rpcOf = (validator: number) => testnet.serving.find((each) => each.validator === validator)?.rpc;
       dashboard ??= await openDashboard({
-        ...{ validators, rpcOf, lend: testnet.lend },
+        ...more,
+        validators,
+        rpcOf,
+        isHealthy: testnet.isHealthy,
         control: { token: randomBytes(32).toString("hex"), strategies: STRATEGIES.map(typedName), perform: performWords },
       });
       return dashboard.address;
@@ -97,8 +119,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   };
 }
 
-const isDown = (command: unknown): boolean =>
-  typeof command === "object" && command !== null && "type" in command && command.type === "down";
+const hasType = (command: unknown, type: string): command is object =>
+  typeof command === "object" && command !== null && "type" in command && command.type === type;
 
-const isReached = (command: unknown): command is { readonly fault: number } =>
-  typeof command === "object" && command !== null && "type" in command && command.type === "reached" && "fault" in command;
+const isReached = (command: unknown): command is { readonly fault: number } => hasType(command, "reached") && "fault" in command;

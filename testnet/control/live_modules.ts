@@ -1,4 +1,4 @@
-/** The modules' traffic on a testnet that stays up: what genesis needs for it, its start and stop, and accounts lent to dashboard users. */
+/** The modules' traffic on a testnet that stays up: what genesis needs for it, and its start and stop. */
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
@@ -6,14 +6,11 @@ import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, star
 import { activatedOf } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
-import type { FundedAccount } from "../transactions.ts";
 
 export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
-  /** Lends each account once. Returns undefined when none is left. */
-  readonly lend: () => FundedAccount | undefined;
   stop(): Promise<void>;
 }
 
@@ -34,10 +31,9 @@ export interface LiveModulesOptions {
 /** `loadMax` is the highest rate of transfers that the testnet may be asked to send. They come from accounts of their own. */
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
   const { validators, receipts, modules = [], modulePlans = [], onProgress } = options;
-  const { count, guests } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
+  const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
   const shutdown = new AbortController();
   const runs: ModuleRun[] = [];
-  let idle: FundedAccount[] = [];
   return {
     genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans), activated: activatedOf(modules, options) },
     async begin(chain) {
@@ -47,9 +43,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
         if (shutdown.signal.aborted) return run.stop();
         runs.push(run);
       }
-      idle = chain.files.accounts.slice(guests.from, guests.from + guests.count);
     },
-    lend: () => idle.pop(),
     async stop() {
       shutdown.abort();
       for (const run of runs) await run.stop();

@@ -1,8 +1,10 @@
 /** A testnet that runs until it is stopped, and meanwhile takes commands: network faults, killing, pausing and restarting processes, and
  *  changing the load. No failure of a validator ends it. */
 
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { setTimeout as pause } from "node:timers/promises";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
+import { assert } from "../../types/assert.ts";
 import {
   type ChainTiming,
   type Cluster,
@@ -19,28 +21,35 @@ import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { createGuests } from "../guests/guests.ts";
 import type { Load } from "../load.ts";
+import type { GivenParameters } from "../modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
 import type { ApplicationName, GivenChain, NetworkFiles } from "../network_files.ts";
 import { describeDivergence } from "../observed_agreement.ts";
-import { describeExit, ProcessEnded, type ProcessExit } from "../processes.ts";
+import { describeExit, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { createRecentLatency } from "../recent_latency.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
-import type { FundedAccount } from "../transactions.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
+import { createHealth } from "./health.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModulesOptions } from "./live_modules.ts";
+import { performProcessAct } from "./process_acts.ts";
 import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
-import { storeFaultsOf, storeOf } from "./store_faults.ts";
+import { storeOf } from "./store_faults.ts";
 
 export interface LiveOptions extends LiveModulesOptions {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
   readonly applicationFile?: string | undefined;
+  readonly parameters?: GivenParameters | undefined;
+  /** Builders that the testnet starts and registers. A chaos scenario has its own. */
+  readonly builders?: number;
+  /** Runs the development chain (TN20). */
+  readonly isDevChain?: boolean;
   readonly runtime: RuntimeChoice;
   readonly load: number;
   readonly control: { readonly socket: string; readonly token: string };
@@ -83,8 +92,10 @@ export interface LiveTestnet {
   start(): Promise<LiveStatus>;
   /** Performs any command but `down`, and returns its response. Throws CommandFailure. */
   perform(command: unknown): Promise<unknown>;
-  /** Lends a funded account to a dashboard user. Undefined if none is left. */
-  readonly lend: () => FundedAccount | undefined;
+  /** Available once `start` has resolved. */
+  readonly files: NetworkFiles;
+  /** Whether clients should use this validator (TN16). */
+  isHealthy(validator: number): boolean;
   readonly inForce: readonly FaultInForce[];
   readonly serving: readonly ServingValidator[];
   readonly servingBuilders: readonly ServingBuilder[];
@@ -106,14 +117,13 @@ const LOOK_INTERVAL_MS = 250;
 /** The window for recent measurements. */
 const RECENT_MS = 1_000;
 const PAYLOAD_BYTES = 512;
-type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const { chaos, validators: count, control, applicationFile, onProcess } = options;
   const nowMs = (): number => performance.now();
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
-  const builders = chaos?.chain?.builders.length ?? 0;
+  const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
   /** The states of the validators, followed by those of the builders. */
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
@@ -121,7 +131,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let lastFinal = { height: 0, atMs: nowMs() };
   let load: Load | undefined;
   let loadPerSecond = options.load;
-  let isStopping = false;
+  let networkFiles: NetworkFiles | undefined;
+  const shutdown = new AbortController();
+  const health = createHealth();
 
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
   const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
@@ -146,6 +158,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     if (pid !== undefined) onProcess(pid);
   }
 
+  const isOpen = (from: number, to: number): boolean => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false;
+
   async function look(): Promise<LiveStatus> {
     const sample = await monitor.sample();
     if (sample.finalHeight > lastFinal.height) lastFinal = { height: sample.finalHeight, atMs: nowMs() };
@@ -156,11 +170,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       states: shown,
       weights: chaos?.presentWeights?.() ?? chaos?.chain?.weights ?? shown.map(() => 1),
       rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
-      isOpen: (from, to) => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false,
+      isOpen,
       lastFinalMs: lastFinal.atMs,
       nowMs: nowMs(),
       faults: [...faults.all, ...(connections?.all ?? [])],
       loadPerSecond,
+      traffic: options.modulePlans?.flatMap(({ traffic }) => traffic ?? []),
       transactionsFinal: monitor.agreement.transactions,
       finalityMs: recentFinality(monitor.finality, nowMs()),
       conflicts: [
@@ -170,16 +185,17 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         ),
       ],
     });
+    health.note(status, nowMs());
     options.onLook?.(status);
     return status;
   }
 
   /** Polls for as long as the testnet runs, so that it knows when finality stopped. */
   async function watch(): Promise<void> {
-    while (!isStopping) {
+    while (!shutdown.signal.aborted) {
       await look();
       await monitor.takeBlocks();
-      await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
+      await pause(LOOK_INTERVAL_MS);
     }
   }
 
@@ -202,87 +218,34 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     load.start();
   }
 
+  async function registerBuilders(files: NetworkFiles): Promise<void> {
+    options.onProgress("starting and registering the builders");
+    const { startBuilders } = await import("../builders.ts");
+    const wait = (ms: number): Promise<void> => pause(ms, undefined, { signal: shutdown.signal });
+    await startBuilders({ files, cluster, client, finalHeight: () => lastFinal.height, nowMs: runningMs, pause: wait });
+  }
+
   async function start(): Promise<LiveStatus> {
     options.onProgress(`starting ${count} validators`);
     const files = await cluster.start();
+    networkFiles = files;
     if (chaos?.chain === undefined) await startLoad(files);
-    if (builders > 0) await cluster.startBuilders();
+    if (builders > 0 && chaos !== undefined) await cluster.startBuilders();
     const untilMs = runningMs() + FIRST_FINAL_DEADLINE_MS;
     for (;;) {
       const status = await look();
       if (status.finalHeight > 0) {
         void watch();
+        if (builders > 0 && chaos === undefined) await registerBuilders(files);
         await modules.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
         return status;
       }
+      if (shutdown.signal.aborted) throw new CommandFailure("usage", `${options.name} was ended before it was up`);
       if (runningMs() > untilMs) {
         const head = `no final block within ${FIRST_FINAL_DEADLINE_MS / 1_000} s`;
         throw new CommandFailure("liveness", [head, ...describeWaiting(await monitor.sample())].join("\n  "));
       }
       options.onProgress("waiting for the first final block");
-      await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
-    }
-  }
-
-  async function act({ act: what, validator, resumesSigning, mustRefuse, isTorn }: ProcessCommand): Promise<string> {
-    const state = states[validator] as ValidatorState;
-    const name = validator < count ? `validator ${validator}` : `builder ${validator - count}`;
-    requireState(what, { name, state });
-    const store = storeFaultsOf(directory.path, validator);
-    switch (what) {
-      case "stop":
-        states[validator] = "stopped";
-        await cluster.end(validator);
-        load?.resubmit(validator);
-        return `${name} has ended in order; "restart ${validator}" starts it again`;
-      case "kill":
-        states[validator] = "killed";
-        await cluster.kill(validator);
-        if (isTorn === true) damageStore(storeOf(directory.path, validator), { type: "torn" });
-        load?.resubmit(validator);
-        return `${name} is killed; "restart ${validator}" starts it again`;
-      case "pause":
-        states[validator] = "paused";
-        cluster.pause(validator);
-        load?.resubmit(validator);
-        return `${name} is paused; "resume ${validator}" lets it go on`;
-      case "resume":
-        states[validator] = "up";
-        cluster.resume(validator);
-        return `${name} goes on`;
-      case "restart": {
-        states[validator] = "starting";
-        await cluster.end(validator);
-        try {
-          const { height } = await cluster.restart(validator, resumesSigning === true ? ["--resume-signing"] : []);
-          if (validator < count) monitor.restarted(validator);
-          if (mustRefuse !== true) return `${name} runs again, from height ${height}`;
-        } catch (error) {
-          const hasRefused = error instanceof ProcessEnded && error.exit.exitCode === EXIT_CODES.safety;
-          states[validator] = hasRefused ? "refused" : "ended";
-          if (hasRefused && mustRefuse === true) return `${name} does not start from such a store, as it must`;
-          throw error;
-        }
-        throw new CommandFailure("safety", `${name} has started from a store that it must refuse`);
-      }
-      case "backup": {
-        // The validator is paused during the copy, so the copy is a state that a power cut could have left.
-        if (state === "up") cluster.pause(validator);
-        try {
-          await store.backUp();
-        } finally {
-          if (state === "up") cluster.resume(validator);
-        }
-        return `the store of ${name} is copied; after "kill ${validator}", "rollback ${validator}" puts the copy back`;
-      }
-      case "wipe":
-        await store.wipe();
-        return `the store of ${name} is empty; "restart ${validator}" starts it like that`;
-      case "rollback":
-        await store.rollBack();
-        return `the store of ${name} is the copy again; "restart ${validator}" starts it like that`;
-      default:
-        return what satisfies never;
     }
   }
 
@@ -323,7 +286,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         return { done: `the second process with the key of validator ${command.validator} ${what}`, exitCode: end?.exitCode ?? null };
       }
       case "process":
-        return { done: await act(command) };
+        return { done: await performProcessAct(command, { cluster, monitor, load, directory: directory.path, count, states }) };
       case "damage": {
         const { validator, damage } = command;
         requireState("damage", { name: `validator ${validator}`, state: states[validator] as ValidatorState });
@@ -347,7 +310,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   return {
     start,
     perform,
-    lend: modules.lend,
+    get files() {
+      assert(networkFiles !== undefined, "the testnet has started");
+      return networkFiles;
+    },
+    // A fault or a kill counts at once, before the next poll shows it.
+    isHealthy: (validator) => states[validator] === "up" && !faults.isByzantine(validator) && health.isHealthy(validator, isOpen),
     get serving() {
       return cluster.serving();
     },
@@ -366,7 +334,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
     async stop() {
-      isStopping = true;
+      shutdown.abort();
       void load?.stop(AbortSignal.abort());
       await modules.stop();
       await guests.stop();
@@ -390,6 +358,6 @@ function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks =
   return { timing, chain, late, checkoutOf, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
 }
 
-function processOptionsOf({ runtime, application, applicationFile, control }: LiveOptions) {
-  return { runtime, application, applicationFile, control };
+function processOptionsOf({ runtime, application, applicationFile, parameters, control, isDevChain, name }: LiveOptions) {
+  return { runtime, application, applicationFile, parameters, control, devName: isDevChain === true ? name : undefined };
 }

@@ -35,6 +35,8 @@ export interface LiveStatus {
   readonly why: string | null;
   readonly faults: readonly { readonly fault: string; readonly forMs: number }[];
   readonly loadPerSecond: number;
+  /** Describes what modules send beside that load, such as traders. Absent if they send nothing. */
+  readonly traffic?: readonly string[];
   readonly transactionsFinal: number;
   /** The median time from acceptance to finality of recent transactions. Null if there were none. */
   readonly finalityMs: number | null;
@@ -59,6 +61,7 @@ export interface StatusView {
   readonly nowMs: number;
   readonly faults: readonly { readonly label: string; readonly sinceMs: number }[];
   readonly loadPerSecond: number;
+  readonly traffic?: readonly string[] | undefined;
   readonly transactionsFinal: number;
   readonly finalityMs: number | undefined;
   /** The validators' disagreements. */
@@ -95,6 +98,7 @@ export function statusOf(view: StatusView): LiveStatus {
     why: why ?? null,
     faults: view.faults.map(({ label, sinceMs }) => ({ fault: label, forMs: Math.round(nowMs - sinceMs) })),
     loadPerSecond: view.loadPerSecond,
+    ...(view.traffic === undefined || view.traffic.length === 0 ? {} : { traffic: view.traffic }),
     transactionsFinal: view.transactionsFinal,
     finalityMs: view.finalityMs === undefined ? null : Math.round(view.finalityMs),
     validators,
@@ -165,17 +169,17 @@ export function describeStatus(status: LiveStatus): string {
     transactionsFinal,
     finalityMs,
     validators,
+    traffic = [],
     guests = [],
   } = status;
   const verdict = isFinal
     ? `${name} is final: height ${finalHeight}, last block ${seconds(quietMs)} ago`
     : `${name}: NOTHING BECOMES FINAL, still at height ${finalHeight} after ${seconds(quietMs)}`;
-  const load = loadPerSecond === 0 ? "none" : `${loadPerSecond} transactions/s`;
+  const load = [...(loadPerSecond === 0 ? [] : [`${loadPerSecond} transactions/s`]), ...traffic].join(", ") || "none";
   const rows = validators.map(({ validator, state, finalHeight: height, behind, view, waitsFor }) => [
     String(validator),
     state,
-    height === null ? "–" : String(height),
-    behind === null ? "–" : behind < BEHIND_MIN ? "" : `${behind} behind`,
+    `${height ?? "–"}${behind === null || behind < BEHIND_MIN ? "" : ` (${behind} behind)`}`,
     view === null ? "–" : String(view),
     isFinal && behind !== null && behind < BEHIND_MIN ? "" : (waitsFor ?? ""),
   ]);
@@ -185,7 +189,7 @@ export function describeStatus(status: LiveStatus): string {
     ...(faults.length === 0 ? ["  faults  none"] : faults.map(({ fault, forMs }) => `  fault   ${fault}, for ${seconds(forMs)}`)),
     `  load    ${load}, ${transactionsFinal} final so far${finalityMs === null ? "" : `, lately after ${finalityMs} ms`}`,
     "",
-    ...tableOf([["validator", "state", "height", "", "view", "waits for"], ...rows]),
+    ...tableOf([["validator", "state", "height", "view", "waits for"], ...rows]),
     ...guests.map(({ guest, state, finalHeight: height, rpc }) => `  ${guest} ${state}, height ${height ?? "–"}, ${rpc ?? "no RPC"}`),
   ].join("\n");
 }

@@ -1,12 +1,20 @@
 /** Parses the typed commands of a running testnet. Every error message says what is allowed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
+import type { OptionValues } from "../../node/command/options.ts";
 import { suggestionFor } from "../../simulator/scenario/spelling.ts";
 import { LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";
 import { faultCommandOf, validatorOf, wordCountError } from "./fault_words.ts";
 
 export { validatorOf };
+
+/** The flags that belong to a command's words. */
+export const COMMAND_OPTIONS = { kind: { type: "string" }, "resume-signing": { type: "boolean" } } as const;
+
+/** `commandOf` for a parsed command line. */
+export const typedCommandOf = (words: readonly string[], values: OptionValues<typeof COMMAND_OPTIONS>, validators: number): LiveCommand =>
+  commandOf(words, { validators, kinds: values.kind?.split(",") ?? [], resumesSigning: values["resume-signing"] === true });
 
 export interface CommandOptions {
   readonly validators: number;

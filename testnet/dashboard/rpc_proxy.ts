@@ -11,6 +11,8 @@ export interface RpcProxyOptions {
   readonly validators: number;
   /** A validator's RPC address, or undefined if it is not serving. */
   readonly rpcOf: (validator: number) => string | undefined;
+  /** False for a validator that should not be asked while there is a better one, such as one on the small side of a partition. */
+  readonly isHealthy?: ((validator: number) => boolean) | undefined;
   /** Requests wait for this promise, if it is given. */
   readonly started?: Promise<void> | undefined;
 }
@@ -23,6 +25,8 @@ export interface RpcProxy {
     request: IncomingMessage,
     upgrade: { readonly client: Duplex; readonly head: Uint8Array; readonly path: string },
   ): Promise<boolean>;
+  /** Moves to a healthy validator if the current one is not, and ends the old one's streams so that their clients reconnect. */
+  review(): void;
 }
 
 const RPC_PATH = /^\/(?:v1\/|(?:metrics|health|ready)(?:\?|$))/;
@@ -38,24 +42,37 @@ export function rpcPathOf({ url = "/", headers: { accept = "" } }: IncomingMessa
   return RPC_PATH.test(path) ? path : undefined;
 }
 
-export function createRpcProxy({ validators, rpcOf, started }: RpcProxyOptions): RpcProxy {
-  /** The proxy stays with one validator while it lives, so that clients read their own writes and heights do not fall when another
+export function createRpcProxy({ validators, rpcOf, isHealthy = () => true, started }: RpcProxyOptions): RpcProxy {
+  /** The proxy stays with one validator while it is healthy, so that clients read their own writes and heights do not fall when another
    *  validator returns. */
   let current = 0;
   /** Each request takes a connection to a validator, and one client can pipeline any number of them. */
   let openRequests = 0;
 
+  const upstreams = new Map<Socket, number>();
+
+  /** The current validator first, and the unhealthy ones last. */
+  function candidates(): readonly number[] {
+    const serving = Array.from({ length: validators }, (_, step) => (current + step) % validators).filter((each) => rpcOf(each));
+    return [...serving.filter(isHealthy), ...serving.filter((each) => !isHealthy(each))];
+  }
+
+  function moveTo(validator: number): void {
+    if (validator === current) return;
+    current = validator;
+    for (const [socket, owner] of upstreams) if (owner !== validator && !isHealthy(owner)) socket.destroy();
+  }
+
   /** Connects before reading any of the request, so that the next validator can get all of it if this one is down. */
   async function connectToLive(): Promise<Socket | undefined> {
     await started;
-    const first = current;
-    for (let step = 0; step < validators; step++) {
-      const validator = (first + step) % validators;
+    for (const validator of candidates()) {
       const rpc = rpcOf(validator);
       const socket = rpc === undefined ? undefined : await connectTo(new URL(rpc));
       if (socket === undefined) continue;
-      current = validator;
-      return socket;
+      moveTo(validator);
+      upstreams.set(socket, validator);
+      return socket.once("close", () => upstreams.delete(socket));
     }
     return undefined;
   }
@@ -82,6 +99,10 @@ export function createRpcProxy({ validators, rpcOf, started }: RpcProxyOptions):
       pipeline(client, upstream, () => upstream.destroy());
       pipeline(upstream, client, () => client.destroy());
       return true;
+    },
+    review() {
+      const [best] = isHealthy(current) ? [] : candidates();
+      if (best !== undefined && isHealthy(best)) moveTo(best);
     },
   };
 }

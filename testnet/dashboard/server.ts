@@ -2,19 +2,23 @@
  *  All are at one local address, so that the page needs no other origin. The same address serves the RPC (TN16).
  *
  *  TN14: commands are accepted only from the page itself: with the token from the printed address, from the same origin, and under a name
- *  of this machine. */
+ *  of this machine. The faucet serves that page and programs, and no other page. */
 
 import { timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo, Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { failureOf, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { failureOf, messageOf } from "../../node/command/failure.ts";
+import { loopbackUrl } from "../../node/command/testnet_registry.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/responses.ts";
 import { RPC_LIMITS } from "../../node/limits.ts";
 import { RpcRequest } from "../../node/rpc/http/server.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { faucetRoute } from "../../types/rpc/faucet.ts";
+import { type Faucet, FaucetError } from "../faucet.ts";
 import { createAllStatuses } from "./all_statuses.ts";
+import { listenOnFirst, type Ports, RUN_PORTS } from "./ports.ts";
 import { createRpcProxy, type RpcProxy, type RpcProxyOptions, rpcPathOf } from "./rpc_proxy.ts";
 import { createSharedResponses, type SharedResponses } from "./shared_responses.ts";
 
@@ -37,11 +41,16 @@ export interface DashboardOptions extends RpcProxyOptions {
   readonly lend?: (() => LentAccount | undefined) | undefined;
   /** Without it, the page cannot inject faults. */
   readonly control?: DashboardControl | undefined;
+  readonly faucet?: Faucet | undefined;
+  /** Defaults to the ports of a run. */
+  readonly ports?: Ports | undefined;
 }
 
 export interface Dashboard {
   /** The URL for users to open. With `control` it contains the token. */
   readonly address: string;
+  /** Call it when the health of validators may have changed. */
+  review(): void;
   close(): void;
 }
 
@@ -52,18 +61,17 @@ interface Serving extends DashboardOptions {
   readonly proxy: RpcProxy;
 }
 
-/** A fixed port, so that a page that was left open finds the next testnet. */
-const PORT = 4780;
-const HOST = "127.0.0.1";
 const ANSWER_MS_MAX = 10_000;
 const COMMAND_BYTES_MAX = 4_096;
 const NO_VALIDATOR = { error: { code: "unreachable", message: "no validator of this testnet runs", canRetry: true } };
 
 export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
-  const { validators, control } = options;
+  const { validators, control, faucet, ports = RUN_PORTS } = options;
   const site: Site = {
     nodes: Array.from({ length: validators }, (_, validator) => `nodes/${validator}`),
     ...(control === undefined ? { testnet: "run" } : { testnet: "live", strategies: control.strategies }),
+    ...(faucet === undefined ? {} : { faucet: true }),
+    ...(options.ports === undefined ? {} : { startedMs: Date.now() }),
   };
   const nowMs = (): number => performance.now();
   const statuses = createSharedResponses<NodeResponse>(nowMs);
@@ -76,18 +84,20 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   const allStatuses = createAllStatuses({ validators, statusOf, nowMs });
   const proxy = createRpcProxy(options);
   const serving: Serving = { ...options, site, control: control && sharingStatus(control), statuses, allStatuses, proxy };
-  const { server, sockets } = createListener(serving);
-  const port = await listen(server, PORT).catch((error: unknown) => {
-    if (systemCodeOf(error) !== "EADDRINUSE") throw error;
-    return listen(server, 0);
-  });
+  const [main, alias] = [createListener(serving), createListener(serving)];
+  const port = await listenOnFirst(main.server, ports.tried);
+  // The alias is a convenience, so it does not matter if it is taken.
+  if (ports.alias !== undefined) await listenOnFirst(alias.server, [ports.alias]).catch(() => undefined);
   // A failed accept, for lack of file descriptors, must not stop the server.
-  server.on("error", () => undefined);
+  for (const { server } of [main, alias]) server.on("error", () => undefined);
   return {
-    address: `http://${HOST}:${port}/${control === undefined ? "" : `#token=${control.token}`}`,
+    address: `${loopbackUrl(port)}/${control === undefined ? "" : `#token=${control.token}`}`,
+    review: proxy.review,
     close() {
-      server.close();
-      for (const socket of sockets) socket.destroy();
+      for (const { server, sockets } of [main, alias]) {
+        if (server.listening) server.close();
+        for (const socket of sockets) socket.destroy();
+      }
     },
   };
 }
@@ -130,20 +140,11 @@ async function upgrade(
   else if (!(await proxy.tunnel(request, { client, head, path }))) refuse("503 Service Unavailable");
 }
 
-function listen(server: Server, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(port, HOST, () => {
-      server.off("error", reject);
-      resolve((server.address() as AddressInfo).port);
-    });
-  });
-}
-
 async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
   if (!isOwnName(request)) return answerJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
   const rpcPath = rpcPathOf(request);
   if (rpcPath === undefined) return answerForPage(request, response, options);
+  if (options.faucet !== undefined && rpcPath.split("?")[0] === faucetRoute.path) return serveFaucet(request, response, options.faucet);
   if (!(await options.proxy.forward(request, response, rpcPath))) answerJson(response, 503, NO_VALIDATOR);
 }
 
@@ -175,6 +176,21 @@ const isOwnName = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|loc
 
 /** Other pages in the same browser send another origin. */
 const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === `http://${headers.host}`;
+
+async function serveFaucet(request: IncomingMessage, response: ServerResponse, faucet: Faucet): Promise<void> {
+  const refuse = (status: number, code: string, message: string): void =>
+    answerJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone faucet --help" } });
+  // A browser names the page's origin in every POST, and other programs name none.
+  if (request.headers.origin !== undefined && !isOwnPage(request))
+    return refuse(403, "foreignPage", "the faucet serves no web page but the dashboard");
+  if (request.method !== faucetRoute.method) return refuse(405, "badRequest", "the faucet takes POST requests");
+  try {
+    answerJson(response, 200, await faucet(await readJson(request)));
+  } catch (error) {
+    if (!(error instanceof FaucetError)) throw error;
+    refuse(error.httpStatus, error.code, error.message);
+  }
+}
 
 function lendAccount(request: IncomingMessage, response: ServerResponse, { lend }: DashboardOptions): void {
   const lent = isOwnPage(request) ? lend?.() : undefined;
@@ -253,14 +269,19 @@ async function readBody(request: IncomingMessage, bytesMax: number): Promise<Uin
   return byteCount > bytesMax ? undefined : new Uint8Array(concatBytes(parts));
 }
 
-async function readCommand(request: IncomingMessage): Promise<string | undefined> {
+/** Undefined if the body is too long or is not JSON. */
+async function readJson(request: IncomingMessage): Promise<unknown> {
   const body = await readBody(request, COMMAND_BYTES_MAX);
   try {
-    const json = JSON.parse(new TextDecoder().decode(body)) as { readonly command?: unknown } | null;
-    return typeof json?.command === "string" ? json.command : undefined;
+    return JSON.parse(new TextDecoder().decode(body));
   } catch {
     return undefined;
   }
+}
+
+async function readCommand(request: IncomingMessage): Promise<string | undefined> {
+  const json = (await readJson(request)) as { readonly command?: unknown } | null | undefined;
+  return typeof json?.command === "string" ? json.command : undefined;
 }
 
 function isEqual(given: string, expected: string): boolean {

@@ -62,7 +62,21 @@ t.test(
   "TN9: up, two against two, nothing final; heal, final again and traders trade; a full node joins, connections break; down, nothing is left",
   async (t) => {
     try {
-      const up = await notify("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
+      const up = await notify(
+        "up",
+        "--name",
+        "halves",
+        "--port",
+        "0",
+        "--validators",
+        "4",
+        "--markets",
+        "1",
+        "--makers",
+        "1",
+        "--takers",
+        "1",
+      );
       t.match(up, { exitCode: 0, result: { type: "up", name: "halves", isFinal: true, dashboard: /^http:/ } });
       t.match(await notify("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
       // What was under way when the links were cut may still become final.

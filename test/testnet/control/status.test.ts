@@ -33,7 +33,7 @@ t.test("statusOf: blocks keep coming, it is final, and who is behind shows", asy
   const status = look({ heights: [8, 8, 3, 8] });
   t.match(status, { isFinal: true, why: null, finalHeight: 8, quietMs: 100 });
   t.equal(status.validators[2]?.behind, 5);
-  t.match(describeStatus(status), /^demo is final: height 8[\s\S]*2 +up +3 +5 behind/);
+  t.match(describeStatus(status), /^demo is final: height 8[\s\S]*2 +up +3 \(5 behind\)/);
 });
 
 t.test("statusOf: faults leave no quorum, said at once and with the groups", async (t) => {

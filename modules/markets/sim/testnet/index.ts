@@ -7,7 +7,6 @@ export const testnet: ModuleTestnet<MarketSettings> = {
   options: MARKET_OPTIONS,
   help: {
     example: "npm run testnet -- --markets 2 --duration 30                 # makers and takers trade for real",
-    up: "--markets N (0) with traders in place of the load: --makers N (4), --takers N (20), --quotes N",
   },
   plan: planMarkets,
   start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),

@@ -60,7 +60,11 @@ export function planMarkets(
     accounts: makers + takers,
     extraAssets: markets,
     offOption: "--markets 0",
+    traffic:
+      makers + takers === 0 ? undefined : `${plural(makers, "maker")} and ${plural(takers, "taker")} on ${plural(markets, "market")}`,
   };
   if (kept === undefined || markets <= keptMarkets) return needs;
   return { ...needs, contradiction: `--markets ${markets} (it has ${keptMarkets === 0 ? "none" : keptMarkets})` };
 }
+
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

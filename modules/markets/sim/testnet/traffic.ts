@@ -13,7 +13,7 @@ import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { LoadTarget } from "../../../../testnet/load.ts";
-import type { NetworkFiles } from "../../../../testnet/network_files.ts";
+import { type NetworkFiles, operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { retryAfterStandstill, runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -73,7 +73,7 @@ export async function openMarkets({ files, markets, makers, takers, targets, sui
       if (!isDone(result)) throw new CommandFailure("liveness", `a trader cannot begin: ${JSON.stringify(result)}`);
     });
   const numbers = Array.from({ length: markets }, (_, index) => index + 1);
-  await send(files.issuer, [
+  await send(operatorOf(files), [
     encodeMarketOperation({ type: "assetAdmit", asset: FEE_ASSET, grainDigits: 0, unit: UNIT }),
     ...numbers.flatMap((market) => [
       encodeMarketOperation({ type: "assetAdmit", asset: baseAssetOf(market), grainDigits: 0, unit: 0 }),

@@ -1,0 +1,37 @@
+/** What `up` and `status` print about a testnet's addresses and funded accounts. */
+
+import { TESTNET_ACCOUNTS } from "../../client/testnet.ts";
+import { formatTable } from "../../node/command/result.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
+
+export interface TestnetAccess {
+  /** The RPC and the faucet. */
+  readonly url: string;
+  /** The same address with the token that allows faults. */
+  readonly dashboard: string;
+  readonly chainId: ChainId;
+  readonly builderUrls: readonly string[];
+  /** The first funded accounts, with their seeds in hex. Empty for the null application. */
+  readonly accounts: readonly { readonly id: AccountId; readonly seed: string }[];
+  /** The file with all of them. */
+  readonly accountsPath: string;
+  /** What genesis gives each account, in whole units. */
+  readonly funds: readonly { readonly asset: number; readonly symbol: string; readonly amount: string }[];
+}
+
+export const ACCOUNTS_SHOWN = 5;
+
+export function describeAccess({ url, dashboard, chainId, builderUrls, accounts, funds }: TestnetAccess): string {
+  const builders = builderUrls.map((rpc, index) => [`Builder ${index}`, rpc]);
+  const addresses = formatTable([["RPC", url], ["Dashboard", dashboard], ...builders, ["Chain id", chainId]]);
+  if (accounts.length === 0) return addresses;
+  const amounts = funds.map(({ amount, symbol }) => `${amount.replace(/\B(?=(\d{3})+$)/g, ",")} ${symbol}`);
+  return [
+    addresses,
+    "",
+    `Accounts 0 to ${TESTNET_ACCOUNTS - 1}, each funded with ${amounts.join(", ")}`,
+    ...accounts.map(({ id }, index) => `  (${index}) ${id}`),
+    "Private keys (seeds). WARNING: they are public, so never use them on a real network",
+    ...accounts.map(({ seed }, index) => `  (${index}) ${seed}`),
+  ].join("\n");
+}

@@ -1,0 +1,132 @@
+/** A testnet for users, as `up` and `startTestnet` run it: the development chain behind one address with the RPC, the dashboard and the
+ *  faucet. */
+
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { createRpc, type Rpc } from "../../client/rpc.ts";
+import { createSender } from "../../client/sender.ts";
+import { FAUCET_WAIT_MS } from "../../client/testnet.ts";
+import { formatUnits } from "../../client/units.ts";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { publishAddress } from "../../node/command/testnet_registry.ts";
+import { toHex } from "../../types/bytes.ts";
+import { choosePorts, isNodeAt } from "../dashboard/ports.ts";
+import { createFaucet, type Faucet } from "../faucet.ts";
+import type { TestnetModule } from "../module_testnet.ts";
+import type { NetworkFiles } from "../network_files.ts";
+import { PREFUNDED_AMOUNT } from "../parameters.ts";
+import { runningMs } from "../running_time.ts";
+import type { FundedAccount } from "../transactions.ts";
+import { ACCOUNTS_SHOWN, type TestnetAccess } from "./banner.ts";
+import { testnetDirectoryOf } from "./directories.ts";
+import { keepTestnet } from "./keeper.ts";
+import type { LiveTestnet } from "./live_testnet.ts";
+import type { LiveStatus } from "./status.ts";
+import type { HostPlan } from "./up_options.ts";
+
+export interface HostOptions {
+  readonly modules: readonly TestnetModule[];
+  /** Whether commands that are given no node may ask this testnet (TN21). */
+  readonly isPublished: boolean;
+  readonly onProgress: (text: string) => void;
+  /** Called when `down` is requested. The caller then calls `end`. */
+  readonly onDown: () => void;
+}
+
+export interface HostedTestnet {
+  readonly testnet: LiveTestnet;
+  /** The dashboard's URL, with its token. */
+  readonly dashboard: string;
+  /** Says which port is used instead, if the default port was taken. */
+  readonly notice: string | undefined;
+  /** Throws FaucetError. */
+  readonly faucet: Faucet;
+  /** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure, after which the caller calls `end`. */
+  start(): Promise<{ readonly status: LiveStatus; readonly access: TestnetAccess; readonly files: NetworkFiles }>;
+  end(): Promise<void>;
+}
+
+const REQUEST_DEADLINE_MS = 10_000;
+const SEALING_DEADLINE_MS = 120_000;
+const POLL_INTERVAL_MS = 100;
+
+/** The testnet's directory must have been claimed. If this throws, nothing of the testnet is left (TN25). */
+export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: HostOptions): Promise<HostedTestnet> {
+  let access: TestnetAccess | undefined;
+  const started = Promise.withResolvers<Faucet>();
+  const kept = await keepTestnet({ ...plan, ...options, isDevChain: true, access: () => access });
+  const { testnet } = kept;
+  let idleAccounts: FundedAccount[] = [];
+  const faucet: Faucet = async (body) => (await started.promise)(body);
+  try {
+    const ports = choosePorts(plan.port);
+    const dashboard = await kept.openDashboard({
+      ports,
+      started: started.promise.then(() => undefined),
+      faucet: plan.application === "ledger" ? faucet : undefined,
+      lend: () => idleAccounts.pop(),
+    });
+    const { origin: url, port } = new URL(dashboard);
+    const [wanted = 0] = ports.tried;
+    const hasMoved = wanted !== 0 && wanted !== Number(port);
+    // TN21: scripts that rely on the default address must go on reaching the node that listens there.
+    if (isPublished && !(hasMoved && (await isNodeAt(wanted)))) publishAddress(testnetDirectoryOf(plan.name).path, Number(port));
+    return {
+      testnet,
+      dashboard,
+      faucet,
+      notice: hasMoved ? `Port ${wanted} is taken, so this testnet uses port ${port}. --port chooses another.` : undefined,
+      async start() {
+        await testnet.start();
+        const { files } = testnet;
+        const validators = testnet.serving.map(({ rpc }) => createRpc({ baseUrl: rpc, deadlineMs: REQUEST_DEADLINE_MS }));
+        if (plan.application === "ledger") await Promise.all(validators.map(untilSealing));
+        started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
+        idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
+        access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
+        return { status: (await testnet.perform({ type: "status" })) as LiveStatus, access, files };
+      },
+      end: kept.end,
+    };
+  } catch (error) {
+    await kept.end();
+    throw error;
+  }
+}
+
+function faucetOf({ issuer, genesis }: NetworkFiles, rpc: Rpc): Faucet {
+  const account = { id: issuer.account, sign: createEd25519Signer(issuer.seed) };
+  const sender = createSender({ rpc, chainId: chainIdOf(genesis), account, deadlineMs: FAUCET_WAIT_MS });
+  return createFaucet({ issuer: issuer.account, rpc, sender });
+}
+
+async function accessOf(
+  { genesis, devAccounts = [], directory }: NetworkFiles,
+  addresses: Pick<TestnetAccess, "url" | "dashboard" | "builderUrls">,
+): Promise<TestnetAccess> {
+  const common = { ...addresses, chainId: chainIdOf(genesis), accountsPath: join(directory, "accounts.json") };
+  if (genesis.application === "null") return { ...common, accounts: [], funds: [] };
+  const catalog = await createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).catalog();
+  if (!catalog.ok) throw new CommandFailure("environment", `${addresses.url} does not list its assets (${catalog.failure.type})`);
+  return {
+    ...common,
+    accounts: devAccounts.slice(0, ACCOUNTS_SHOWN).map(({ account, seed }) => ({ id: account, seed: toHex(seed) })),
+    funds: catalog.value.assets
+      .filter(({ asset }) => genesis.assets.some((each) => each.asset === asset))
+      .map(({ asset, symbol, decimals }) => ({ asset, symbol, amount: formatUnits(PREFUNDED_AMOUNT, decimals) })),
+  };
+}
+
+/** Waits for the sealing key, which the validators generate during the first blocks. */
+async function untilSealing(rpc: Rpc, validator: number): Promise<void> {
+  for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(POLL_INTERVAL_MS)) {
+    const answer = await rpc.sealing();
+    if (answer.ok && answer.value.type === "live") return;
+    if (!answer.ok && answer.failure.type === "unreachable")
+      throw new CommandFailure("crash", `validator ${validator} ended before it had a sealing key`);
+  }
+  const seconds = SEALING_DEADLINE_MS / 1_000;
+  throw new CommandFailure("liveness", `validator ${validator} has no sealing key after ${seconds} s; is the machine overloaded?`);
+}

@@ -1,0 +1,97 @@
+/** Stops, kills, pauses and restarts the processes of a live testnet, and backs up or replaces their stores. */
+
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import type { Cluster } from "../cluster.ts";
+import { damageStore } from "../disk/damage.ts";
+import type { Load } from "../load.ts";
+import type { Monitor } from "../monitor.ts";
+import { ProcessEnded } from "../processes.ts";
+import { requireState } from "./allowed_acts.ts";
+import type { LiveCommand } from "./commands.ts";
+import type { ValidatorState } from "./status.ts";
+import { storeFaultsOf, storeOf } from "./store_faults.ts";
+
+type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
+
+export interface ProcessContext {
+  readonly cluster: Cluster;
+  readonly monitor: Monitor;
+  readonly load: Load | undefined;
+  readonly directory: string;
+  /** The number of validators. */
+  readonly count: number;
+  /** The states of the validators, followed by those of the builders. They are updated in place. */
+  readonly states: ValidatorState[];
+}
+
+/** Resolves with a message for the user. Throws CommandFailure. */
+export async function performProcessAct(command: ProcessCommand, context: ProcessContext): Promise<string> {
+  const { act: what, validator } = command;
+  const { cluster, states, count, directory, load } = context;
+  const state = states[validator] as ValidatorState;
+  const name = validator < count ? `validator ${validator}` : `builder ${validator - count}`;
+  requireState(what, { name, state });
+  const store = storeFaultsOf(directory, validator);
+  switch (what) {
+    case "stop":
+      states[validator] = "stopped";
+      await cluster.end(validator);
+      load?.resubmit(validator);
+      return `${name} has ended in order; "restart ${validator}" starts it again`;
+    case "kill":
+      states[validator] = "killed";
+      await cluster.kill(validator);
+      if (command.isTorn === true) damageStore(storeOf(directory, validator), { type: "torn" });
+      load?.resubmit(validator);
+      return `${name} is killed; "restart ${validator}" starts it again`;
+    case "pause":
+      states[validator] = "paused";
+      cluster.pause(validator);
+      load?.resubmit(validator);
+      return `${name} is paused; "resume ${validator}" lets it go on`;
+    case "resume":
+      states[validator] = "up";
+      cluster.resume(validator);
+      return `${name} goes on`;
+    case "restart":
+      return restart(command, context, name);
+    case "backup": {
+      // The validator is paused during the copy, so the copy is a state that a power cut could have left.
+      if (state === "up") cluster.pause(validator);
+      try {
+        await store.backUp();
+      } finally {
+        if (state === "up") cluster.resume(validator);
+      }
+      return `the store of ${name} is copied; after "kill ${validator}", "rollback ${validator}" puts the copy back`;
+    }
+    case "wipe":
+      await store.wipe();
+      return `the store of ${name} is empty; "restart ${validator}" starts it like that`;
+    case "rollback":
+      await store.rollBack();
+      return `the store of ${name} is the copy again; "restart ${validator}" starts it like that`;
+    default:
+      return what satisfies never;
+  }
+}
+
+async function restart(
+  { validator, resumesSigning, mustRefuse }: ProcessCommand,
+  { cluster, monitor, states, count }: ProcessContext,
+  name: string,
+): Promise<string> {
+  states[validator] = "starting";
+  await cluster.end(validator);
+  try {
+    const { height } = await cluster.restart(validator, resumesSigning === true ? ["--resume-signing"] : []);
+    if (validator < count) monitor.restarted(validator);
+    if (mustRefuse !== true) return `${name} runs again, from height ${height}`;
+  } catch (error) {
+    const hasRefused = error instanceof ProcessEnded && error.exit.exitCode === EXIT_CODES.safety;
+    states[validator] = hasRefused ? "refused" : "ended";
+    if (hasRefused && mustRefuse === true) return `${name} does not start from such a store, as it must`;
+    throw error;
+  }
+  throw new CommandFailure("safety", `${name} has started from a store that it must refuse`);
+}

@@ -1,0 +1,87 @@
+/** `testnet up`: starts the host process, which keeps the testnet running, and prints the banner. */
+
+import { spawn } from "node:child_process";
+import { closeSync, openSync } from "node:fs";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { withoutPasswords } from "../../node/command/options.ts";
+import type { Output } from "../../node/command/output.ts";
+import { formatTable } from "../../node/command/result.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { defaultNodeUrl } from "../../node/command/testnet_registry.ts";
+import { assert } from "../../types/assert.ts";
+import { readLogTail } from "../processes.ts";
+import { describeAccess, type TestnetAccess } from "./banner.ts";
+import { claimDirectory, clear, findNames, type TestnetDirectory, testnetDirectoryOf } from "./directories.ts";
+import { type HostUpdate, STAY } from "./host_updates.ts";
+import { describeStatus } from "./status.ts";
+import type { HostPlan } from "./up_options.ts";
+
+/** Throws CommandFailure. */
+export async function up(plan: HostPlan, output: Output): Promise<void> {
+  const place = testnetDirectoryOf(plan.name);
+  // Reports a bad SEALSTONE_PORT before anything starts.
+  defaultNodeUrl();
+  claimDirectory(place);
+  const update = await startHost(place, plan, output);
+  if (update.type === "failed") throw new CommandFailure(update.code, update.message);
+  const { status, access } = update;
+  output.say([describeStatus(status), describeAccess(access), describeNextSteps(plan, access)].join("\n\n"));
+  output.event({ type: "up", directory: place.network, ...status, ...access });
+}
+
+function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetAccess): string {
+  const asked = process.env.SEALSTONE_NODE || defaultNodeUrl();
+  const node = asked === url ? "" : ` --node ${url}`;
+  const named = findNames().length === 1 ? "" : ` --name ${name}`;
+  const steps = [
+    ...(accounts.length === 0 ? [] : [["  Pay", `sealstone pay 12.5 USD --from 0 --to 1${node}`]]),
+    ["  Break it", "sealstone testnet up --help"],
+    ["  Stop it", `sealstone testnet down${named}`],
+  ];
+  const warning = node === "" ? "" : ` Commands ask ${withoutPasswords(asked)} by default, so give them${node}.`;
+  return `It keeps running in the background.${warning}\n${formatTable(steps)}`;
+}
+
+/** Starts the host process and resolves with its last update. The host outlives this process. */
+async function startHost(
+  place: TestnetDirectory,
+  plan: HostPlan,
+  output: Output,
+): Promise<Extract<HostUpdate, { readonly type: "up" | "failed" }>> {
+  const line = commandLineOf(OWN_RUNTIME, "scripts/programs/host.ts", [JSON.stringify(plan), place.path]);
+  const log = openSync(place.log, "a", 0o600);
+  const child = spawn(line.command, line.args, {
+    cwd: PROJECT_ROOT,
+    env: { ...process.env, ...line.env },
+    stdio: ["pipe", "pipe", log],
+    detached: true,
+    windowsHide: true,
+  });
+  closeSync(log);
+  const { stdin, stdout } = child;
+  assert(stdin !== null && stdout !== null, "both are pipes");
+  stdin.on("error", () => undefined);
+  const { promise, resolve } = Promise.withResolvers<Extract<HostUpdate, { readonly type: "up" | "failed" }>>();
+  createInterface({ input: stdout }).on("line", (text) => {
+    const update = JSON.parse(text) as HostUpdate;
+    if (update.type === "progress") output.live(update.text);
+    else if (update.type === "dashboard") output.say([`dashboard: ${update.address}`, update.notice ?? []].flat().join("\n"));
+    else resolve(update);
+  });
+  const exited = new Promise<void>((ended) => {
+    child.once("exit", () => ended());
+    child.once("error", () => ended());
+  });
+  const update = await Promise.race([promise, exited]);
+  if (update?.type === "up") {
+    await new Promise<void>((reported) => stdin.end(`${STAY}\n`, () => reported()));
+    return update;
+  }
+  // The host cleans up first, and we remove what it leaves.
+  await exited;
+  const tail = (await readLogTail(place.log)).join("\n");
+  await clear(place);
+  return update ?? { type: "failed", code: "crash", message: `the testnet ended before it was up. ${tail}` };
+}

@@ -1,0 +1,81 @@
+/** The options of `testnet up`. `startTestnet` takes the same ones in camel case, and reads them with the same function (TN24). */
+
+import { usageFailure } from "../../node/command/failure.ts";
+import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
+import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
+import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
+import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
+import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
+import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
+import { LIVE_LOAD_MAX } from "./commands.ts";
+
+/** What to start. It is plain JSON, because `up` passes it to the host process. */
+export interface HostPlan extends ApplicationChoice {
+  readonly name: string;
+  /** Undefined for the default port, or a nearby one if that is taken. */
+  readonly port: number | undefined;
+  readonly validators: number;
+  readonly builders: number;
+  readonly load: number;
+  readonly runtime: RuntimeChoice;
+  readonly receipts: boolean;
+  readonly modulePlans: readonly ModulePlan[];
+  readonly moduleName: string | undefined;
+  readonly parameters: GivenParameters | undefined;
+}
+
+export const DEFAULT_NAME = "local";
+
+export const UP_OPTIONS = {
+  name: { type: "string", value: "NAME", about: `the name by which commands find it; the chain id depends on it (${DEFAULT_NAME})` },
+  port: {
+    type: "string",
+    value: "N",
+    about: "the port of the RPC, the dashboard and the faucet; 0 for any free one (SEALSTONE_PORT or 8080, or the next free one)",
+  },
+  validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
+  builders: { type: "string", value: "N", about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (0)` },
+  load: {
+    type: "string",
+    value: "N",
+    about: `transactions per second that the testnet itself sends, 0 to ${LIVE_LOAD_MAX} (0)`,
+  },
+  runtime: {
+    type: "string",
+    value: "node|deno|mixed",
+    about: "what runs the validators; mixed alternates (the runtime of this command)",
+  },
+  application: {
+    type: "string",
+    value: "ledger|null|FILE",
+    about: "what executes; null only orders opaque bytes, and FILE is your own application (ledger)",
+  },
+  ...MODULE_OPTION,
+  ...RECEIPTS_OPTIONS,
+} as const;
+
+export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => ({ ...UP_OPTIONS, ...moduleOptionsOf(modules) });
+
+/** Throws CommandFailure "usage". */
+export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: readonly TestnetModule[]): HostPlan {
+  const choice = applicationChoiceOf(values.application ?? "ledger");
+  const network = { application: choice.application, kept: undefined };
+  const modulePlans = planModules(modules, values, network);
+  const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
+  if (builders > 0 && choice.application === "null")
+    throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
+  return {
+    ...choice,
+    name: values.name ?? DEFAULT_NAME,
+    port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: 65_535, fallback: 0 }),
+    validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
+    builders,
+    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: 0 }),
+    runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
+    receipts: receiptsOf(values, network),
+    modulePlans,
+    moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
+    parameters: givenParametersOf(values, choice),
+  };
+}

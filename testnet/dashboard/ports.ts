@@ -1,0 +1,68 @@
+/** The ports at which a testnet serves its RPC and dashboard. */
+
+import type { AddressInfo, Server } from "node:net";
+import process from "node:process";
+import { createRpc } from "../../client/rpc.ts";
+import { CommandFailure, systemCodeOf } from "../../node/command/failure.ts";
+import { defaultPort, loopbackUrl } from "../../node/command/testnet_registry.ts";
+
+export interface Ports {
+  /** The first of these that is free is used. 0 stands for any free port. */
+  readonly tried: readonly number[];
+  /** Is served as well, if it is free. */
+  readonly alias?: number;
+}
+
+/** A fixed port, so that a page that was left open finds the next run. Release 0.2.0 used it for `up` too. */
+const RUN_PORT = 4780;
+export const RUN_PORTS: Ports = { tried: [RUN_PORT, 0] };
+
+const NEARBY_PORTS = 10;
+const PROBE_DEADLINE_MS = 2_000;
+
+/** A port that the user names is the only one. In place of the default port, one of the next ones will do. */
+export function choosePorts(named: number | undefined): Ports {
+  if (named !== undefined) return { tried: [named] };
+  const first = defaultPort();
+  const tried = [...Array.from({ length: NEARBY_PORTS }, (_, step) => first + step).filter((port) => port <= 65_535), 0];
+  return process.env.SEALSTONE_PORT ? { tried } : { tried, alias: RUN_PORT };
+}
+
+const UNAVAILABLE: Readonly<Record<string, string>> = { EADDRINUSE: "is taken", EACCES: "is reserved by the system" };
+
+/** Resolves with the port. Throws CommandFailure "environment" if none of them is free. */
+export async function listenOnFirst(server: Server, ports: readonly number[]): Promise<number> {
+  let why = "";
+  for (const port of ports) {
+    try {
+      return await listen(server, port);
+    } catch (error) {
+      const reason = UNAVAILABLE[systemCodeOf(error) ?? ""];
+      if (reason === undefined) throw error;
+      why = `port ${port} ${reason}`;
+    }
+  }
+  throw new CommandFailure("environment", `${why}; choose another with --port, or any free one with --port 0`);
+}
+
+function listen(server: Server, port: number): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const onListening = (): void => {
+      server.off("error", onError);
+      resolve((server.address() as AddressInfo).port);
+    };
+    const onError = (error: Error): void => {
+      server.off("listening", onListening);
+      reject(error);
+    };
+    server.once("error", onError).once("listening", onListening).listen(port, "127.0.0.1");
+  });
+}
+
+/** Whether the program that holds this port may be a node. One that is busy or slow counts as one. */
+export async function isNodeAt(port: number): Promise<boolean> {
+  const answer = await createRpc({ baseUrl: loopbackUrl(port), deadlineMs: PROBE_DEADLINE_MS }).status();
+  if (answer.ok) return true;
+  const { failure } = answer;
+  return failure.type === "deadline" || (failure.type === "refused" && failure.httpStatus === 503);
+}
