@@ -114,8 +114,6 @@ export interface NetworkPlan {
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
-  /** Protects the validators' key files. By default they are not protected. */
-  readonly protection?: { readonly passphrases: readonly string[]; readonly cost: number };
   readonly bls: BlsSuite;
   readonly sealing: SealingSuite;
   readonly chain?: GivenChain | undefined;
@@ -151,10 +149,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   await Promise.all([
     writeGenesis(join(directory, "genesis.json"), genesis),
     writeFile(accountsPath, accountsJson(issuer, [...devAccounts, ...accounts]), { mode: 0o600 }),
-    ...owned.map(([name, key], index) => {
-      const passphrase = plan.protection?.passphrases[index] ?? TESTNET_PASSPHRASE;
-      return writeKeyFile(join(directory, name, "keys.json"), key, passphrase, { cost: plan.protection?.cost ?? KEY_FILE_COST_MIN });
-    }),
+    ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
   ]);
   if (plan.chain?.members !== undefined) await writeMembersFiles(directory, plan.chain.members, [...validators, ...builders]);
   const { takesBids, route, isForOlderNodes = false } = plan;
@@ -333,7 +328,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners
   };
 }
 
-function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {
+export function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {
   const row = ({ account, seed }: FundedAccount) => ({ account, seed: toHex(seed) });
   const funded = { asset: FEE_ASSET, amount: PREFUNDED_AMOUNT.toString(), accounts: accounts.map(row) };
   return `${JSON.stringify({ issuer: row(issuer), ...funded }, undefined, 2)}\n`;

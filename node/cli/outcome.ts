@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ExecutedStatus, type FollowResult, type Rpc, submitAndFollow } from "../../client/index.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../types/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
-import { printResult } from "../command/options.ts";
+import { describeValue, type JsonChoice, printResult } from "../command/result.ts";
 import { describeFailure } from "./node_option.ts";
 
 export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };
@@ -13,7 +13,7 @@ export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 }
 /** `not` says what has not happened. `again` says what to do about a transaction that may still be executed. */
 type Words = { readonly not: string; readonly again: string };
 
-interface ReportOptions {
+interface ReportOptions extends JsonChoice {
   readonly rpc: Rpc;
   readonly node: string;
   readonly words: Words;
@@ -26,11 +26,13 @@ interface ReportOptions {
  *  CommandFailure "liveness" if it is not executed. */
 export async function submitAndReport(
   transaction: Parameters<typeof submitAndFollow>[1],
-  { rpc, node, words, more, codes }: ReportOptions,
+  { rpc, node, words, more, codes, json }: ReportOptions,
 ): Promise<ExecutedStatus> {
   const result = await submitAndFollow(rpc, transaction, FOLLOWING);
   if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words }));
-  printResult({ ...result.status, ...more });
+  const { height, code, codeName } = result.status;
+  const text = `Transaction ${transaction.hash} ${code === 0 ? "succeeded" : `failed (${codeName})`} at height ${height}.`;
+  printResult({ ...result.status, ...more }, { json, text: [text, ...(more === undefined ? [] : [describeValue(more)])].join("\n") });
   for (const message of explainCodes(result.status, codes)) warn(message);
   return result.status;
 }

@@ -51,9 +51,14 @@ export const genesisTemplateSchema = strict({
   return { ...rest, ...resolveVenue(template, context) };
 });
 
-/** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
-export async function readTemplate(path: string, warn: Warn): Promise<z.output<typeof genesisTemplateSchema>> {
-  const template = await readJsonFile(path, "template", genesisTemplateSchema, warn);
+/** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit.
+ *  `complete` may add defaults to the JSON before it is validated. */
+export async function readTemplate(
+  path: string,
+  warn: Warn,
+  complete = (json: unknown): unknown => json,
+): Promise<z.output<typeof genesisTemplateSchema>> {
+  const template = await readJsonFile(path, "template", z.preprocess(complete, genesisTemplateSchema), warn);
   const { timeMs = 0 } = template;
   for (const { unit, ms } of OTHER_UNITS) {
     const meantMs = Math.floor(timeMs * ms);

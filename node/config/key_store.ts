@@ -35,14 +35,8 @@ export function newKeys(bls: Pick<BlsSuite, "deriveSecretKey">): ValidatorKeys {
   };
 }
 
-/** Writes a new key file. `cost` is scrypt's log2(N). Throws CommandFailure "usage" when the file exists: keys are never replaced,
- *  since a validator that signs again under other keys, or with a lost store, is a danger to its chain. */
-export async function writeKeyFile(
-  path: string,
-  keys: ValidatorKeys,
-  given: string | Passphrase,
-  options: { readonly cost: number },
-): Promise<void> {
+/** The content of a new key file. `cost` is scrypt's log2(N). Throws CommandFailure "usage" for an unsuitable passphrase. */
+export async function keyFileText(keys: ValidatorKeys, given: string | Passphrase, options: { readonly cost: number }): Promise<string> {
   const [passphrase] = passphrasesOf(given);
   if (passphrase.length < PASSPHRASE_CHARACTERS_MIN) {
     throw new CommandFailure("usage", `the passphrase has fewer than ${PASSPHRASE_CHARACTERS_MIN} characters; choose a longer one`);
@@ -54,7 +48,7 @@ export async function writeKeyFile(
     );
   }
   const { suite: bls } = await loadBlsSuite();
-  const text = sealKeyFile({
+  return sealKeyFile({
     keys,
     publicKeys: publicKeysOf(keys, { bls, ed25519PublicKeyOf }),
     passphrase,
@@ -62,6 +56,17 @@ export async function writeKeyFile(
     nonce: randomBytes(KEY_FILE_NONCE_BYTES),
     cost: options.cost,
   });
+}
+
+/** Writes a new key file. Throws CommandFailure "usage" when the file exists: keys are never replaced, since a validator that signs again
+ *  under other keys, or with a lost store, is a danger to its chain. */
+export async function writeKeyFile(
+  path: string,
+  keys: ValidatorKeys,
+  given: string | Passphrase,
+  options: { readonly cost: number },
+): Promise<void> {
+  const text = await keyFileText(keys, given, options);
   try {
     await writeFile(path, text, { mode: MODE, flag: "wx", flush: true });
     // The umask may have narrowed the mode given at creation, so it is set again.

@@ -13,7 +13,8 @@ import { type Answer, createRpc, type Rpc, sealTransaction, signOpen, transfer }
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { NO_KEY } from "../../engine/replica/sealing/sealing.ts";
-import { integerOf, printResult } from "../../node/command/options.ts";
+import { integerOf } from "../../node/command/options.ts";
+import { printResult } from "../../node/command/result.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
@@ -192,5 +193,5 @@ async function benchBoundary(directory: string, perSecond: number) {
 const perSecond = integerOf(process.argv[2], { name: "transactions per second", min: 1, max: 2_000, fallback: 200 });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-boundary-"));
 process.stderr.write(`files and logs are in ${directory}, and stay there if the run fails\n`);
-printResult(await benchBoundary(directory, perSecond));
+printResult(await benchBoundary(directory, perSecond), { json: true });
 fs.rmSync(directory, { recursive: true });

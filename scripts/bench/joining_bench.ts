@@ -8,7 +8,8 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { integerOf, printResult } from "../../node/command/options.ts";
+import { integerOf } from "../../node/command/options.ts";
+import { printResult } from "../../node/command/result.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { benchFinality, type LoadedCluster, sendTransfers, statusOf } from "./beside_snapshots.ts";
 import { medianOf } from "./harness.ts";
@@ -144,5 +145,5 @@ if (import.meta.main) {
     accounts: integerOf(values.accounts, { name: "--accounts", min: 1_024, max: 4_000_000, fallback: 1_000_000 }),
   };
   const seconds = integerOf(values.seconds, { name: "--seconds", min: 30, max: 3_600, fallback: 120 });
-  printResult(await benchStateSync({ size, seconds, keep: values.keep, parts: values.only ?? JOINING_PARTS }));
+  printResult(await benchStateSync({ size, seconds, keep: values.keep, parts: values.only ?? JOINING_PARTS }), { json: true });
 }

@@ -3,8 +3,9 @@
 
 import process from "node:process";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import { helpOf, integerOf, printResult, readOptions } from "../../node/command/options.ts";
+import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
+import { printResult } from "../../node/command/result.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { addHistograms, EMPTY_HISTOGRAM, type Histogram, percentile, subtractHistograms } from "../../testnet/histogram.ts";
 import { OPERATIONS_MAX } from "../../testnet/options.ts";
@@ -62,7 +63,7 @@ async function main(args: readonly string[]): Promise<number> {
     ...{ isCompared, output },
   };
   const measure: (cluster: PruningCluster, schedule: Schedule) => Promise<unknown> = isCompared ? compare : sampleAll;
-  printResult(await withPruningCluster(plan, (cluster) => measure(cluster, schedule)));
+  printResult(await withPruningCluster(plan, (cluster) => measure(cluster, schedule)), { json: true });
   return EXIT_CODES.ok;
 }
 

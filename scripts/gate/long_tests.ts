@@ -67,6 +67,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/node/sealed_process.test.ts",
   "test/p2p/address_exchange.test.ts",
   "test/p2p/addresses.test.ts",
+  "test/scripts/network_init.test.ts",
   "test/node/command/platform.test.ts",
   "test/p2p/builders.test.ts",
   "test/p2p/builders_hostile.test.ts",

@@ -1,4 +1,4 @@
-/** The examples at the end of each small command's `--help`. Words in capitals are placeholders. */
+/** The examples at the end of each small command's `--help`, by its name, or by its parent's name and its own. Words in capitals are placeholders. */
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
@@ -11,6 +11,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "module names --help",
     "module names claim --name ada --url https://example.org --seed-file alice.seed --sealed",
     "module names entries --name ada --prove",
+  ],
+  network: ["network init venue"],
+  "network init": [
+    "network init venue",
+    "network init venue --name my-venue --hosts 203.0.113.1,203.0.113.2,203.0.113.3,203.0.113.4",
+    "network init venue --template template.json --deploy k8s",
   ],
   pay: [
     "pay 12.50 USD --from 0 --to 1",

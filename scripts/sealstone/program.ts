@@ -16,6 +16,7 @@ import { addInit } from "./init.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
 import { addModule } from "./module.ts";
+import { addNetwork } from "./network.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
 import { addStore } from "./store.ts";
@@ -47,6 +48,8 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     .helpOption("-h, --help", "show this help")
     .exitOverride()
     .showHelpAfterError("--help shows what is allowed.");
+  // It comes first in its group, because it is the way in.
+  addNetwork(program);
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
   for (const [index, { name, purpose, group }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
@@ -93,7 +96,7 @@ function hidePasswords(command: Command): void {
 /** Adds `--json` to every command, and its examples. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   if (LARGE_COMMANDS.some(({ name }) => name === command.name()) && command.parent?.parent === null) return;
-  const examples = byName[command.name()];
+  const examples = byName[`${command.parent?.name()} ${command.name()}`] ?? byName[command.name()];
   if (examples !== undefined) command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
   if (lacksJson) command.option("--json", "print JSON");

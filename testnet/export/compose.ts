@@ -1,7 +1,7 @@
 /** Docker Compose: a folder for each machine, with a service for each of its validators. */
 
 import { stringify } from "yaml";
-import { configurationOf, type Engine, type ExportedFile, type NetworkParts, nameOfValidator } from "./parts.ts";
+import { configurationOf, type Engine, hostFiles, hostsOf, type NetworkParts, nameOfValidator } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
 
 /** The path inside the container. */
@@ -9,16 +9,12 @@ const SETTINGS = "/etc/sealstone";
 const STORE = "/var/lib/sealstone";
 
 export const composeFiles: Engine = (parts) => {
-  const hosts = [...new Set(parts.validators.map(({ host }) => host))];
-  return hosts.flatMap((host) => {
+  const projects = hostsOf(parts).map((host) => {
     const own = parts.validators.filter((placed) => placed.host === host);
-    const folder = folderOf(host);
-    return [
-      { path: `${folder}/compose.yaml`, text: stringify(composeOf(own, parts), { lineWidth: 0 }) },
-      { path: `${folder}/genesis.json`, text: parts.genesis },
-      ...own.flatMap((placed) => validatorFiles(folder, placed, parts)),
-    ];
+    return { path: `${folderOf(host)}/compose.yaml`, text: stringify(composeOf(own, parts), { lineWidth: 0 }) };
   });
+  const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
+  return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts.validators, paths))];
 };
 
 function composeOf(own: readonly PlacedValidator[], { usesIpv6 }: NetworkParts): unknown {
@@ -44,14 +40,4 @@ function serviceOf({ validator, port, rpcPort }: PlacedValidator): unknown {
     stop_grace_period: "30s",
     healthcheck: { test: ["CMD", "node", "-e", look], interval: "10s", timeout: "5s", start_period: "60s" },
   };
-}
-
-function validatorFiles(folder: string, placed: PlacedValidator, parts: NetworkParts): readonly ExportedFile[] {
-  const own = `${folder}/${nameOfValidator(placed.validator)}`;
-  const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
-  return [
-    { path: `${own}/config.json`, text: configurationOf(placed, parts.validators, paths) },
-    { path: `${own}/keys.json`, text: parts.keys[placed.validator] ?? "", isSecret: true },
-    { path: `${own}/passphrase`, text: `${parts.passphrases[placed.validator] ?? ""}\n`, isSecret: true },
-  ];
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs a validator in a container. Container engines start it again whatever it ended with. After exit code 129 that must not be: then the container
-# stays, serves nothing, and waits for an operator.
+# Runs a validator in a container. Container engines restart a container whatever its exit code, which must not happen after 129. In that
+# case the container stays up, serves nothing, and waits for an operator.
 node --max-semi-space-size=8 scripts/validator.ts "$@" &
 validator=$!
 trap 'kill -TERM "$validator" 2>/dev/null' TERM INT
@@ -12,7 +12,7 @@ while kill -0 "$validator" 2>/dev/null; do
   code=$?
 done
 [ "$code" -ne 129 ] && exit "$code"
-echo "this validator must not be started again before somebody has looked: see exit code 129 in docs/operate/node.md" >&2
+echo "the validator stopped for safety (exit code 129): read its log before you start it again" >&2
 trap 'exit 129' TERM INT
 while :; do
   sleep 3600 &

@@ -1,57 +1,70 @@
-/** The command line of `npm run testnet -- export`. Every error message says what is allowed. */
+/** The options that say where a network runs, and the command line of `sealstone testnet export`. Every error says what is allowed. */
 
 import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
+import { usageFailure } from "../../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { ApplicationName } from "../network_files.ts";
-import { TESTNET_VALIDATORS_MAX } from "../options.ts";
+import { FIRST_PORTS, type Ports } from "./placement.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];
 
-export interface ExportOptions {
-  readonly engine: EngineName;
+/** Where and how a network runs. */
+export interface Target<Name = EngineName | "plain"> {
+  readonly engine: Name;
   readonly directory: string;
-  /** Names or addresses; empty for Kubernetes, which finds machines itself. */
+  /** Names or addresses; empty for Kubernetes, which chooses machines itself. */
   readonly hosts: readonly string[];
   readonly validators: number;
-  readonly application: ApplicationName;
+  readonly firstPorts: Ports;
   readonly source: string;
   readonly usesIpv6: boolean;
+}
+
+export interface ExportOptions extends Target<EngineName> {
+  readonly application: ApplicationName;
   readonly json: boolean;
 }
 
 export type ParsedExportOptions = { readonly type: "help" } | { readonly type: "export"; readonly options: ExportOptions };
 
-const OPTIONS = {
-  hosts: {
+export const VALIDATORS_DEFAULT = 4;
+const SOURCE_DEFAULT = "/opt/sealstone";
+const HOST_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/i;
+const PORT_MAX = 65_535;
+
+export const TARGET_OPTIONS = {
+  hosts: { type: "string", value: "A,B,C,D", about: "the names or IP addresses at which the hosts reach each other; not for k8s" },
+  validators: {
     type: "string",
-    value: "A,B,C,D",
-    about: "the machines, by the names or addresses under which they reach each other; not for k8s",
+    value: "N",
+    about: "the number of validators, assigned to the hosts in turn (default: one for each host, or 4)",
   },
-  validators: { type: "string", value: "N", about: "dealt out over the machines in turn (one for each machine; k8s: 4)" },
-  application: { type: "string", value: "ledger|null", about: "what executes (ledger)" },
-  source: { type: "string", value: "DIR", about: "where the machines have this project, for systemd (/opt/sealstone)" },
+  port: { type: "string", value: "N", about: `the peer port of a host's first validator (default: ${FIRST_PORTS.port})` },
+  "rpc-port": { type: "string", value: "N", about: `the RPC port of a host's first validator (default: ${FIRST_PORTS.rpcPort})` },
+  source: { type: "string", value: "DIR", about: `for systemd: the checkout of Sealstone on the hosts (default: ${SOURCE_DEFAULT})` },
   ipv6: { type: "boolean", about: "containers reach each other over IPv6; an IPv6 address in --hosts implies it" },
-  json: { type: "boolean", about: "one JSON object that lists the files" },
-  help: { type: "boolean", short: "h", about: "this text" },
+} as const;
+
+const OPTIONS = {
+  ...TARGET_OPTIONS,
+  application: { type: "string", value: "ledger|null", about: "the ledger, or an application that only orders bytes (default: ledger)" },
+  json: JSON_OPTION,
+  help: { type: "boolean", short: "h", about: "show this help" },
 } as const;
 
 export const EXPORT_USAGE = helpOf(OPTIONS, {
-  usage: "npm run testnet -- export compose|k8s|systemd DIR [options]",
+  usage: "sealstone testnet export compose|k8s|systemd DIR [options]",
   about:
-    "Writes a network for several machines into the new directory DIR: genesis, keys, configurations, and files for Docker Compose, Kubernetes or systemd. testnet/MACHINES.md says what to do with them.",
-  examples: [
-    "npm run testnet -- export compose venue --hosts 203.0.113.1,203.0.113.2",
-    "npm run testnet -- export k8s venue --validators 7",
-  ],
+    "Write a testnet for several hosts into the new directory DIR: keys, genesis, funded accounts, and files for Docker Compose, Kubernetes or systemd. For a chain of your own, use `sealstone network init`.",
+  examples: ["sealstone testnet export compose venue --hosts 203.0.113.1,203.0.113.2", "sealstone testnet export k8s venue --validators 7"],
 });
 
-const VALIDATORS_DEFAULT = 4;
-const SOURCE_DEFAULT = "/opt/sealstone";
-const HOST_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/i;
+export const APPLICATION_NOT_COPIED =
+  'the files for systemd and containers do not include your application; make the genesis with "sealstone network init --application FILE" or "sealstone genesis --application FILE", and give each validator the same option';
 
 /** Throws CommandFailure "usage". */
 export function parseExportOptions(args: readonly string[]): ParsedExportOptions {
@@ -59,39 +72,54 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   if (values.help === true) return { type: "help" };
   const [name, directory, ...more] = words;
   if (name === undefined || directory === undefined || more.length > 0) {
-    throw usage("export takes an engine and a new directory: export compose venue --hosts 203.0.113.1,203.0.113.2");
+    throw usageFailure("export takes an engine and a new directory: export compose venue --hosts 203.0.113.1,203.0.113.2");
   }
-  const engine = choiceOf(name, { name: "the engine", allowed: ENGINE_NAMES, fallback: "compose" });
+  const target = targetOf(choiceOf(name, { name: "the engine", allowed: ENGINE_NAMES, fallback: "compose" }), directory, values);
+  const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
+  if (applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
+  return { type: "export", options: { ...target, application, json: values.json === true } };
+}
+
+/** Throws CommandFailure "usage". */
+export function targetOf<Name extends Target["engine"]>(
+  engine: Name,
+  directory: string,
+  values: OptionValues<typeof TARGET_OPTIONS>,
+): Target<Name> {
   const hosts = hostsOf(values.hosts, engine);
-  if (values.source !== undefined && engine !== "systemd") throw usage("--source goes with systemd: containers bring the project along");
+  if (values.source !== undefined && engine !== "systemd") throw usageFailure("--source goes with systemd only");
   const { source = SOURCE_DEFAULT } = values;
   if (!isAbsolute(source) || /\s/.test(source))
-    throw usage(`--source takes a whole path without spaces, such as ${SOURCE_DEFAULT}, not ${JSON.stringify(source)}`);
-  if (/[%"'\\]/.test(source)) throw usage(`--source: systemd gives %, quotes and backslashes a meaning, so ${source} cannot be used`);
+    throw usageFailure(`--source takes a whole path without spaces, such as ${SOURCE_DEFAULT}, not ${JSON.stringify(source)}`);
+  if (/[%"'\\]/.test(source))
+    throw usageFailure(`--source: systemd gives %, quotes and backslashes a meaning, so ${source} cannot be used`);
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
-  const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback });
-  const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
-  if (applicationFile !== undefined) {
-    const advice =
-      'make the genesis with "sealstone genesis --application FILE", and give each validator the same option (docs/build/applications.md)';
-    throw usage(`export does not copy an application and its imports to other machines; ${advice}`);
-  }
+  const validators = integerOf(values.validators, { name: "--validators", min: 1, max: VALIDATORS_MAX, fallback });
+  const perHost = engine === "k8s" ? 1 : Math.ceil(validators / hosts.length);
+  const range = { min: 1, max: PORT_MAX + 1 - perHost };
+  const port = integerOf(values.port, { ...range, name: "--port", fallback: FIRST_PORTS.port });
+  const rpcPort = integerOf(values["rpc-port"], { ...range, name: "--rpc-port", fallback: FIRST_PORTS.rpcPort });
+  if (Math.abs(port - rpcPort) < perHost)
+    throw usageFailure(`--port and --rpc-port must be at least ${perHost} apart, one for each validator of a host`);
   const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));
-  return { type: "export", options: { engine, directory, hosts, validators, application, source, usesIpv6, json: values.json === true } };
+  return { engine, directory, hosts, validators, firstPorts: { port, rpcPort }, source, usesIpv6 };
 }
 
-function hostsOf(text: string | undefined, engine: EngineName): readonly string[] {
+function hostsOf(text: string | undefined, engine: Target["engine"]): readonly string[] {
   if (engine === "k8s") {
-    if (text !== undefined) throw usage("--hosts does not go with k8s, which places validators itself");
+    if (text !== undefined) throw usageFailure("--hosts does not go with k8s, which places validators itself");
     return [];
   }
-  if (text === undefined) throw usage(`--hosts is needed for ${engine}: the machines, as in --hosts 203.0.113.1,203.0.113.2`);
-  const hosts = text.split(",");
-  const wrong = hosts.find((host) => !isIPv4(host) && !isIPv6(host) && !HOST_NAME.test(host));
-  if (wrong !== undefined) throw usage(`--hosts: ${JSON.stringify(wrong)} is neither a name nor an address`);
-  const twice = hosts.find((host, index) => hosts.indexOf(host) !== index);
-  if (twice !== undefined) throw usage(`--hosts names ${twice} twice; --validators gives a machine several`);
+  if (text === undefined) throw usageFailure(`--hosts is needed for ${engine}, as in --hosts 203.0.113.1,203.0.113.2`);
+  const hosts = text.split(",").map((host) => host.trim());
+  if (hosts.length > VALIDATORS_MAX)
+    throw usageFailure(`--hosts names ${hosts.length} hosts, and a chain has at most ${VALIDATORS_MAX} validators`);
+  // A name of digits and dots is a mistyped IPv4 address, and a node refuses an IPv6 address with a zone.
+  const isValid = (host: string): boolean =>
+    isIPv4(host) || (isIPv6(host) ? !host.includes("%") : HOST_NAME.test(host) && /[^\d.]/.test(host));
+  const wrong = hosts.find((host) => !isValid(host));
+  if (wrong !== undefined) throw usageFailure(`--hosts: ${JSON.stringify(wrong)} is neither a name nor an address; ports go into --port`);
+  const twice = hosts.find((host, index) => hosts.findIndex((other) => other.toLowerCase() === host.toLowerCase()) !== index);
+  if (twice !== undefined) throw usageFailure(`--hosts names ${twice} twice; --validators gives a host several validators`);
   return hosts;
 }
-
-const usage = (message: string): CommandFailure => new CommandFailure("usage", message);

@@ -2,7 +2,7 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { addressOf, type PlacedValidator } from "./placement.ts";
+import { addressOf, folderOf, type PlacedValidator } from "./placement.ts";
 
 export interface NetworkParts {
   readonly validators: readonly PlacedValidator[];
@@ -32,6 +32,8 @@ export interface NodeSettings {
   readonly genesis: string;
   readonly keyFile: string;
   readonly dataDirectory: string;
+  /** Default: all addresses of the machine. */
+  readonly listen?: readonly string[];
   /** Where the RPC listens. */
   readonly rpcHost: string;
   /** Left out: the size of the disk is unknown, and the default applies. */
@@ -39,11 +41,11 @@ export interface NodeSettings {
 }
 
 export function configurationOf(own: PlacedValidator, all: readonly PlacedValidator[], settings: NodeSettings): string {
-  const { rpcHost, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
+  const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
     // A host name may have only an IPv6 address. On a machine without IPv6, libp2p continues with the first address.
-    listen: [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`],
+    listen: [...(listen ?? [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`])],
     announce: [addressOf(own)],
     peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
     rpc: { host: rpcHost, port: own.rpcPort },
@@ -51,6 +53,22 @@ export function configurationOf(own: PlacedValidator, all: readonly PlacedValida
   };
   return jsonText(config);
 }
+
+/** A folder for each host, with the genesis and a subfolder for each of its validators. `configOf` gives the text of a configuration. */
+export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidator) => string): readonly ExportedFile[] {
+  const shared = hostsOf(parts).map((host) => ({ path: `${folderOf(host)}/genesis.json`, text: parts.genesis }));
+  const own = parts.validators.flatMap((placed): readonly ExportedFile[] => {
+    const folder = `${folderOf(placed.host)}/${nameOfValidator(placed.validator)}`;
+    return [
+      { path: `${folder}/config.json`, text: configOf(placed) },
+      { path: `${folder}/keys.json`, text: parts.keys[placed.validator] ?? "", isSecret: true },
+      { path: `${folder}/passphrase`, text: `${parts.passphrases[placed.validator] ?? ""}\n`, isSecret: true },
+    ];
+  });
+  return [...shared, ...own];
+}
+
+export const hostsOf = ({ validators }: NetworkParts): readonly string[] => [...new Set(validators.map(({ host }) => host))];
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 

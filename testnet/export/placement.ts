@@ -2,22 +2,24 @@
 
 import { isIPv4, isIPv6 } from "node:net";
 
-export interface PlacedValidator {
-  readonly validator: number;
-  /** Name or address, as the other machines reach it. */
-  readonly host: string;
+export interface Ports {
   readonly port: number;
   readonly rpcPort: number;
 }
 
-const PORT = 4_001;
-const RPC_PORT = 8_080;
+export interface PlacedValidator extends Ports {
+  readonly validator: number;
+  /** Name or address, as the other machines reach it. */
+  readonly host: string;
+}
+
+export const FIRST_PORTS: Ports = { port: 4_001, rpcPort: 8_080 };
 
 /** Assigns validators round-robin. Validators that share a machine get different ports. */
-export function placeValidators(hosts: readonly string[], validators: number): readonly PlacedValidator[] {
+export function placeValidators(hosts: readonly string[], validators: number, first = FIRST_PORTS): readonly PlacedValidator[] {
   return Array.from({ length: validators }, (_, validator) => {
     const nth = Math.floor(validator / hosts.length);
-    return { validator, host: hosts[validator % hosts.length] ?? "", port: PORT + nth, rpcPort: RPC_PORT + nth };
+    return { validator, host: hosts[validator % hosts.length] ?? "", port: first.port + nth, rpcPort: first.rpcPort + nth };
   });
 }
 
@@ -25,6 +27,8 @@ export function addressOf({ host, port }: Pick<PlacedValidator, "host" | "port">
   const kind = isIPv4(host) ? "ip4" : isIPv6(host) ? "ip6" : "dns";
   return `/${kind}/${host}/tcp/${port}`;
 }
+
+export const isLoopback = (host: string): boolean => (isIPv4(host) && host.startsWith("127.")) || host === "::1";
 
 /** A folder's name for a machine. */
 export const folderOf = (host: string): string => host.replaceAll(":", "-");

@@ -2,7 +2,7 @@
  *  and the service runs as a user that exists only while it does. */
 
 import { normalize } from "node:path/posix";
-import { configurationOf, type Engine, nameOfValidator } from "./parts.ts";
+import { configurationOf, type Engine, hostFiles, nameOfValidator } from "./parts.ts";
 import { folderOf } from "./placement.ts";
 
 /** The path on the machine. */
@@ -10,26 +10,21 @@ const SETTINGS = "/etc/sealstone";
 /** ProtectHome hides the first three from the service, and the private /tmp of DynamicUser the others. */
 const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 
-export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, source }) => {
-  const hosts = [...new Set(validators.map(({ host }) => host))];
-  const shared = hosts.map((host) => ({ path: `${folderOf(host)}/genesis.json`, text: genesis }));
-  const own = validators.flatMap((placed) => {
+export const systemdFiles: Engine = (parts) => {
+  const units = parts.validators.map(({ validator, host }) => {
+    const name = nameOfValidator(validator);
+    return { path: `${folderOf(host)}/${unitOf(name)}`, text: unitText(name, parts.source) };
+  });
+  const files = hostFiles(parts, (placed) => {
     const name = nameOfValidator(placed.validator);
-    const folder = folderOf(placed.host);
-    const paths = {
+    return configurationOf(placed, parts.validators, {
       genesis: `${SETTINGS}/genesis.json`,
       keyFile: `/run/credentials/${unitOf(name)}/keys.json`,
       dataDirectory: `/var/lib/sealstone/${name}`,
       rpcHost: "127.0.0.1",
-    };
-    return [
-      { path: `${folder}/${unitOf(name)}`, text: unitText(name, source) },
-      { path: `${folder}/${name}/config.json`, text: configurationOf(placed, validators, paths) },
-      { path: `${folder}/${name}/keys.json`, text: keys[placed.validator] ?? "", isSecret: true as const },
-      { path: `${folder}/${name}/passphrase`, text: `${passphrases[placed.validator] ?? ""}\n`, isSecret: true as const },
-    ];
+    });
   });
-  return [...shared, ...own];
+  return [...units, ...files];
 };
 
 const unitOf = (name: string): string => `sealstone-${name}.service`;

@@ -13,7 +13,7 @@ import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/c
 import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import { asksForHelp, helpOf, JSON_OPTION, type OptionTable, readOptionsAndWords, required } from "../../../node/command/options.ts";
-import { printResult } from "../../../node/command/result.ts";
+import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
@@ -124,7 +124,7 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const owner = values.owner === undefined ? accountOfKeys(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
-  return send(operation, { node, owner, members, chainId, genesis });
+  return send(operation, { node, owner, members, chainId, genesis, json: values.json });
 }
 
 function refuseIf(reason: string | undefined): void {
@@ -230,7 +230,7 @@ async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<
 /** Refuses a request that would fail or that its owner would regret; otherwise signs and submits it. */
 async function send(
   operation: MemberOperation,
-  given: Pick<Request, "owner" | "members" | "chainId"> & { readonly node: string; readonly genesis: Genesis },
+  given: Pick<Request, "owner" | "members" | "chainId"> & JsonChoice & { readonly node: string; readonly genesis: Genesis },
 ): Promise<number> {
   const { node, owner, members, chainId, genesis } = given;
   const rpc = rpcOf(given);
@@ -263,7 +263,7 @@ async function send(
   return exitCodeOfStatus(
     await submitAndReport(
       { hash: hashTransaction(bytes), bytes },
-      { rpc, node, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS },
+      { rpc, node, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS, json: given.json },
     ),
   );
 }

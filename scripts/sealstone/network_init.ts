@@ -1,0 +1,128 @@
+/** Creates a network for one operator: the validators' files by `writeDeployment`, and the accounts that the template leaves open. */
+
+import { randomBytes } from "node:crypto";
+import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { MODULES } from "../../modules/index.ts";
+import { warn } from "../../node/cli/outcome.ts";
+import { usageFailure } from "../../node/command/failure.ts";
+import type { OptionValues } from "../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { chainName } from "../../node/config/genesis_file.ts";
+import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
+import { withApplication } from "../../node/modules/application_file.ts";
+import { keyFileCostOf } from "../../node/operator/command_line.ts";
+import { createGenesis, type GenesisTemplate } from "../../node/operator/new_genesis.ts";
+import { writeDeployment } from "../../testnet/export/deployment.ts";
+import {
+  APPLICATION_NOT_COPIED,
+  type EngineName,
+  type TARGET_OPTIONS,
+  type Target,
+  targetOf,
+  VALIDATORS_DEFAULT,
+} from "../../testnet/export/options.ts";
+import { isLoopback } from "../../testnet/export/placement.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
+
+export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port"> {
+  readonly rpcPort?: string;
+  readonly name?: string;
+  readonly template?: string;
+  readonly application?: string;
+  readonly deploy?: EngineName;
+  readonly cost?: string;
+}
+
+const FUNDED_UNITS = 1_000_000n;
+/** An asset with 38 decimals has no space for a million units. */
+const FUNDED_AMOUNT_MAX = 10n ** 36n;
+
+export async function runNetworkInit(directory: string, options: InitOptions): Promise<void> {
+  const network = await initNetwork(directory, options);
+  printResult(network, { json: options.json, text: describeNetwork(network, { ...options, directory }), pipe: "text" });
+}
+
+/** Throws CommandFailure. */
+export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
+  const target = readTarget(directory, options);
+  const { name = "sealstone", application: applicationFile } = options;
+  const [nameError] = chainName.safeParse(name).error?.issues ?? [];
+  if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
+  const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
+  const template = withFunds(await templateOf(options.template, issuer.id), funded.id);
+  const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
+  const isFunded = template.balances.some(({ account }) => account === funded.id);
+  const modules = await withApplication(MODULES, applicationFile);
+  const written = await writeDeployment(target, {
+    cost: keyFileCostOf(options.cost),
+    genesisOf: (validators) => createGenesis({ name, template, validators, modules, applicationFile }),
+    accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
+      path: seedFile,
+      text: `${seed}\n`,
+    })),
+  });
+  const { genesis } = written;
+  return {
+    name,
+    chainId: chainIdOf(genesis),
+    directory: written.directory,
+    application: genesis.application,
+    sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
+    validators: written.validators,
+    account: isFunded ? { id: funded.id, seedFile: funded.seedFile } : null,
+    issuer: isIssuing ? { id: issuer.id, seedFile: issuer.seedFile } : null,
+    files: written.files,
+  };
+}
+
+function readTarget(directory: string, options: InitOptions): Target {
+  const { deploy, hosts, rpcPort } = options;
+  if (deploy !== undefined && options.application !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
+  const local = deploy === undefined && hosts === undefined ? { hosts: "127.0.0.1", validators: `${VALIDATORS_DEFAULT}` } : {};
+  const target = targetOf(deploy ?? "plain", directory, {
+    ...local,
+    ...options,
+    ...(rpcPort === undefined ? {} : { "rpc-port": rpcPort }),
+  });
+  if (target.validators < target.hosts.length)
+    throw usageFailure(`--validators ${target.validators} leaves some of the ${target.hosts.length} hosts without one`);
+  const loopback = target.hosts.find(isLoopback);
+  if (loopback !== undefined && (deploy === "compose" || !target.hosts.every(isLoopback)))
+    throw usageFailure(`--hosts: other hosts and containers cannot reach ${loopback}; name the address at which they reach this machine`);
+  return target;
+}
+
+function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
+  const seed = new Uint8Array(randomBytes(32));
+  return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
+}
+
+function templateOf(file: string | undefined, issuer: AccountId): Promise<GenesisTemplate> | GenesisTemplate {
+  const complete = (json: unknown): unknown => withDefaults(json, issuer);
+  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, complete);
+}
+
+/** Turns sealing on, and gives a template without assets a fee asset and markets. What is malformed is left for the schema to report. */
+function withDefaults(json: unknown, issuer: AccountId): unknown {
+  if (!isRecord(json) || json.application === "null") return json;
+  const { parameters: given = {} } = json;
+  if (!isRecord(given)) return json;
+  const parameters = { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...given };
+  if (json.assets !== undefined) return { ...json, parameters };
+  const { feeAsset = 1 } = given;
+  const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
+  return { markets: { venue: issuer }, ...json, assets, parameters: { ...parameters, feeAsset } };
+}
+
+/** A template with balances of its own gets no money that it does not list. */
+function withFunds(template: GenesisTemplate, account: AccountId): GenesisTemplate {
+  const feeAsset = template.assets.find(({ asset }) => asset === template.parameters.feeAsset);
+  if (feeAsset === undefined || template.balances.length > 0) return template;
+  const amount = FUNDED_UNITS * 10n ** BigInt(feeAsset.decimals);
+  return { ...template, balances: [{ account, asset: feeAsset.asset, amount: amount < FUNDED_AMOUNT_MAX ? amount : FUNDED_AMOUNT_MAX }] };
+}

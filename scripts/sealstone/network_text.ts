@@ -1,0 +1,86 @@
+/** What `sealstone network init` reports, and the next steps. */
+
+import { join } from "node:path";
+import { formatTable } from "../../node/command/result.ts";
+import { quoted } from "../../simulator/modules/choice_options.ts";
+import { startAdvice } from "../../testnet/export/deployment.ts";
+import type { EngineName } from "../../testnet/export/options.ts";
+import { nameOfValidator } from "../../testnet/export/parts.ts";
+import { folderOf, isLoopback, type PlacedValidator } from "../../testnet/export/placement.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
+
+export interface NewAccount {
+  readonly id: AccountId;
+  /** Relative to the network's directory, as are `files`. */
+  readonly seedFile: string;
+}
+
+export interface NetworkSummary {
+  readonly name: string;
+  readonly chainId: ChainId;
+  readonly directory: string;
+  readonly application: string;
+  readonly sealing: boolean;
+  readonly validators: readonly PlacedValidator[];
+  /** Null if the template has its own. */
+  readonly account: NewAccount | null;
+  readonly issuer: NewAccount | null;
+  readonly files: readonly string[];
+}
+
+/** The command line as the user gave it. */
+interface Given {
+  readonly directory: string;
+  readonly deploy?: EngineName;
+  readonly application?: string;
+}
+
+export function describeNetwork(network: NetworkSummary, given: Given): string {
+  const { name, chainId, validators, account, issuer } = network;
+  const accountRow = (title: string, each: NewAccount | null): string[][] =>
+    each === null ? [] : [[title, `${each.id} (${join(given.directory, each.seedFile)})`]];
+  const facts = formatTable([["Chain id", chainId], ...accountRow("Funded account", account), ...accountRow("Issuer", issuer)]);
+  const rows = validators.map(({ validator, host, port, rpcPort }) => [`${validator}`, host, `${port}`, `${rpcPort}`]);
+  const steps = [...startSteps(network, given), ...useSteps(network, given)];
+  return [
+    `Wrote the chain ${JSON.stringify(name)} to ${given.directory}.`,
+    facts,
+    formatTable([["Validator", "Host", "Peer port", "RPC port"], ...rows]),
+    "Next:",
+    ...steps.map((step, index) => `${index + 1}. ${step}`),
+  ].join("\n\n");
+}
+
+const isLocal = ({ validators }: NetworkSummary): boolean => validators.every(({ host }) => isLoopback(host));
+const withCommands = (step: string, commands: readonly string[]): string =>
+  [step, ...commands.map((line) => `   npx sealstone ${line}`)].join("\n");
+
+function startSteps(network: NetworkSummary, { directory, deploy, application }: Given): readonly string[] {
+  if (deploy !== undefined) return [startAdvice(deploy, quoted(directory))];
+  const { validators } = network;
+  const commands = validators.map(({ validator, host }) => {
+    const path = (file: string): string =>
+      quoted(join(isLocal(network) ? directory : "", folderOf(host), nameOfValidator(validator), file));
+    const more = application === undefined ? "" : ` --application ${quoted(application)}`;
+    return `validator --config ${path("config.json")} --passphrase-file ${path("passphrase")}${more}`;
+  });
+  const needed = `Blocks become final once ${Math.floor((2 * validators.length) / 3) + 1} of ${validators.length} run.`;
+  if (isLocal(network)) return [withCommands(`Start each validator in a terminal of its own. ${needed}`, commands)];
+  return [
+    `Copy each host's folder from ${directory} to that host only, since it holds secret keys. Open the peer ports between the hosts.`,
+    withCommands(`Start each validator on its host. ${needed}`, commands),
+  ];
+}
+
+function useSteps(network: NetworkSummary, { directory }: Given): readonly string[] {
+  const { validators, account, sealing } = network;
+  const { host = "", rpcPort } = validators[0] ?? {};
+  const node = `--node http://${isLocal(network) ? (host.includes(":") ? `[${host}]` : host) : "127.0.0.1"}:${rpcPort}`;
+  const where = isLocal(network) ? "" : ` on ${host}, whose RPC is reachable only from there`;
+  const check = withCommands(`Check the chain${where}:`, [`why ${node}`]);
+  if (network.application === "null") return [check];
+  const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
+  const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;
+  const copy = account === null || isLocal(network) ? "" : ` from there, with a copy of ${account.seedFile}`;
+  return [check, withCommands(`Create an account, and pay it${copy}:`, ["keys --out bob.seed", pay])];
+}

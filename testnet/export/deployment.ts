@@ -1,0 +1,106 @@
+/** Creates the keys of a new network, and writes one deployment target's files. `network init` and `testnet export` differ only in their
+ *  genesis. TN13: nothing is written before everything is valid, and no file is replaced. */
+
+import { randomBytes } from "node:crypto";
+import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { genesisToJson, type ValidatorJson } from "../../node/config/genesis_file.ts";
+import { keyFileText, newKeys } from "../../node/config/key_store.ts";
+import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { publicPartOf } from "../../node/operator/new_genesis.ts";
+import { LOST_AND_FOUND } from "../../storage/copying.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { composeFiles } from "./compose.ts";
+import { kubernetesFiles, serviceName } from "./kubernetes.ts";
+import type { Target } from "./options.ts";
+import { type Engine, type ExportedFile, jsonText } from "./parts.ts";
+import { type PlacedValidator, placeValidators } from "./placement.ts";
+import { plainFiles } from "./plain.ts";
+import { systemdFiles } from "./systemd.ts";
+
+const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
+  plain: plainFiles,
+  compose: composeFiles,
+  k8s: kubernetesFiles,
+  systemd: systemdFiles,
+};
+const PASSPHRASE_BYTES = 24;
+
+export interface NewNetwork {
+  /** The scrypt cost of the key files. */
+  readonly cost: number;
+  readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
+  /** The secrets of accounts, which belong to no host. */
+  readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
+}
+
+export interface Deployment {
+  /** Absolute. */
+  readonly directory: string;
+  readonly genesis: Genesis;
+  readonly validators: readonly PlacedValidator[];
+  /** The hosts' files, relative to the directory. */
+  readonly files: readonly string[];
+}
+
+/** Throws CommandFailure. */
+export async function writeDeployment(target: Target, { cost, genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
+  const directory = resolve(target.directory);
+  requireEmpty(directory);
+  const validators = placementOf(target);
+  const { suite: bls } = await loadBlsSuite();
+  const secrets = validators.map(() => ({ keys: newKeys(bls), passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex") }));
+  const genesis = await genesisOf(await Promise.all(secrets.map(({ keys }) => publicPartOf(keys, 1))));
+  const files = ENGINES[target.engine]({
+    validators,
+    genesis: jsonText(genesisToJson(genesis)),
+    keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost }))),
+    passphrases: secrets.map(({ passphrase }) => passphrase),
+    source: target.source,
+    usesIpv6: target.usesIpv6,
+  });
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    for (const file of accountFiles) write(directory, { ...file, isSecret: true });
+    for (const file of files) write(directory, file);
+  } catch (cause) {
+    throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
+  }
+  return { directory, genesis, validators, files: files.map(({ path }) => path) };
+}
+
+/** In Kubernetes a validator is reached by the name of its service. */
+function placementOf({ engine, hosts, validators, firstPorts }: Target): readonly PlacedValidator[] {
+  const names = engine === "k8s" ? Array.from({ length: validators }, (_, validator) => serviceName(validator)) : hosts;
+  return placeValidators(names, validators, firstPorts);
+}
+
+function requireEmpty(directory: string): void {
+  try {
+    if (readdirSync(directory).every((name) => name === LOST_AND_FOUND)) return;
+  } catch (cause) {
+    if (systemCodeOf(cause) === "ENOENT") return;
+    throw new CommandFailure(systemCodeOf(cause) === "ENOTDIR" ? "usage" : "environment", `${directory}: ${messageOf(cause)}`, { cause });
+  }
+  throw usageFailure(`${directory} is not empty, and keys are never overwritten; name a new directory`);
+}
+
+function write(directory: string, { path, text, isSecret }: ExportedFile): void {
+  const file = join(directory, path);
+  const mode = isSecret === true ? 0o600 : 0o644;
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text, { mode, flag: "wx", flush: true });
+  // The umask may have narrowed the mode, and a service reads its configuration as another user.
+  chmodSync(file, mode);
+}
+
+/** How to start the validators of an engine that supervises them. `shown` is the directory as the user names it. */
+export function startAdvice(engine: Exclude<Target["engine"], "plain">, shown: string): string {
+  const image = 'In a checkout of Sealstone, run "docker build -t sealstone -f testnet/export/Dockerfile ."';
+  return {
+    compose: `${image} and load the image on each host. Copy each host's folder there, and run "chown -R 1000 . && docker compose up -d" in it.`,
+    k8s: `${image} and push the image to your cluster. Then run "kubectl apply -f ${shown}".`,
+    systemd: `Each host needs a checkout of Sealstone after "npm ci". Copy each host's folder to /etc/sealstone there, and run "systemctl enable --now /etc/sealstone/*.service".`,
+  }[engine];
+}
