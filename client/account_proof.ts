@@ -38,7 +38,7 @@ export type ProvenAccount =
 /** Byte offsets of a record's fields. */
 const AT = { asset: 32, next: 40, debitsPending: 64, debitsPosted: 80, creditsPosted: 112 } as const;
 
-/** `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
+/** Verifies an account's proof. `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
 export function verifyAccount(
   { account, asset, certified }: { readonly account: AccountId; readonly asset: number; readonly certified?: CertifiedAccount | undefined },
   trust: ChainTrust,

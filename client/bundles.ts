@@ -60,8 +60,9 @@ export type PrepareBundleResult =
   | { readonly ok: true; readonly bundle: PreparedBundle }
   | { readonly ok: false; readonly reason: BundleFlaw; readonly position: number | undefined };
 
-/** CL8: transactions that `signOpen` signed without a group are signed again for this group, so take their hashes from the result.
- *  `rules` is the chain's protocol version. It defaults to the newest that a node has reported to this program, or 1. */
+/** Prepares signed transactions as a bundle for a builder (CL8). Transactions that `signOpen` signed without a group are signed again for
+ *  this group, so take their hashes from the result. `rules` is the chain's protocol version. It defaults to the newest that a node has
+ *  reported to this program, or 1. */
 export function prepareBundle(given: BundleContents & { readonly rules?: ProtocolRules | undefined }): PrepareBundleResult {
   const { from, to, tip } = given;
   const flaw = findError(given);

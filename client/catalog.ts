@@ -155,9 +155,11 @@ export const formatSize = (terms: MarketTerms, lots: number): string => formatSt
 export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: number | bigint): string =>
   formatUnits(BigInt(grains) * 10n ** BigInt(grainDigits), decimals);
 
-/** The three inverses throw InputError, which names the nearest valid values. */
+/** Converts a decimal price to ticks. Like the next two, it throws an InputError that names the nearest valid values. */
 export const parsePrice = (terms: MarketTerms, price: Decimal): number => parseCount(price, tickOf(terms), "the price", 2 ** 30);
+/** Converts a decimal size to lots. */
 export const parseSize = (terms: MarketTerms, size: Decimal): number => parseCount(size, lotOf(terms), "the size", 2 ** 32);
+/** Converts a decimal amount to grains, the unit in which the markets count an asset. */
 export const parseGrains = (asset: TradedAsset, amount: Decimal): number => parseCount(amount, grainOf(asset), "the amount", 2 ** 52);
 
 export function lotOf({ base, lot }: Pick<MarketTerms, "base" | "lot">): Step {

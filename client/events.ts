@@ -51,7 +51,8 @@ const PAUSE_MS_MAX = 5_000;
 /** A proxy may answer 404 or a page while its node restarts. With the pauses between them, these take about six seconds. */
 const STATUS_RETRIES_MAX = 6;
 
-/** Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
+/** Follows a node's event stream. Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl }))
+ *  …`. Never throws. */
 export function followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
   return followEventsOf([{ baseUrl: options.baseUrl }], options);
 }

@@ -14,7 +14,7 @@ const KEYS_MAX = 128;
 const [COMPRESSED, INFINITY] = [0x80, 0x40];
 const [PUBLIC_KEY_BYTES, SIGNATURE_BYTES] = [48, 96];
 
-/** Rejects if WebAssembly is not allowed, as under some content security policies. */
+/** Loads a faster BLS verifier, in WebAssembly. Rejects if WebAssembly is not allowed, as under some content security policies. */
 export async function loadFastBls(): Promise<NonNullable<ChainTrust["bls"]>> {
   await bls.init(bls.BLS12_381);
   bls.verifyPublicKeyOrder(true);

@@ -112,8 +112,9 @@ export function followBundle(rpc: Pick<Rpc, "bundle">, id: BundleId, options: Fo
   });
 }
 
-/** Submits and follows. While it is unknown whether the node accepted the transaction, the same bytes are resent, which their nonce makes
- *  safe. A refusal after that may be caused by our own first attempt, so the transaction is followed anyway. */
+/** Submits a transaction and follows it until it is executed. While it is unknown whether the node accepted the transaction, the same bytes
+ *  are resent, which their nonce makes safe. A refusal after that may be caused by our own first attempt, so the transaction is followed
+ *  anyway. */
 export async function submitAndFollow(
   rpc: Pick<Rpc, "submit" | "transaction">,
   transaction: PreparedTransaction,

@@ -63,6 +63,7 @@ const RATE_LIMITED: JsonObject = {
 /** Reasons that every honest node causes if the gateway is misconfigured. */
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
+/** Creates a `fetch` handler that verifies the responses of nodes, for edge functions and servers. */
 export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
   const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));

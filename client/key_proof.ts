@@ -30,6 +30,7 @@ export type KeyProofResult =
   /** `header` gives a height and time at which the key was live. */
   { readonly ok: true; readonly key: SealingKey; readonly header: BlockHeader } | { readonly ok: false; readonly reason: KeyProofFlaw };
 
+/** Verifies that the validators have certified a sealing key. */
 export function verifyKeyProof(proof: KeyProof, trust: KeyTrust): KeyProofResult {
   if (trust.isReplaced === true) return { ok: false, reason: "replacedValidators" };
   const { validators } = trust.validators.set;

@@ -127,6 +127,7 @@ const KEY_AGE_MS_MAX = 300_000;
 const HEAD_RETRIES = { countMax: 10, pauseMs: 100 } as const;
 const MIN_HEIGHT_WAIT = { waitMs: 30_000, pauseMs: 250 } as const;
 
+/** Creates a light client, which verifies what an untrusted node returns. */
 export function createLightClient(options: LightClientOptions): LightClient {
   return createNodeLightClient(options, createChainKnowledge());
 }

@@ -49,7 +49,9 @@ interface Offer {
   readonly size: number;
 }
 
+/** The operation that opens a subaccount in the markets. */
 export const openSubaccount = ({ subaccount = 0 }: OfSubaccount = {}): Operation => encode({ type: "subaccountOpen", subaccount });
+/** The operation that closes an empty subaccount. */
 export const closeSubaccount = ({ subaccount = 0 }: OfSubaccount = {}): Operation => encode({ type: "subaccountClose", subaccount });
 
 interface Money extends OfSubaccount {
@@ -59,12 +61,15 @@ interface Money extends OfSubaccount {
 
 /** Moves funds from the sender's account into the markets. */
 export const deposit = ({ subaccount = 0, ...money }: Money): Operation => encode({ type: "deposit", subaccount, ...money });
+/** Moves funds from the markets back to the sender's account. */
 export const withdraw = ({ subaccount = 0, ...money }: Money): Operation => encode({ type: "withdraw", subaccount, ...money });
 
+/** The operation that places an order, with its price in ticks and its size in lots. */
 export function placeOrder({ subaccount = 0, mode = "limit", tillMs = 0, ...order }: NewOrder): Operation {
   return encode({ type: "place", subaccount, mode, tillMs, ...order });
 }
 
+/** The operation that cancels an order. */
 export function cancelOrder({ subaccount = 0, openSize = 0, ...order }: OrderName): Operation {
   return encode({ type: "cancel", subaccount, openSize, ...order });
 }
@@ -74,7 +79,7 @@ export function replaceOrder(old: OrderName, order: NewOrder): readonly Operatio
   return linked([cancelOrder(old), placeOrder(order)]);
 }
 
-/** `market` defaults to all markets, and `sides` to both. */
+/** Cancels all orders of a subaccount. `market` defaults to all markets, and `sides` to both. */
 export function cancelAllOrders({
   subaccount = 0,
   market = ALL_MARKETS,

@@ -40,7 +40,8 @@ const PPM = 1_000_000n;
 const PRICE_MAX = 2 ** 30 - 1;
 const GRAINS_MAX = 2n ** 52n;
 
-/** Throws InputError for an order that the ledger would refuse for its price or size, and says what it would accept. */
+/** Computes the value, fees and reserve of an order before it is sent. Throws InputError for an order that the ledger would refuse for its
+ *  price or size, and says what it would accept. */
 export function previewOrder(market: MarketInfo, order: PreviewedOrder): OrderPreview {
   const { side, book, holding } = order;
   const { base, quote, feeLevels } = market;

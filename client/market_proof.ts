@@ -63,7 +63,7 @@ export interface ProvenHolding {
   readonly reserved: number;
 }
 
-/** `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
+/** Verifies the proof of a market event. `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
 export function verifyMarketEvent(shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenEvent> {
   return verify(shown, { trust, codec: marketEventProofCodec }, (proof, root) => {
     const { height, index, event, eventCount, receiptsRoot } = proof;

@@ -55,6 +55,7 @@ export function expiryError(
   return { ok: false, reason: "expiryOutOfRange", range: { from, to } };
 }
 
+/** Signs operations as an open transaction, which is not encrypted. */
 export function signOpen(given: {
   readonly account: Account;
   readonly chainId: ChainId;

@@ -22,19 +22,23 @@ export interface PendingName {
   readonly index: number;
 }
 
+/** The operation that opens an account in an asset. The sender pays the deposit. */
 export function openAccount(given: { readonly account: string; readonly asset: number }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.openAccount, account: idOf(given.account), asset: given.asset };
 }
 
+/** The operation that registers an asset, with the sender as its issuer. */
 export function registerAsset(given: { readonly asset: number; readonly decimals: number }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.registerAsset, asset: given.asset, amount: BigInt(given.decimals) };
 }
 
+/** The operation that transfers an amount, in smallest units, to an open account. */
 export function transfer(given: { readonly to: string; readonly asset: number; readonly amount: bigint }): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: idOf(given.to), asset: given.asset, amount: given.amount };
 }
 
-/** `timeToLiveMs` is in block time. With 0 the transfer stays pending until it is posted or voided. */
+/** The operation that reserves funds for a pending transfer. `timeToLiveMs` is in block time. With 0 the transfer stays pending until it
+ *  is posted or voided. */
 export function pend(given: {
   readonly to: string;
   readonly asset: number;
@@ -45,11 +49,13 @@ export function pend(given: {
   return { ...UNUSED, kind: OPERATION_KINDS.pend, account: idOf(to), asset, amount, reference: timeToLiveMs };
 }
 
+/** The operation that completes a pending transfer, with at most its reserved amount. */
 export function post(given: PendingName & { readonly amount: bigint }): Operation {
   const { payer, nonce, index, amount } = given;
   return { ...UNUSED, kind: OPERATION_KINDS.post, account: idOf(payer), reference: nonce, index, amount };
 }
 
+/** The operation that cancels a pending transfer and releases its funds. */
 export function voidPending({ payer, nonce, index }: PendingName): Operation {
   return { ...UNUSED, kind: OPERATION_KINDS.void, account: idOf(payer), reference: nonce, index };
 }

@@ -84,6 +84,7 @@ export interface Rpc extends MarketRpc {
   builder(options?: CallOptions): Promise<Answer<BuilderAnswer>>;
 }
 
+/** Creates a typed client for one node's routes. It neither retries nor verifies. */
 export function createRpc(options: RpcOptions): Rpc {
   const node = { baseUrl: options.baseUrl, deadlineMs: options.deadlineMs, fetch: options.fetch };
   const call = createRouteCaller(node);

@@ -49,6 +49,7 @@ export interface SealOptions {
 
 const RANDOMNESS_BYTES = 64;
 
+/** Encrypts operations to the validators' sealing key, and signs the envelope. */
 export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
   const flaw = findError(options);
   if (flaw !== undefined) return { ok: false, reason: flaw };

@@ -30,6 +30,7 @@ export interface Trader {
   ): Promise<TradeResult>;
 }
 
+/** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
   const { rpc } = options;
   const sender = createSender(options);

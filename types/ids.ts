@@ -63,6 +63,7 @@ export const View: Steps<View> = {
   previous: (view) => View.of(view - 1),
   plus: (view, count) => View.of(view + count),
 };
+/** Makes block heights from numbers, and counts with them. */
 export const Height: Steps<Height> = {
   of: integer<Height>("height"),
   ZERO: 0 as Height,

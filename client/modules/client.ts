@@ -53,7 +53,8 @@ export interface ClientExtension<Name extends string = string, Members = unknown
   extend(client: Client): Members;
 }
 
-/** Makes no request until a method is called. Throws ClientError "badInput" for an invalid option. */
+/** Creates the client that pays, reads and watches a chain. Makes no request until a method is called. Throws ClientError "badInput" for an
+ *  invalid option. */
 export function createClient(options: ClientOptions = {}): Client {
   const session = createSession(options);
   const transactions = createTransactions(session);

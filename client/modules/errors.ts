@@ -16,6 +16,7 @@ interface Details extends Pick<ClientError, "type" | "reason" | "advice"> {
   readonly cause?: unknown;
 }
 
+/** What the methods of `createClient` throw. It says whether the transaction was sent, why it failed, and what to do. */
 export class ClientError extends Error {
   override readonly name = "ClientError";
   /** notSent: no node has the transaction. executed: it is final and failed. unfinished: it was submitted and has no proven result.

@@ -19,7 +19,7 @@ export const assetsRoute = defineRoute({
   path: "/v1/assets",
   summary: "The assets with their symbols and decimals, by ascending number",
   parameters: {
-    from: parameter(t.u32, { default: 0, error: "from must be the number of an asset" }),
+    from: parameter(t.u32.describe("the lowest asset number"), { default: 0, error: "from must be the number of an asset" }),
     count: pageSize(ASSETS_PAGE_MAX, ASSETS_PAGE_MAX),
   },
   advice: "for example /v1/assets?from=0",

@@ -11,6 +11,7 @@ export const SYMBOL_RULE = `1 to ${SYMBOL_LENGTH_MAX} capital letters A to Z and
 
 const symbol = t.text(SYMBOL_LENGTH_MAX);
 
+/** The module that gives assets their symbols, for `client.use(symbols)`. */
 export const symbols = defineModule({
   id: 4,
   name: "symbols",

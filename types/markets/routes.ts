@@ -29,10 +29,15 @@ const NO_MARKET = { notFound: "the chain has no markets, or no such market" };
 const NO_HISTORY = { notFound: "the node knows nothing by that name, or keeps no history of the markets" };
 const NO_PROOF = { ...NO_HISTORY, busy: "no certified header names a state that has it yet" };
 
-export const marketParameter = parameter(t.integer(1, 2 ** 32 - 2), { error: "a market is a number from 1 on" });
+export const marketParameter = parameter(t.integer(1, 2 ** 32 - 2).describe("the number of the market"), {
+  error: "a market is a number from 1 on",
+});
 const ofAccount = { id: accountParameter(SUBACCOUNT) };
-const ofSubaccount = { ...ofAccount, number: parameter(t.u16, { error: SUBACCOUNT }) };
-const ofOrder = { ...ofSubaccount, order: parameter(count, { error: "an order has a number" }) };
+const ofSubaccount = { ...ofAccount, number: parameter(t.u16.describe("the number of the subaccount"), { error: SUBACCOUNT }) };
+const ofOrder = {
+  ...ofSubaccount,
+  order: parameter(count.describe("the id that the owner gave the order"), { error: "an order has a number" }),
+};
 
 const market = count;
 const ticks = count.describe("in ticks");
@@ -134,8 +139,11 @@ export const candlesRoute = defineRoute({
   summary: "The latest candles, the newest last. A span without a trade has none",
   parameters: {
     market: marketParameter,
-    span: parameter(span, { default: "1m", error: "span must be one of 1s, 1m, 1h, 1d" }),
-    before: parameter(t.integer(0, HEIGHT_MAX), { isOptional: true, error: "before must be a time in ms" }),
+    span: parameter(span.describe("the duration of one candle"), { default: "1m", error: "span must be one of 1s, 1m, 1h, 1d" }),
+    before: parameter(t.integer(0, HEIGHT_MAX).describe("only candles before this time, in ms since 1970"), {
+      isOptional: true,
+      error: "before must be a time in ms",
+    }),
     count: pageSize(CANDLES_MAX, 100),
   },
   advice: "for example /v1/markets/1/candles?span=1m&count=60",
@@ -169,7 +177,10 @@ export const latestFillsRoute = defineRoute({
   method: "GET",
   path: "/v1/markets/:market/fills",
   summary: "The latest trades of a market: up to 1,000, of up to 64 heights",
-  parameters: { market: marketParameter, from: parameter(t.integer(0, HEIGHT_MAX), { default: 0, error: "from must be a height" }) },
+  parameters: {
+    market: marketParameter,
+    from: parameter(t.integer(0, HEIGHT_MAX).describe("the lowest height"), { default: 0, error: "from must be a height" }),
+  },
   advice: "for example /v1/markets/1/fills?from=1200",
   response: t.object({ toHeight: height.describe("continue from the next height"), fills: t.list(fill, LIST_MAX) }).named("LatestFills"),
   errors: NO_HISTORY,

@@ -66,7 +66,7 @@ export const boundariesRoute = defineRoute({
   method: "GET",
   path: "/v1/boundaries",
   summary: "The proofs of how epochs ended, by which light clients follow the validator set",
-  parameters: { from: parameter(count, { default: 0, error: "from must be an epoch" }) },
+  parameters: { from: parameter(count.describe("the first epoch"), { default: 0, error: "from must be an epoch" }) },
   advice: "for example ?from=0",
   response: t
     .object({

@@ -5,7 +5,8 @@ import { fieldOfKind } from "../schema/index.ts";
 import { bytesOfFields, type Fields } from "./layout.ts";
 import * as limits from "./limits.ts";
 
-/** Thrown at load. Each of `mistakes` names its place in the declaration and says what to do. */
+/** A mistake in the declaration of an application or module. Thrown at load. Each of `mistakes` names its place in the declaration and says
+ *  what to do. */
 export class DeclarationError extends Error {
   override readonly name = "DeclarationError";
   readonly code = "invalidDeclaration";

@@ -55,7 +55,7 @@ export const bundleRoute = defineRoute({
   method: "GET",
   path: "/v1/bundles/:id",
   summary: "The status of a bundle",
-  parameters: { id: parameter(id, { error: "the id is not 64 lower-case hex digits" }) },
+  parameters: { id: parameter(id.describe("the id that the submission returned"), { error: "the id is not 64 lower-case hex digits" }) },
   advice: "send the id that submitting returned",
   response: t
     .union(

@@ -91,8 +91,8 @@ export const blocksRoute = defineRoute({
   path: "/v1/blocks",
   summary: "Summaries of consecutive final blocks",
   parameters: {
-    from: parameter(t.integer<Height>(0, HEIGHT_MAX), { default: 1 as Height, error: RANGE }),
-    count: parameter(t.integer(1, LIST_BLOCKS_MAX), { default: 100, error: RANGE }),
+    from: parameter(t.integer<Height>(0, HEIGHT_MAX).describe("the first height"), { default: 1 as Height, error: RANGE }),
+    count: parameter(t.integer(1, LIST_BLOCKS_MAX).describe("how many blocks to return at most"), { default: 100, error: RANGE }),
   },
   advice: "for example ?from=1&count=100",
   response: t.object({ blocks: t.list(blockSummary, LIST_BLOCKS_MAX) }),
@@ -112,7 +112,7 @@ export const blockRoute = defineRoute({
   path: "/v1/blocks/:heightOrHash",
   summary: "A final block with its receipts",
   parameters: {
-    heightOrHash: parameter(t.matching(/^(0|[1-9][0-9]{0,14}|[0-9a-f]{64})$/), {
+    heightOrHash: parameter(t.matching(/^(0|[1-9][0-9]{0,14}|[0-9a-f]{64})$/).describe("the block's height, or its hash in hex"), {
       error: (text) => `${quoted(text)} is neither a height nor a block hash`,
     }),
   },
@@ -137,9 +137,12 @@ export const certificateRoute = defineRoute({
   path: "/v1/certificates/:height",
   summary: "The commit certificate and the header of a height",
   parameters: {
-    height: parameter(documentedAs(t.integer<Height>(0, HEIGHT_MAX), { type: "integer", minimum: 0 }), {
-      error: (text) => `${quoted(text)} is no height`,
-    }),
+    height: parameter(
+      documentedAs(t.integer<Height>(0, HEIGHT_MAX), { type: "integer", minimum: 0 }).describe("the height of a final block"),
+      {
+        error: (text) => `${quoted(text)} is no height`,
+      },
+    ),
   },
   advice: "give a decimal height",
   response: t.object({
@@ -187,7 +190,10 @@ export const accountRoute = defineRoute({
   method: "GET",
   path: "/v1/accounts/:id",
   summary: "An account in one asset, with a proof of its record or of its absence",
-  parameters: { id: accountParameter(ACCOUNT), asset: parameter(t.u32, { default: 0, error: ACCOUNT }) },
+  parameters: {
+    id: accountParameter(ACCOUNT),
+    asset: parameter(t.u32.describe("the number of the asset"), { default: 0, error: ACCOUNT }),
+  },
   advice: "for example /v1/accounts/<key>?asset=0",
   response: t
     .object({

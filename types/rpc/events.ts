@@ -28,12 +28,17 @@ export function eventsRouteOf<const Filters extends Readonly<Record<string, Para
     path: "/v1/events",
     summary: "What becomes final, as server-sent events. Over a WebSocket each message is a list of events",
     parameters: {
-      from: parameter(t.integer<Height>(1, HEIGHT_MAX), { isOptional: true, error: "from must be a height from 1 on" }),
-      types: parameter(t.matching(new RegExp(`^${type}(,${type})*$`)), {
+      from: parameter(t.integer<Height>(1, HEIGHT_MAX).describe("the first height; defaults to the next block"), {
+        isOptional: true,
+        error: "from must be a height from 1 on",
+      }),
+      types: parameter(t.matching(new RegExp(`^${type}(,${type})*$`)).describe(`a comma-separated list of: ${types.join(", ")}`), {
         default: "block,receipt",
         error: `types must be some of ${types.join(", ")}`,
       }),
-      account: parameter(accountParameter("account must be 64 lower-case hex digits"), { isOptional: true }),
+      account: parameter(accountParameter("account must be 64 lower-case hex digits").describe("only events that involve this account"), {
+        isOptional: true,
+      }),
       ...filters,
     },
     advice: "for example ?from=1&types=block; leave out from to begin with the next block",

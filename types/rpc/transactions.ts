@@ -89,7 +89,10 @@ export const transactionRoute = defineRoute({
   summary: "The status of a transaction. With `waitMs` the node responds once it is final, or after that time",
   parameters: {
     hash: hashParameter,
-    waitMs: parameter(t.integer(0, WAIT_MS_MAX), { default: 0, error: `waitMs is not a whole number from 0 to ${WAIT_MS_MAX}` }),
+    waitMs: parameter(t.integer(0, WAIT_MS_MAX).describe("how long to wait for the transaction to become final"), {
+      default: 0,
+      error: `waitMs is not a whole number from 0 to ${WAIT_MS_MAX}`,
+    }),
   },
   advice: "send the hash that submit returned; waitMs may be left out",
   response: t.union("status", unknown, pending, ordered, finalTransaction).named("TransactionStatus"),

@@ -48,10 +48,15 @@ export const result = {
   operationCodeNames: t.list(t.string, TRANSACTION_OPERATIONS_MAX),
 };
 
-export const accountParameter = (error: string) => parameter(t.id<AccountId>(), { error });
-export const hashParameter = parameter(transactionHash, { error: "the hash is not 64 lower-case hex digits" });
+export const accountParameter = (error: string) => parameter(t.id<AccountId>().describe("an account id"), { error });
+export const hashParameter = parameter(transactionHash.describe("the hash of the transaction"), {
+  error: "the hash is not 64 lower-case hex digits",
+});
 export const pageSize = (maximum: number, byDefault: number, name = "count") =>
-  parameter(t.integer(1, maximum), { default: byDefault, error: `${name} must be a number from 1 to ${maximum}` });
+  parameter(t.integer(1, maximum).describe("how many to return at most"), {
+    default: byDefault,
+    error: `${name} must be a number from 1 to ${maximum}`,
+  });
 export const nextPage = t.nullable(t.string).describe("`before` of the next page; null: this is the last one");
 
 export const refusal = t

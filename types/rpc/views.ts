@@ -29,7 +29,10 @@ export const viewsRoute = defineRoute({
   path: "/v1/views",
   summary: "Why a height was slow, or is not final. Times count from the start of the height",
   parameters: {
-    height: parameter(t.integer<Height>(1, HEIGHT_MAX), { isOptional: true, error: "height must be a whole number from 1 on" }),
+    height: parameter(t.integer<Height>(1, HEIGHT_MAX).describe("defaults to the first height that is not final"), {
+      isOptional: true,
+      error: "height must be a whole number from 1 on",
+    }),
   },
   advice: "for example ?height=12",
   response: t
@@ -49,8 +52,8 @@ export const latestViewsRoute = defineRoute({
   path: "/v1/views/latest",
   summary: "The latest views, ascending. The times of each count from its own start",
   parameters: {
-    from: parameter(t.integer(0, HEIGHT_MAX), { default: 0, error: RANGE }),
-    count: parameter(t.integer(1, LATEST_MAX), { default: 128, error: RANGE }),
+    from: parameter(t.integer(0, HEIGHT_MAX).describe("the lowest view"), { default: 0, error: RANGE }),
+    count: parameter(t.integer(1, LATEST_MAX).describe("how many views to return at most"), { default: 128, error: RANGE }),
   },
   advice: "for example ?from=120&count=50; leave both out for the latest 128 views",
   response: t

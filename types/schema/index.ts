@@ -4,4 +4,5 @@ export type { InferShape, ObjectSchema, Optional, Shape } from "./composites.ts"
 export { type Field, type FieldKind, fieldOfKind } from "./fields.ts";
 export { type Infer, type JsonSchema, Mismatch, type Scalar, type Schema } from "./schema.ts";
 export { select } from "./select.ts";
+/** The field types from which tables, operations and events are declared. */
 export * as t from "./t.ts";

@@ -27,7 +27,9 @@ export const node: NodeModule<MarketsService> = {
       const plan = view.service?.plan;
       return plan && [[{ parameters: plan.parametersHash }, plan.fromHeight] as const];
     };
-    gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", fromHeight, ["parameters"]);
+    gauge("markets_from_height", "Activation height of the markets, with their parameter hash; equal on all nodes.", fromHeight, [
+      "parameters",
+    ]);
     const others = () => othersOf(view).map(({ validator }) => [{ validator: String(validator) }, 1] as const);
     gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
   },

@@ -1,5 +1,5 @@
-/** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. Names and units:
- *  docs/operate/monitoring.md. */
+/** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. The help texts are
+ *  the source of docs/reference/metrics.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
@@ -21,7 +21,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   for (const [name, help, read] of readingsOf(core)) gauge(name, help, read);
   if (core.builtBlocks !== undefined)
     gauge("last_block_paid", "What the last block's builder paid, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
-  gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
+  gauge("peers", "Connected nodes by role: validator, builder or other.", () => peersByRole(core), ["role"]);
   for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
   for (const hosted of modules) hosted.node.addMetrics?.(kinds, viewOf(hosted, core));
   for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
