@@ -1,26 +1,37 @@
-/** `npm run docs`: runs the code blocks of the manual. */
+/** `npm run docs`: serves, builds, generates, checks and runs the manual. Each command loads only what it needs. */
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { choiceOf, helpOf, readOptionsAndWords } from "../node/command/options.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
 import { runCommand } from "../node/command/run.ts";
 import { findRuntime, PROJECT_ROOT } from "../node/command/runtimes.ts";
+import { unreachable } from "../types/assert.ts";
 import { manualPages, readPage } from "./docs/blocks.ts";
-import { runManual } from "./docs/run_manual.ts";
+import { findStale, writeReference } from "./docs/reference/stored.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
+const COMMANDS = ["serve", "build", "generate", "check", "run"] as const;
+
 const OPTIONS = {
+  port: { type: "string", value: "N", about: "serve: the port on 127.0.0.1, or the next free one (5173)" },
   verbose: { type: "boolean", about: "run: print each block with its output" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 const USAGE = helpOf(OPTIONS, {
-  usage: "npm run docs -- run [PAGE ...] [options]",
-  about: "Runs the code blocks of the manual, or of the given pages.",
-  examples: ["npm run docs -- run docs/quick-start.md --verbose"],
+  usage: "npm run docs -- [command] [options]",
+  about: `Commands:
+  serve          serve the manual with search; the default. The first start installs VitePress
+  build          build it as a static site, and check its links and its search
+  generate       rewrite docs/reference/ from the code
+  check          find stale references, code blocks that nothing runs, unknown flags, and pages missing from the sidebar
+  run [PAGE ...] run the code blocks of these pages, or of all`,
+  examples: ["npm run docs", "npm run docs -- run docs/quick-start.md --verbose"],
 });
+
+const FINDINGS_EXIT_CODE = 1;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -30,8 +41,42 @@ async function main(args: readonly string[]): Promise<number> {
     print(USAGE);
     return EXIT_CODES.ok;
   }
-  choiceOf(words[0], { name: "the command", allowed: ["run"], fallback: "run" });
-  return run(words.slice(1), { isVerbose: values.verbose === true });
+  const command = choiceOf(words[0], { name: "the command", allowed: COMMANDS, fallback: "serve" });
+  if (command !== "run" && words.length > 1) throw usageFailure(`${command} takes no arguments; see --help`);
+  switch (command) {
+    case "serve": {
+      const port = integerOf(values.port, { name: "--port", min: 1, max: 65_535, fallback: 5173 });
+      await (await import("./docs/site/site.ts")).serveSite(requireNode(), port);
+      return EXIT_CODES.ok;
+    }
+    case "build":
+      return build();
+    case "generate":
+      return generate();
+    case "check":
+      return report(await (await import("./docs/check.ts")).checkManual());
+    case "run":
+      return run(words.slice(1), { isVerbose: values.verbose === true });
+    default:
+      return unreachable(command);
+  }
+}
+
+async function build(): Promise<number> {
+  const { buildSite, SITE } = await import("./docs/site/site.ts");
+  const findings = await buildSite(requireNode());
+  print(`the site is in ${SITE}`);
+  return report(findings);
+}
+
+async function generate(): Promise<number> {
+  const { collectHelpTexts } = await import("./docs/help_texts.ts");
+  const { generateReference } = await import("./docs/reference/index.ts");
+  const reference = await generateReference(await collectHelpTexts());
+  const stale = findStale(reference);
+  writeReference(reference);
+  print(stale.length === 0 ? "the reference is up to date" : `rewrote ${stale.join(", ")}`);
+  return EXIT_CODES.ok;
 }
 
 async function run(paths: readonly string[], { isVerbose }: { readonly isVerbose: boolean }): Promise<number> {
@@ -40,11 +85,14 @@ async function run(paths: readonly string[], { isVerbose }: { readonly isVerbose
   const pages = (paths.length === 0 ? manualPages() : paths).map(readPage);
   for (const { path } of pages.filter((page) => page.installsPackage)) print(`left to npm run package -- --check: ${path}`);
   await providePrebuild();
-  const failed = await runManual(
-    pages.filter((page) => !page.installsPackage),
-    { node: requireNode(), print, isVerbose },
-  );
-  return failed === 0 ? EXIT_CODES.ok : 1;
+  const { runManual } = await import("./docs/run_manual.ts");
+  const linked = pages.filter((page) => !page.installsPackage);
+  return (await runManual(linked, { node: requireNode(), print, isVerbose })) === 0 ? EXIT_CODES.ok : FINDINGS_EXIT_CODE;
+}
+
+function report(findings: readonly string[]): number {
+  for (const finding of findings) print(finding);
+  return findings.length === 0 ? EXIT_CODES.ok : FINDINGS_EXIT_CODE;
 }
 
 function requireNode(): string {

@@ -110,7 +110,8 @@ const HOOKS = ["activate", "beginBlock", "endBlock"] as const;
 const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
 const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "execute", "respond", ...HOOKS];
 
-/** Checks the declaration and its handlers. Throws a `DeclarationError` that names every mistake. */
+/** Defines an application from its tables, operations and handlers. Checks the declaration and its handlers. Throws a `DeclarationError`
+ *  that names every mistake. */
 export function defineApplication<
   const Name extends string,
   O extends Named<Fields>,

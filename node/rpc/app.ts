@@ -31,24 +31,10 @@ export interface RpcAppOptions {
 }
 
 export function createRpcApp(options: RpcAppOptions): Hono {
-  const { core, modules, requestsMax, connectionsMax = Number.POSITIVE_INFINITY } = options;
+  const { core, modules, requestsMax } = options;
   const app = new Hono();
   app.fetch = bounded(app.fetch, requestsMax);
-  const routes: readonly ServedRoute[] = [
-    ...transactionRoutes(core),
-    ...detailsRoutes(core),
-    ...statusRoutes(core, modules),
-    ...sealingRoutes(core),
-    ...chainRoutes(core),
-    serveAccount(core, modules),
-    ...historyRoutes(core),
-    ...builderRoutes(core),
-    ...healthRoutes(core),
-    ...viewRoutes(core),
-    serveMetrics(core, modules),
-    serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
-    ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
-  ];
+  const routes = servedRoutes(options);
   const declarations = routes.map(({ route }) => route);
   mountRoutes(app, [serveOpenApi(declarations, core.identity.version), ...routes]);
   const ofModules = modules.map(({ name }) => `/v1/${name}`).filter((path) => declarations.some((route) => route.path === path));
@@ -63,6 +49,26 @@ export function createRpcApp(options: RpcAppOptions): Hono {
     return failureResponse({ status: 500, code: "internal", message: "the node failed to answer", canRetry: true, advice });
   });
   return app;
+}
+
+/** Every route of the node except its OpenAPI document. Of two routes that match a request, the earlier one handles it. */
+export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "connectionsMax">): readonly ServedRoute[] {
+  const { core, modules, connectionsMax = Number.POSITIVE_INFINITY } = options;
+  return [
+    ...transactionRoutes(core),
+    ...detailsRoutes(core),
+    ...statusRoutes(core, modules),
+    ...sealingRoutes(core),
+    ...chainRoutes(core),
+    serveAccount(core, modules),
+    ...historyRoutes(core),
+    ...builderRoutes(core),
+    ...healthRoutes(core),
+    ...viewRoutes(core),
+    serveMetrics(core, modules),
+    serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
+    ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
+  ];
 }
 
 /** Limits concurrent requests. It is not a Hono middleware, because that would pass every response through a promise, and most are ready

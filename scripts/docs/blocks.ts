@@ -1,7 +1,7 @@
 /** Reads the code blocks of a Markdown page, with the markers that say how each one is run. README.md in this folder lists the markers. */
 
-import { readdirSync, readFileSync } from "node:fs";
-import { join, resolve, sep } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 
 const BLOCK_MARKERS = ["file", "continue", "background", "fails", "output", "skip", "tested-by"] as const;
@@ -85,6 +85,17 @@ export function actionOf({ language, markers }: Block): Action | undefined {
   if (markers.file !== undefined) return "file";
   if (markers.output !== undefined) return "output";
   return Object.hasOwn(ACTIONS, language) ? ACTIONS[language] : undefined;
+}
+
+/** The test that a `tested-by` marker names must exist, and it or a file that it imports must name the page. */
+export function checkTestsOf({ path, blocks }: Page, root = PROJECT_ROOT): string[] {
+  const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "");
+  return blocks.flatMap(({ line, markers: { "tested-by": test } }) => {
+    if (test === undefined) return [];
+    const imported = [...read(test).matchAll(/from "(\.[^"]+)"/g)].map(([, specifier = ""]) => join(dirname(test), specifier));
+    const quoted = new RegExp(`${basename(path).replaceAll(".", "\\.")}["\`]`);
+    return [test, ...imported].some((file) => quoted.test(read(file))) ? [] : [`${path}:${line} ${test} does not read this page`];
+  });
 }
 
 function findError(block: Block, before: readonly Block[]): string | undefined {

@@ -9,6 +9,7 @@ import { TRANSCRIPT_VARIABLE } from "./terminal.ts";
 
 interface Manifest {
   readonly version: string;
+  readonly peerDependencies: { readonly vitepress: string };
   readonly bin: { readonly sealstone: string };
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
 }
@@ -31,31 +32,35 @@ const moved = (url) => url.replace(${JSON.stringify(DEFAULT_URL)}, "http://127.0
 globalThis.fetch = (to, init) => fetch(to instanceof Request ? to : moved(String(to)), init);
 `;
 
+/** The package's entry points: their names in `exports`, and the paths of the sources that they are built from. */
+export function entryPoints(): { readonly name: string; readonly source: string }[] {
+  return Object.entries(readManifest().exports).flatMap(([name, target]) =>
+    typeof target === "string" ? [] : [{ name, source: sourceOf(target.default) }],
+  );
+}
+
 /** Writes the package into `folder`, which every project lies below. Returns a directory for the front of the PATH. */
 export function linkPackage(folder: string, node: string): string {
-  const { version, bin, exports } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Manifest;
+  const { version, bin } = readManifest();
   const [home, commands, tools] = [join(folder, "node_modules", "sealstone"), join(folder, "node_modules", ".bin"), join(folder, "bin")];
   for (const directory of [home, commands, tools]) mkdirSync(directory, { recursive: true });
+  const exports: Record<string, string> = { "./package.json": "./package.json" };
+  for (const [index, { name, source }] of entryPoints().entries()) {
+    writeFileSync(join(home, `${index}.js`), `import "./default_port.js";\nexport * from ${specifierOf(source)};\n`);
+    exports[name] = `./${index}.js`;
+  }
   writeFileSync(join(home, "default_port.js"), MOVED_DEFAULT_PORT);
-  const entries = Object.entries(exports).map(([name, target], index) => {
-    if (typeof target === "string") return [name, target];
-    writeFileSync(join(home, `${index}.js`), `import "./default_port.js";\nexport * from ${sourceOf(target.default)};\n`);
-    return [name, `./${index}.js`];
-  });
-  writeFileSync(
-    join(home, "package.json"),
-    JSON.stringify({ name: "sealstone", version, type: "module", exports: Object.fromEntries(entries) }),
-  );
-  writeFileSync(join(home, "command.js"), `#!/usr/bin/env node\n${AS_ON_TERMINAL}\nawait import(${sourceOf(bin.sealstone)});\n`, {
-    mode: 0o755,
-  });
+  writeFileSync(join(home, "package.json"), JSON.stringify({ name: "sealstone", version, type: "module", exports }));
+  const command = `#!/usr/bin/env node\n${AS_ON_TERMINAL}\nawait import(${specifierOf(sourceOf(bin.sealstone))});\n`;
+  writeFileSync(join(home, "command.js"), command, { mode: 0o755 });
   symlinkSync(join(home, "command.js"), join(commands, "sealstone"));
   writeFileSync(join(tools, "npx"), NPX, { mode: 0o755 });
   symlinkSync(node, join(tools, "node"));
   return tools;
 }
 
-/** The source from which a file of the package is built, as a string literal. */
-function sourceOf(built: string): string {
-  return JSON.stringify(pathToFileURL(join(PROJECT_ROOT, built.replace("./dist/", "").replace(/\.js$/, ".ts"))).href);
-}
+export const readManifest = (): Manifest => JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Manifest;
+
+const sourceOf = (built: string): string => join(PROJECT_ROOT, built.replace("./dist/", "").replace(/\.js$/, ".ts"));
+
+const specifierOf = (path: string): string => JSON.stringify(pathToFileURL(path).href);

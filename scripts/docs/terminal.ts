@@ -69,7 +69,7 @@ export function openTerminal(place: { readonly cwd: string; readonly scratch: st
     for (const job of jobs) job.exitCode ??= exitCode || 1;
   };
   bash.once("exit", endJobs).once("error", () => endJobs(null));
-  stdin.on("error", () => undefined).write("set -e\n");
+  stdin.on("error", () => undefined).write("set -e -o pipefail\n");
   createInterface({ input: stdout }).on("line", (line) => {
     const [index = -1, exitCode] = line.split(" ").map(Number);
     const job = jobs[index];

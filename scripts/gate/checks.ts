@@ -45,9 +45,10 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
     tool("eslint", "lint", "node_modules/eslint/bin/eslint.js", "--max-warnings", "0", ...ADAPTER_FOLDERS.filter(isInProject)),
     tool("tidy", "tidy", "scripts/tidy.ts"),
+    tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
     tool("tsc", "types", tsc, "-p", "."),
     ...simulations(tool),
-    ...packageCheck(tool).map(long),
+    ...packageChecks(tool).map(long),
     ...nestedProjects().map((folder) => tool(`tsc ${folder}`, "types", tsc, "-p", folder)),
   ];
   if (deno !== undefined) {
@@ -88,9 +89,14 @@ function simulations(tool: MakeCheck): Check[] {
   return [...quick, ...others.map(long)];
 }
 
-/** The package check needs npm, so it is left out with Deno alone. */
-function packageCheck(tool: MakeCheck): Check[] {
-  return findNpm() === undefined ? [] : [tool("the package, installed and run", "package", "scripts/package.ts", "--check")];
+/** These need npm and Node, so they are left out with Deno alone. */
+function packageChecks(tool: MakeCheck): Check[] {
+  if (findNpm() === undefined) return [];
+  return [
+    tool("the package, installed and run", "package", "scripts/package.ts", "--check"),
+    tool("the manual's code blocks, run", "package", "scripts/docs.ts", "run"),
+    tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"),
+  ];
 }
 
 export async function runCheck(check: Check): Promise<CheckResult> {

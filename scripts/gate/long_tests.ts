@@ -174,6 +174,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/facts/fact_checker.test.ts",
   "test/testnet/receipts.test.ts",
   "test/testnet/released_networks.test.ts",
+  "test/scripts/docs/run_page.test.ts",
   "test/testnet/settle.test.ts",
   "test/testnet/surroundings.test.ts",
   "modules/markets/test/testnet_trading.test.ts",

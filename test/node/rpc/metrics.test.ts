@@ -49,7 +49,7 @@ t.test("GET /metrics: storage and ledger; nothing of a disk that cannot be read,
 });
 
 t.test("the manual names every metric", async (t) => {
-  const manual = readFileSync(join(OPERATE, "monitoring.md"), "utf8");
+  const manual = readFileSync(join(PROJECT_ROOT, "docs", "reference", "metrics.md"), "utf8");
   const names = (await scrape({ usage: USAGE })).match(/(?<=^# TYPE )sealstone_\w+/gm) ?? [];
   t.ok(names.length > 40);
   t.same(

@@ -1,0 +1,19 @@
+/** The part of the manual's checks that is quick: it starts no testnet and installs nothing. */
+
+import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
+import { checkCommandLines } from "./command_lines.ts";
+import { collectHelpTexts } from "./help_texts.ts";
+import { generateReference } from "./reference/index.ts";
+import { findStale } from "./reference/stored.ts";
+import { checkSidebar } from "./site/sidebar.ts";
+
+/** Returns a message for each stale reference page, uncovered block, unknown flag, and page that the sidebar lacks. */
+export async function checkManual(): Promise<string[]> {
+  const helpTexts = await collectHelpTexts();
+  const paths = manualPages();
+  return [
+    ...findStale(await generateReference(helpTexts)).map((path) => `${path} is stale: run npm run docs -- generate`),
+    ...paths.map(readPage).flatMap((page) => [...page.errors, ...checkTestsOf(page), ...checkCommandLines(page, helpTexts)]),
+    ...checkSidebar(paths),
+  ];
+}

@@ -1,0 +1,70 @@
+/** Collects the `--help` of every command and subcommand, from the real command line. */
+
+import { join } from "node:path";
+import process from "node:process";
+import type { Command } from "commander";
+import { MODULES } from "../../modules/index.ts";
+import { loadCommands } from "../../node/cli/commands.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { GATE_ENVIRONMENT } from "../gate/environment.ts";
+import { runBounded, runProcess } from "../gate/processes.ts";
+import { LARGE_COMMANDS } from "../sealstone/large_commands.ts";
+import { createProgram } from "../sealstone/program.ts";
+
+export interface HelpText {
+  /** The words after `sealstone`. Empty for the program itself. */
+  readonly words: readonly string[];
+  /** The heading under which `sealstone --help` lists the first word. */
+  readonly group: string;
+  readonly text: string;
+}
+
+const DEADLINE_MS = 120_000;
+const COLUMNS = 140;
+
+/** A command comes before its subcommands. Subcommands that share one help text appear once. */
+export async function collectHelpTexts(): Promise<HelpText[]> {
+  const program = createProgram({ exitCode: 0 }, [], await loadCommands(MODULES));
+  const jobs = program.commands.map((command) => async (): Promise<HelpText[]> => {
+    const isLarge = LARGE_COMMANDS.some(({ name }) => name === command.name());
+    const found = isLarge ? await ofScript(command.name()) : ofCommander(command, [command.name()]);
+    return found.map((each) => ({ ...each, group: command.helpGroup() }));
+  });
+  return [{ words: [], group: "", text: helpOf(program) }, ...(await runBounded(jobs, 2)).flat()];
+}
+
+function ofCommander(command: Command, words: readonly string[]): Omit<HelpText, "group">[] {
+  return [{ words, text: helpOf(command) }, ...command.commands.flatMap((each) => ofCommander(each, [...words, each.name()]))];
+}
+
+function helpOf(command: Command): string {
+  let text = "";
+  const writeOut = (part: string): void => {
+    text += part;
+  };
+  command.configureOutput({ writeOut, getOutHelpWidth: () => COLUMNS, getOutHasColors: () => false }).outputHelp();
+  return text.trim();
+}
+
+/** A script has no tree of commands to ask, so this follows each `NAME SUBCOMMAND --help` that its help mentions. */
+async function ofScript(name: string): Promise<Omit<HelpText, "group">[]> {
+  const found = [{ words: [name], text: await printedBy([name, "--help"]) }];
+  const asked = new Set<string>();
+  for (const { text: mentioning } of found) {
+    for (const [, word = ""] of mentioning.matchAll(new RegExp(`\\b${name} (?:-- )?([a-z][a-z-]*) --help`, "g"))) {
+      if (asked.has(word)) continue;
+      asked.add(word);
+      const text = await printedBy([name, word, "--help"]);
+      if (found.every((each) => each.text !== text)) found.push({ words: [name, word], text });
+    }
+  }
+  return found;
+}
+
+async function printedBy(words: readonly string[]): Promise<string> {
+  const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts", "sealstone.ts"), words);
+  const result = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: DEADLINE_MS });
+  if (result.exitCode !== 0) throw new CommandFailure("crash", `sealstone ${words.join(" ")} failed: ${result.stderr}`);
+  return result.stdout.trim();
+}

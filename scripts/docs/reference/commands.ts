@@ -1,0 +1,57 @@
+/** The page of commands: each help text, with its lists of options as tables. */
+
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import type { HelpText } from "../help_texts.ts";
+import { code, fenced, pageOf, prose, requireDescriptions, sentence, table } from "./markdown.ts";
+
+const INTRODUCTION = `The package has one program. Run it as \`npx sealstone COMMAND\`. Every command prints the text below with
+  \`--help\`.`;
+
+/** The heading of the first column, for the lists that Commander prints. */
+const COLUMNS: Readonly<Record<string, string>> = { "Options:": "Option", "Arguments:": "Argument" };
+
+/** A break that the author made, as opposed to one that wraps a long line. */
+const LINE_BREAK = /(?<=^.{0,119})\n(?=[A-Z])/m;
+
+export function commandsPage(helpTexts: readonly HelpText[]): string {
+  const groups = Map.groupBy(helpTexts, ({ group }) => group);
+  const sections = [...new Set([...Object.values(HELP_GROUPS), ...groups.keys()])].flatMap((group) => {
+    const commands = group === "" ? [] : (groups.get(group) ?? []);
+    return commands.length === 0 ? [] : [`## ${group.replace(/:$/, "")}`, ...commands.flatMap(commandSection)];
+  });
+  return pageOf("Commands", "the help texts", [prose(INTRODUCTION), ...sections]);
+}
+
+function commandSection({ words, text }: HelpText): string[] {
+  const name = `sealstone ${words.join(" ")}`;
+  return [`### ${name}`, ...text.split(/\n\n+/).flatMap((paragraph) => convert(paragraph, name))];
+}
+
+function convert(paragraph: string, command: string): string[] {
+  const [head = "", ...lines] = paragraph.split("\n");
+  if (head.startsWith("Usage: ")) return [fenced(paragraph.replace(/^.{7}/gm, ""))];
+  if (![head, ...lines].some((line) => line.startsWith(" ")))
+    return paragraph.split(LINE_BREAK).map((part) => prose(withFlagsAsCode(part)));
+  if (head.startsWith(" ")) return [fenced(outdented(paragraph))];
+  const body = lines.join("\n");
+  const rows = head.startsWith("Example") ? undefined : rowsOf(body);
+  const label = prose(withFlagsAsCode(head));
+  if (rows === undefined) return lines.every((line) => line.startsWith(" ")) ? [label, fenced(outdented(body))] : [fenced(paragraph)];
+  requireDescriptions(`options of ${command}`, rows);
+  const shown = rows.filter(([term]) => !/^(-h, --help|help \[command\])$/.test(term));
+  const column = COLUMNS[head] ?? (shown[0]?.[0].startsWith("-") ? "Option" : "Command");
+  const cells = shown.map(([term, about]) => [code(term), withFlagsAsCode(about)]);
+  return [head in COLUMNS || head === "Commands:" ? "" : label, table([column, "Description"], cells)];
+}
+
+/** Reads `  term   description` with indented continuation lines. Undefined if the text is no such list. */
+function rowsOf(body: string): [term: string, about: string][] | undefined {
+  const rows = body.split(/\n(?= {2}\S)/).map((entry) => /^ {2}(\S+(?: \S+)*)(?:\s{2,}([\s\S]*))?$/.exec(entry));
+  const isList = rows.every((row) => row !== null && (row[2] !== undefined || row[1]?.startsWith("-")));
+  return isList ? rows.map((row) => [row?.[1] ?? "", row?.[2] ?? ""]) : undefined;
+}
+
+const outdented = (text: string): string => text.replace(/^ {2}/gm, "");
+
+const withFlagsAsCode = (text: string): string =>
+  sentence(text.replace(/`[^`]*`|(?<![\w-])--[a-z][a-z-]*/g, (part) => (part.startsWith("`") ? part : code(part))));

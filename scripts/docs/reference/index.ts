@@ -1,0 +1,24 @@
+/** The pages of docs/reference/, which are generated from the code. */
+
+import type { HelpText } from "../help_texts.ts";
+import { commandsPage } from "./commands.ts";
+import { configurationPage, genesisPage } from "./files.ts";
+import { metricsPage } from "./metrics.ts";
+import { resultCodesPage } from "./result_codes.ts";
+import { rpcPage } from "./rpc.ts";
+import { sdkPage } from "./sdk.ts";
+import type { Reference } from "./stored.ts";
+
+/** Throws CommandFailure if something has no description. */
+export async function generateReference(helpTexts: readonly HelpText[]): Promise<Reference> {
+  const pages = {
+    commands: commandsPage(helpTexts),
+    configuration: configurationPage(),
+    genesis: genesisPage(),
+    rpc: await rpcPage(),
+    "result-codes": resultCodesPage(),
+    metrics: await metricsPage(),
+    sdk: sdkPage(),
+  };
+  return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]));
+}
