@@ -1,12 +1,15 @@
-/** The command line of chaos scenarios on real and simulated clusters: `npm run chaos`, see testnet/CHAOS.md. */
+/** The command line of chaos scenarios on real and simulated clusters: `sealstone chaos`, see docs/chaos/scenarios.md. */
 
 import process from "node:process";
 import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
+import { createOutput } from "../node/command/output.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
 import { loadChoice } from "../simulator/modules/choice.ts";
-import { listScenarios, runChaos } from "../testnet/chaos/command.ts";
+import { scenarioJsonSchema } from "../simulator/scenario/json_schema.ts";
+import { runChaos } from "../testnet/chaos/command.ts";
+import { describeList, type ListedScenario, listScenarios } from "../testnet/chaos/list.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
@@ -14,8 +17,9 @@ const SECOND_INTERRUPT_AFTER_MS = 2_000;
 async function main(args: readonly string[]): Promise<number> {
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
+  if (parsed.type === "schema") process.stdout.write(scenarioJsonSchema());
   const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
-  if (parsed.type === "list") listScenarios(parsed.json, choice.modules);
+  if (parsed.type === "list") printList(listScenarios(choice.modules), parsed);
   if (parsed.type !== "run") return EXIT_CODES.ok;
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;
@@ -36,6 +40,13 @@ async function main(args: readonly string[]): Promise<number> {
     process.stderr.write("ended before the verdict; nothing of it is left\n");
     return INTERRUPTED_EXIT_CODE;
   }
+}
+
+/** Scripts get every scenario, as JSON or as text in a pipe. Only a terminal gets the short list. */
+function printList(scenarios: readonly ListedScenario[], { json, all }: { readonly json: boolean; readonly all: boolean }): void {
+  const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
+  output.say(describeList(scenarios, { all: all || process.stdout.isTTY !== true }));
+  output.event({ type: "list", scenarios });
 }
 
 await runCommand({ name: "chaos", run: main });

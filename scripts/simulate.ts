@@ -1,4 +1,4 @@
-/** Command line of the simulator: `npm run simulate`, see simulator/README.md. */
+/** Command line of the simulator: `sealstone simulate`, see docs/chaos/simulator.md. */
 
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { runCommand } from "../node/command/run.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
 import { type LoadedChoice, loadChoice, withChosen } from "../simulator/modules/choice.ts";
-import { moduleArguments } from "../simulator/modules/choice_options.ts";
+import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
 import { createTally, describeTally, type Tally } from "../simulator/modules/tally.ts";
 import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_USAGE } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";
@@ -18,7 +18,7 @@ import { renderJunit } from "../simulator/report/junit.ts";
 import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
-import { readScenarioFile } from "../simulator/scenario/read_file.ts";
+import { findScenario } from "../simulator/scenario/library.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
@@ -85,18 +85,18 @@ async function playEpochScenarios(wanted: string, modules: readonly SimulatedMod
 
 function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepCase> {
   if (options.scenario !== undefined) {
-    const scenario = withChosen(readScenarioOrFail(options.scenario), options);
+    const scenario = withChosen(readScenarioOrFail(options.scenario, options.modules), options);
     return yield { name: options.scenario, seed: scenario.seed, scenario };
   }
-  const endMs = options.minutes === undefined ? undefined : startedMs + options.minutes * 60_000;
+  const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
     const scenario = withChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
     yield { name: scenario.name, seed, scenario };
   }
 }
 
-function readScenarioOrFail(file: string): ReturnType<typeof expandSeed> {
-  const read = readScenarioFile(file);
+function readScenarioOrFail(file: string, modules: readonly SimulatedModule[]): ReturnType<typeof expandSeed> {
+  const read = findScenario(file, modules);
   if (read.ok) return read.scenario;
   throw new CommandFailure("usage", `${file} is no scenario:\n${read.mistakes.map((mistake) => `  ${mistake}`).join("\n")}`);
 }
@@ -129,9 +129,10 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 }
 
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
-  const what = options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${options.scenario}`;
+  const what =
+    options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
   const commit = commitOf();
-  return `npm run simulate -- ${[...moduleArguments(options), what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   (at commit ${commit})`}`;
+  return `npm run simulate -- ${[...moduleArguments(options), what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;
 }
 
 function commitOf(): string | undefined {
@@ -157,9 +158,10 @@ function finish(end: {
   const summary = { ...sweep.summary(end.wallMs), ...(results.length > 0 && { operations }) };
   const { passed, failed, simulatedSeconds, wallSeconds, eventsPerSecond, traceHash } = summary;
   const pace = `${simulatedSeconds} s simulated in ${wallSeconds} s, ${eventsPerSecond} events/s`;
+  // The consensus cases that were not reached do not help the author of an application or a module.
+  const unreached = summary.seeds > 1 && moduleArguments(options).length === 0 ? describeUnreached(sweep.coverage).trimEnd() : "";
+  if (unreached !== "") say(unreached);
   say(`${passed} passed, ${failed.length} failed; ${pace}, trace ${traceHash}`);
-  // A list of the consensus cases that were not reached does not help an application's author.
-  if (summary.seeds > 1 && options.applicationFile === undefined) say(describeUnreached(sweep.coverage).trimEnd());
   for (const line of results) say(line);
   const shown = sweep.failures[0]?.case ?? last;
   if (options.reportFile !== undefined && shown !== undefined) writeReport(options, options.reportFile, shown);

@@ -1,12 +1,13 @@
 /** The simulator's command line. Every usage error says what is allowed. */
 
+import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, readOptions } from "../node/command/options.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 
 export interface SimulateOptions extends ModuleOptions {
-  /** Seeds from `first` to `last`; with `minutes`, from `first` on until the time is over. */
+  /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
   readonly first: number;
   readonly last: number;
   readonly scenario: string | undefined;
@@ -16,7 +17,7 @@ export interface SimulateOptions extends ModuleOptions {
   readonly epochs: boolean;
   readonly signatures: SignatureTier;
   readonly shrink: boolean;
-  readonly minutes: number | undefined;
+  readonly lastsMs: number | undefined;
   readonly json: boolean;
   readonly reportFile: string | undefined;
   readonly junitFile: string | undefined;
@@ -26,19 +27,19 @@ export interface SimulateOptions extends ModuleOptions {
 export type ParsedSimulateOptions = { readonly type: "help" } | { readonly type: "run"; readonly options: SimulateOptions };
 
 const SEED_MAX = 2 ** 32 - 1;
-const MINUTES_MAX = 7 * 24 * 60;
+const SWEEP_LENGTH = { name: "--minutes", plainUnit: "m", minMs: 1, maxMs: 7 * 86_400_000 } as const;
 const SEEDS_DEFAULT = 100;
 
 export const SIMULATE_OPTIONS = {
-  seed: { type: "string", value: "N", about: "one seed, with all that it draws on one line" },
-  seeds: { type: "string", value: "N[..M]", about: `seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
-  scenario: { type: "string", value: "FILE", about: "a scenario file instead, YAML or JSON (simulator/scenario/README.md)" },
-  story: { type: "string", value: "NAME", about: "a scenario with changing validator sets instead, or all (simulator/epochs/README.md)" },
-  epochs: { type: "boolean", about: "seeds of another family: validators join, leave and rotate while the faults last" },
+  seed: { type: "string", value: "N", about: "run one seed, and print its scenario on one line" },
+  seeds: { type: "string", value: "N[..M]", about: `run seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
+  scenario: { type: "string", value: "NAME|FILE", about: "run a built-in scenario, or a YAML or JSON file, instead of seeds" },
+  story: { type: "string", value: "NAME", about: "run a scripted scenario of validator set changes instead of seeds, or all of them" },
+  epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
   ...MODULE_OPTIONS,
-  bls: { type: "boolean", about: "real signatures, sealing and codecs instead of the fast doubles" },
-  shrink: { type: "boolean", about: "reduce a failure to its cause and write it as a scenario file" },
-  minutes: { type: "string", value: "T", about: "go on with further seeds until so many minutes are over" },
+  bls: { type: "boolean", about: "use real signatures, encryption and codecs instead of fast test doubles" },
+  shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
+  minutes: { type: "string", value: "T", about: "run further seeds for this long, such as 30s or 2h; a plain number is minutes" },
   "keep-going": { type: "boolean", about: "do not stop at the first failure" },
   report: { type: "string", value: "FILE", about: "write the last run, or the failing one, as an HTML page" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
@@ -47,14 +48,14 @@ export const SIMULATE_OPTIONS = {
 } as const;
 
 export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
-  usage: "npm run simulate -- [options]        (with Deno: deno task simulate [options])",
+  usage: "sealstone simulate [options]",
   about:
     "Runs whole clusters in simulated time under seeded faults and Byzantine validators, and checks every invariant. The same seed gives the same run.",
   examples: [
-    "npm run simulate -- --seeds 1000                     # a failure prints its replay command",
-    "npm run simulate -- --seed 7 --report run.html       # one run as a page",
-    "npm run simulate -- --scenario my.yaml --shrink",
-    "npm run simulate -- --application names.ts --seeds 20",
+    "sealstone simulate --seeds 1000                     # a failure prints its replay command",
+    "sealstone simulate --seed 7 --report run.html       # one run as a page",
+    "sealstone simulate --scenario my.yaml --shrink",
+    "sealstone simulate --application names.ts --seeds 20",
   ],
   notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress, 129 safety.",
 });
@@ -83,7 +84,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       epochs: values.epochs === true,
       signatures: values.bls === true ? "bls" : "fast",
       shrink: values.shrink === true,
-      minutes: values.minutes === undefined ? undefined : minutesOf(values.minutes),
+      lastsMs: values.minutes === undefined ? undefined : durationOf(values.minutes, SWEEP_LENGTH),
       json: values.json === true,
       reportFile: values.report,
       junitFile: values.junit,
@@ -114,12 +115,6 @@ function seedOf(text: string, option: string): number {
   const seed = Number(text);
   if (!/^\d+$/.test(text) || seed > SEED_MAX) throw usage(`${option} takes a whole number from 0 to ${SEED_MAX}, not "${text}"`);
   return seed;
-}
-
-function minutesOf(text: string): number {
-  const minutes = Number(text);
-  if (!(minutes > 0 && minutes <= MINUTES_MAX)) throw usage(`--minutes takes a number above 0 and up to ${MINUTES_MAX}, not "${text}"`);
-  return minutes;
 }
 
 const usage = (message: string): CommandFailure => new CommandFailure("usage", `${message}\n(--help lists the options)`);

@@ -1,5 +1,6 @@
 /** Parses the command line of the testnet. Each error says what is allowed. */
 
+import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
@@ -64,7 +65,7 @@ export const SEALED_OPERATIONS_MAX = 1_023;
 export const PAYLOAD_BYTES_MAX = 128 * 1_024;
 /** A payload names its run and its number, so that no two are equal. */
 export const PAYLOAD_BYTES_MIN = 32;
-const DURATION_SECONDS_MAX = 7 * 86_400;
+const RUN_LENGTH = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 * 86_400_000 } as const;
 /** Fewer than four validators have no quorum without one of them. */
 const KILL_ONE_VALIDATORS_MIN = 4;
 
@@ -102,7 +103,11 @@ const RUN_OPTIONS = {
     value: "N",
     about: `bytes of one transaction of the null application, ${PAYLOAD_BYTES_MIN} to ${PAYLOAD_BYTES_MAX} (512)`,
   },
-  duration: { type: "string", value: "S", about: "seconds to run after the first final block (until Ctrl-C)" },
+  duration: {
+    type: "string",
+    value: "T",
+    about: "how long to run after the first final block, such as 90s or 5m; a plain number is seconds (until Ctrl-C)",
+  },
   runtime: {
     type: "string",
     value: "node|deno|mixed",
@@ -190,7 +195,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       max: PAYLOAD_BYTES_MAX,
       fallback: 512,
     }),
-    durationMs: duration(values.duration),
+    durationMs: values.duration === undefined ? undefined : durationOf(values.duration, RUN_LENGTH),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime }),
     killOne: values["kill-one"] === true,
     noBids: values["no-bids"] === true,
@@ -264,11 +269,4 @@ function requireValidCombination(options: TestnetOptions, values: Values): void 
     throw new CommandFailure("usage", "--payload-bytes needs --application null: ledger transactions have their own size");
   }
   if (options.dataDirectory === "") throw new CommandFailure("usage", "--data needs the name of a directory");
-}
-
-function duration(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const seconds = /^\d{1,6}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
-  if (seconds >= 1 && seconds <= DURATION_SECONDS_MAX) return Math.round(seconds * 1_000);
-  throw new CommandFailure("usage", `--duration must be seconds from 1 to ${DURATION_SECONDS_MAX}, not ${JSON.stringify(text)}`);
 }

@@ -5,7 +5,7 @@ import { CommandFailure } from "./failure.ts";
 const UNITS_MS = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 export type DurationUnit = keyof typeof UNITS_MS;
 
-const NUMBER = String.raw`\d{1,15}(?:\.\d{1,9})?`;
+const NUMBER = String.raw`(?:\d{1,15}(?:\.\d{1,9})?|\.\d{1,9})`;
 const UNIT = "ms|s|min|m|h|d";
 const PARTS = new RegExp(`(${NUMBER}) ?(${UNIT})?`, "g");
 

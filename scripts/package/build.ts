@@ -2,13 +2,13 @@
 
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { extname, join, resolve, sep } from "node:path";
+import { join, resolve, sep } from "node:path";
 import process from "node:process";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { buildPage } from "../../node/dashboard/files.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
-const ASSETS = [".yaml", ".css", ".js", ".html"];
+const ASSETS = [".yaml", ".css", ".js", ".html", ".schema.json"];
 
 /** Whether this is `npm ci` in a checkout, which runs from its sources. npm prepares a package in another directory than the one it was
  *  called in. */
@@ -37,7 +37,8 @@ function copyAssets(folder: string): void {
   for (const file of readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })) {
     // The package has the built dashboard, and none of its sources.
     const isDashboard = file.split(sep).some((name) => name === "dashboard" || name === "panel");
-    if (ASSETS.includes(extname(file)) && !isDashboard) cpSync(join(PROJECT_ROOT, folder, file), join(TARGET, folder, file));
+    if (ASSETS.some((ending) => file.endsWith(ending)) && !isDashboard)
+      cpSync(join(PROJECT_ROOT, folder, file), join(TARGET, folder, file));
   }
 }
 

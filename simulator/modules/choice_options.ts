@@ -7,8 +7,8 @@ export interface ModuleOptions {
 }
 
 export const MODULE_OPTIONS = {
-  application: { type: "string", value: "FILE", about: "run your own application too, with operations drawn from its field types" },
-  module: { type: "string", value: "NAME", about: "the same for a declared module of this release" },
+  application: { type: "string", value: "FILE", about: "also run your own application, with operations drawn from its field types" },
+  module: { type: "string", value: "NAME", about: "also run this built-in module, with operations drawn from its field types" },
 } as const;
 
 export function moduleOptionsOf(values: {

@@ -14,20 +14,27 @@ const choices = listOf(strict({ ...named, parameters: z.record(z.string(), z.jso
   max: LIST_MAX,
 });
 
+const DEFECTS = [
+  "What is wrong with the plan. noQuorum: one validator too few signs. otherChain: it is signed for another chain.",
+  "forged: one signature is by another key. replayed: it is the last accepted plan again. tooLate: its height is final already.",
+  "notAlone: its transaction also has a transfer. wrongVersion: it is sent as it stands, and may be refused.",
+  "badParameters: it is accepted, and dropped at its height.",
+].join(" ");
+
 const upgrade = renamed(
   {
     at: duration(PHASE_MS_MAX).default(0),
-    heightsAhead: integer(1, 1_000_000).default(12),
+    heightsAhead: integer(1, 1_000_000).default(12).describe("The plan takes effect this many heights after its submission."),
     modules: choices,
-    defect: oneOf(PLAN_DEFECTS).exactOptional(),
-    isAwaited: flag.default(true),
+    defect: oneOf(PLAN_DEFECTS).exactOptional().describe(DEFECTS),
+    isAwaited: flag.default(true).describe("False: the next plan does not wait for this one's height, and replaces it."),
   },
   { at: "atMs" },
 ).transform(({ at, ...step }) => ({ atMs: at, ...step }));
 
 export const modulesSchema: z.ZodType<ModulesPlan> = strict({
   perSecond: integer(0, 100_000).default(20),
-  genesis: choices.default([]),
+  genesis: choices.default([]).describe("The modules that are active from genesis. Parameters that are left out are drawn from the seed."),
   upgrades: listOf(upgrade, { what: "upgrade plans", max: LIST_MAX }).default([]),
   lacking: listOf(strict({ validator: validatorIndex, ...named }), { what: "validators that lack a module", max: LIST_MAX }).default([]),
 });

@@ -3,6 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { decodeText } from "../../node/config/text_file.ts";
 import { meantHint } from "../../types/near.ts";
 import { listScenarioFiles, type ScenarioHooks } from "./corpus.ts";
 import { readScenarioFile, type ScenarioFileResult } from "./read_file.ts";
@@ -17,7 +18,7 @@ export interface LibraryEntry {
 /** Chaos scenarios first, then the corpus; each in code unit order. */
 export function listLibrary(modules: readonly ScenarioHooks[]): readonly LibraryEntry[] {
   const files = [...listScenarioFiles("drills", modules), ...listScenarioFiles("corpus", modules)];
-  return files.map(({ name, file }) => ({ name, file, purpose: purposeOf(readFileSync(file, "utf8")) }));
+  return files.map(({ name, file }) => ({ name, file, purpose: purposeOf(file) }));
 }
 
 /** A scenario by its name here, or by its file. */
@@ -32,20 +33,28 @@ export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks
   );
   return {
     ok: false,
-    mistakes: [`(name): there is no scenario of that name${hint}; --list names them, and files end in .yaml, .yml or .json`],
+    mistakes: [
+      `(name): there is no scenario of that name${hint}; "sealstone chaos --list --all" names them, and files end in .yaml, .yml or .json`,
+    ],
   };
 }
 
 /** What the scenario is for, by its name or file; empty where its file does not say. */
 export function purposeIn(nameOrFile: string, modules: readonly ScenarioHooks[]): string {
-  return listLibrary(modules).find(({ name }) => name === nameOrFile)?.purpose ?? purposeOf(readFileSync(nameOrFile, "utf8"));
+  return listLibrary(modules).find(({ name }) => name === nameOrFile)?.purpose ?? purposeOf(nameOrFile);
 }
 
-function purposeOf(text: string): string {
-  const lines = text.split("\n");
-  const end = lines.findIndex((line) => !line.startsWith("#"));
+/** Comment lines that are for editors and maintainers: the schema, and the rules of the specifications that a scenario tests. */
+const NOT_PURPOSE = /^#\s*(yaml-language-server|Covers):/;
+
+function purposeOf(file: string): string {
+  const decoded = decodeText(readFileSync(file));
+  const lines = (decoded.ok ? decoded.text : "").split(/\r\n?|\n/).map((line) => line.trim());
+  const end = lines.findIndex((line) => line !== "" && !line.startsWith("#"));
   return lines
     .slice(0, end < 0 ? lines.length : end)
+    .filter((line) => !NOT_PURPOSE.test(line))
     .map((line) => line.slice(1).trim())
+    .filter((line) => line !== "")
     .join(" ");
 }

@@ -141,7 +141,7 @@ export interface UpgradeStep {
   readonly isAwaited: boolean;
 }
 
-/** Described in FORMAT.md. */
+/** Described in ../modules/scenario_schema.ts. */
 export const PLAN_DEFECTS = [
   "noQuorum",
   "otherChain",

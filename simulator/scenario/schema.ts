@@ -107,20 +107,24 @@ function asWritten(
 const time = duration(PHASE_MS_MAX);
 
 const protocolSchema = strict({
-  deltaMsMin: wholeDuration(1, 60_000).optional(),
-  deltaMsMax: wholeDuration(1, 60_000).optional(),
-  heartbeatMs: wholeDuration(10, 600_000).optional(),
-  proposeDelayMs: wholeDuration(0, 10_000).optional(),
-  resendMs: wholeDuration(1, 60_000).optional(),
+  deltaMsMin: wholeDuration(1, 60_000)
+    .optional()
+    .describe("The lower bound of the adaptive network delay, from which view timeouts follow. Default: 50ms."),
+  deltaMsMax: wholeDuration(1, 60_000).optional().describe("Its upper bound. Default: 1s."),
+  heartbeatMs: wholeDuration(10, 600_000).optional().describe("The time between empty blocks. Default: 500ms."),
+  proposeDelayMs: wholeDuration(0, 10_000).optional().describe("How long a leader collects transactions. Default: 15ms."),
+  resendMs: wholeDuration(1, 60_000).optional().describe("The time between retransmissions. Default: 200ms."),
   blockTransactionsMax: integer(1, 16_384).optional(),
   poolTransactionsMax: integer(1, 65_536).optional(),
   snapshotBlocks: integer(1, 1_000_000).optional(),
-  syncMs: durationRange(10_000).optional(),
+  syncMs: durationRange(10_000).optional().describe("The time of one durable write. Default: 0.5ms..2ms."),
   answerBytesMax: integer(1, RANGE_BYTES_MAX).optional(),
   newRulesFromHeight: integer(0, 1_000_000).optional(),
-  commonHeightsApart: integer(2, 1_000_000).optional(),
-  joiningLead: integer(1, 1_000_000).optional(),
-  checkpointDepth: integer(0, 1_000_000).optional(),
+  commonHeightsApart: integer(2, 1_000_000).optional().describe("State sync: the heights between snapshots. Default: 4096."),
+  joiningLead: integer(1, 1_000_000).optional().describe("State sync: a validator that is this many heights behind loads a snapshot."),
+  checkpointDepth: integer(0, 1_000_000)
+    .optional()
+    .describe("A validator that starts further behind gets a checkpoint this many heights below the head."),
 });
 
 const share = integer(0, 1_000_000).optional();
@@ -128,13 +132,14 @@ const mixShape = Object.fromEntries(WORKLOAD_KINDS.map((kind) => [kind, share]))
 
 const workloadSchema = strict({
   clients: integer(0, 1_000).default(DEFAULT_WORKLOAD.clients),
-  perSecond: integer(0, 100_000).default(DEFAULT_WORKLOAD.perSecond),
+  perSecond: integer(0, 100_000).default(DEFAULT_WORKLOAD.perSecond).describe("Transactions per second, of all clients together."),
   burst: renamed({ at: time, for: time, perSecond: integer(1, 100_000) }, { at: "atMs", for: "forMs" })
     .transform(({ at: atMs, for: forMs, perSecond }) => ({ atMs, forMs, perSecond }))
     .exactOptional(),
   mix: strict(mixShape)
     .transform((mix) => ({ ...NO_MIX, ...definedOf(mix) }))
-    .default({ ...DEFAULT_WORKLOAD.mix }),
+    .default({ ...DEFAULT_WORKLOAD.mix })
+    .describe("The relative share of each kind of transaction. Kinds that are left out get none."),
 });
 
 const sealedMixShape = Object.fromEntries(SEALED_KINDS.map((kind) => [kind, share])) as Record<SealedKind, typeof share>;
@@ -152,11 +157,15 @@ const sealingSchema = strict({
 });
 
 const builderSchema = strict({
-  strategy: oneOf(BUILDER_STRATEGIES).default(DEFAULT_BUILDER.strategy),
-  bond: integer(1, BOND_MAX).default(DEFAULT_BUILDER.bond),
-  bundlesPerSecond: integer(0, 1_000).default(DEFAULT_BUILDER.bundlesPerSecond),
-  buildMs: durationRange(10_000).default([...DEFAULT_BUILDER.buildMs]),
-  chance: probability.default(DEFAULT_BUILDER.chance),
+  strategy: oneOf(BUILDER_STRATEGIES)
+    .default(DEFAULT_BUILDER.strategy)
+    .describe("plain and aggressive are honest. The others are Byzantine."),
+  bond: integer(1, BOND_MAX).default(DEFAULT_BUILDER.bond).describe("The bond that it registers with, in smallest units."),
+  bundlesPerSecond: integer(0, 1_000).default(DEFAULT_BUILDER.bundlesPerSecond).describe("The bundles that searchers submit to it."),
+  buildMs: durationRange(10_000)
+    .default([...DEFAULT_BUILDER.buildMs])
+    .describe("The time that a bid takes."),
+  chance: probability.default(DEFAULT_BUILDER.chance).describe("The probability that a Byzantine builder misbehaves when it could."),
 });
 
 const asked = { at: time, validator: validatorIndex };
@@ -169,8 +178,10 @@ const changeSchema = variants("type", [
 ]).transform(({ at, ...change }) => ({ ...change, atMs: at }));
 
 const membersSchema = strict({
-  seats: integer(4, DEFAULT_MEMBERS.seatsMax),
-  fromHeight: integer(1, 1_000_000).exactOptional(),
+  seats: integer(4, DEFAULT_MEMBERS.seatsMax).describe(
+    "This many validators, from index 0, are active at genesis. The others follow the chain.",
+  ),
+  fromHeight: integer(1, 1_000_000).exactOptional().describe("The set can change from this height on. Default: from genesis."),
   parameters: strict({
     epochMsMin: wholeDuration(1, PHASE_MS_MAX).optional(),
     answerMs: wholeDuration(1, PHASE_MS_MAX).optional(),
@@ -179,15 +190,27 @@ const membersSchema = strict({
   })
     .transform((given) => ({ ...DEFAULT_MEMBERS, ...definedOf(given) }))
     .prefault({}),
-  silent: listOf(validatorIndex, { what: "validators", max: VALIDATORS_MAX }).exactOptional(),
-  changes: listOf(changeSchema, { what: "changes", max: VALIDATORS_MAX }).default([]),
+  silent: listOf(validatorIndex, { what: "validators", max: VALIDATORS_MAX })
+    .exactOptional()
+    .describe("Validators whose owners name a store that no node has, so that they never prove readiness."),
+  changes: listOf(changeSchema, { what: "changes", max: VALIDATORS_MAX })
+    .default([])
+    .describe('join: registers, and all owners approve. expel: all owners vote against it. rotate: moves to the keys and store of "to".'),
 });
 
 const phasesSchema = strict({
-  faultsMs: wholeDuration(0, PHASE_MS_MAX).optional(),
-  coreHeights: integer(1, 10_000).optional(),
-  viewsMax: integer(1, 100_000).optional(),
-  settleMsMax: wholeDuration(1, PHASE_MS_MAX).optional(),
+  faultsMs: wholeDuration(0, PHASE_MS_MAX)
+    .optional()
+    .describe("The length of the fault phase. Faults begin within it, and end with it at the latest. Default: 6s."),
+  coreHeights: integer(1, 10_000)
+    .optional()
+    .describe("Simulator: the blocks that an honest quorum must finalize while the other validators stay faulty. Default: 4."),
+  viewsMax: integer(1, 100_000)
+    .optional()
+    .describe("Simulator: the views that it may take for them. Default: 40, plus 6 for each validator."),
+  settleMsMax: wholeDuration(1, PHASE_MS_MAX)
+    .optional()
+    .describe("After the faults end, all validators must agree and every transaction must have an outcome within this time. Default: 1m."),
 });
 
 function topologySchema(readText: TextReader) {
@@ -223,32 +246,52 @@ function fileSchema(readText: TextReader) {
   return strict(
     {
       version: z.literal(1, { error: "must be 1, the version of this format" }),
-      name: text(200).default(DEFAULT_NAME),
-      seed: integer(0, SEED_MAX).default(DEFAULT_SEED),
-      /** A count of validators with weight 1, instead of `weights`. */
-      validators: integer(1, VALIDATORS_MAX).optional(),
-      weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX }).optional(),
-      topology: topologySchema(readText).default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] }),
-      protocol: protocolSchema.default({}),
-      application: z.enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' }).default("ledger"),
-      sealing: sealingSchema.exactOptional(),
-      builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX }).exactOptional(),
-      markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) }).exactOptional(),
-      members: membersSchema.exactOptional(),
-      modules: modulesSchema.exactOptional(),
-      workload: workloadSchema.prefault({}),
-      faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]),
-      byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length }).default([]),
-      phases: phasesSchema.default({}),
-      ties: oneOf(["fifo", "shuffle"]).default("fifo"),
-      expect: oneOf(["pass", "stall", "break"]).default("pass"),
+      name: text(200).default(DEFAULT_NAME).describe("The name in reports."),
+      seed: integer(0, SEED_MAX).default(DEFAULT_SEED).describe("Seeds every random choice of the run."),
+      validators: integer(1, VALIDATORS_MAX).optional().describe("The number of validators, each with weight 1. Default: 4."),
+      weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX })
+        .optional()
+        .describe('The voting weight of each validator, instead of "validators".'),
+      topology: topologySchema(readText)
+        .default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] })
+        .describe("The network delay between validators. Default: 5ms to 15ms."),
+      protocol: protocolSchema
+        .default({})
+        .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax and heartbeatMs."),
+      application: z
+        .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
+        .default("ledger")
+        .describe('"null" only orders opaque bytes.'),
+      sealing: sealingSchema.exactOptional().describe("Enables the encrypted mempool. {} gives the defaults."),
+      builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
+        .exactOptional()
+        .describe("Block builders. Faults name them by the indices after those of the validators."),
+      markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) })
+        .exactOptional()
+        .describe("Opens two order books with four traders."),
+      members: membersSchema.exactOptional().describe("Lets the validator set change."),
+      modules: modulesSchema.exactOptional().describe("Declared modules and their upgrade plans."),
+      workload: workloadSchema.prefault({}).describe("The transactions that clients send."),
+      faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]).describe("What goes wrong, and when."),
+      byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })
+        .default([])
+        .describe("Validators that misbehave for the whole run."),
+      phases: phasesSchema.default({}).describe("How long faults last, and how soon the cluster must recover."),
+      ties: oneOf(["fifo", "shuffle"]).default("fifo").describe("The order of simulated events at the same time."),
+      expect: oneOf(["pass", "stall", "break"])
+        .default("pass")
+        .describe(
+          "pass: all invariants hold. stall: nothing becomes final during the faults. break: agreement breaks, and the offenders are identified.",
+        ),
       $schema: z.string({ error: "must be the path of the JSON Schema" }).optional(),
     },
     ["$schema"],
-  ).refine(({ validators, weights }) => validators === undefined || weights === undefined, {
-    error: 'give either "validators" or "weights", not both',
-    path: ["validators"],
-  });
+  )
+    .refine(({ validators, weights }) => validators === undefined || weights === undefined, {
+      error: 'give either "validators" or "weights", not both',
+      path: ["validators"],
+    })
+    .meta({ not: { required: ["validators", "weights"] } });
 }
 
 type Defined<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };

@@ -15,19 +15,9 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
-import type {
-  ByzantineRole,
-  Fault,
-  FaultAction,
-  LatencyMatrix,
-  MembersPlan,
-  Scenario,
-  SealingPlan,
-  Topology,
-  Trigger,
-  Workload,
-} from "./manifest.ts";
+import type { ByzantineRole, LatencyMatrix, MembersPlan, Scenario, SealingPlan, Topology, Workload } from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";
+import { writeFault } from "./write_fault.ts";
 
 /** `comment`: lines that stand on top of the file. */
 export function writeScenario(scenario: Scenario, { comment = "" }: { readonly comment?: string } = {}): string {
@@ -58,7 +48,7 @@ function briefly(scenario: Scenario): Plain {
     members: scenario.members && membersOf(scenario.members),
     modules: scenario.modules && without({ ...scenario.modules }, { genesis: [], upgrades: [], lacking: [] }),
     workload: unlessEmpty(workloadOf(workload)),
-    faults: unlessEmpty(scenario.faults.map(faultOf)),
+    faults: unlessEmpty(scenario.faults.map((fault) => writeFault(fault, weights.length))),
     byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),
     phases: unlessEmpty(without({ ...phases }, { ...defaultPhases(weights.length) })),
     ties: unless(scenario.ties, "fifo"),
@@ -92,29 +82,6 @@ function sealingOf({ mix, ...rest }: SealingPlan): Plain {
 function membersOf({ seats, fromHeight, parameters, changes, silent }: MembersPlan): Plain {
   const own = without({ ...parameters }, { ...DEFAULT_MEMBERS });
   return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes), silent });
-}
-
-function faultOf({ when, action, forMs }: Fault): Plain {
-  return defined({ when: triggerOf(when), action: actionOf(action), forMs });
-}
-
-function triggerOf(when: Trigger): Plain {
-  return "nth" in when ? without({ ...when }, { nth: 1 }) : defined({ ...when });
-}
-
-function actionOf(action: FaultAction): Plain {
-  switch (action.type) {
-    case "link":
-      return without({ ...action }, { kinds: [], loss: 0, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] });
-    case "message":
-      return { ...action, message: without({ ...action.message }, { view: 0, nth: 0 }) };
-    case "crash":
-      return without({ ...action }, { unsynced: "lost" });
-    case "rollback":
-      return without({ ...action }, { saves: 1 });
-    default:
-      return { ...action };
-  }
 }
 
 function byzantineOf({ validator, strategy, chance, views }: ByzantineRole): Plain {

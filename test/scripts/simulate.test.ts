@@ -87,7 +87,7 @@ t.test("parseSimulateOptions: ranges, and each mistake with what is allowed", as
     [["--seeds", "9..5"], /is empty/],
     [["--seeds", "0"], /runs nothing/],
     [["--seed", "1", "--seeds", "2"], /exclude each other/],
-    [["--minutes", "0"], /above 0/],
+    [["--minutes", "0"], /--minutes must be a duration from 1ms to 7d/],
     [["--scenario", "f", "--minutes", "1"], /does not go with/],
     [["--sed", "1"], /sed/],
   ] as const) {

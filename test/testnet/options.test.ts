@@ -28,6 +28,7 @@ t.test("parseOptions: no arguments, a light load on four validators of the own r
     keep: false,
   });
   t.equal(optionsOf().durationMs, undefined);
+  t.equal(optionsOf("--duration", "1.5m").durationMs, 90_000);
   t.match(parseOptions([], "deno"), { options: { runtime: "deno" } });
 });
 
@@ -131,8 +132,8 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--load -5", /--load/],
   ["--load=-5", /--load must be a whole number from 0/],
   ["--load 1.5", /--load must be a whole number/],
-  ["--duration 0", /--duration must be seconds from 1/],
-  ["--duration soon", /--duration must be seconds/],
+  ["--duration 0", /--duration must be a duration from 1s/],
+  ["--duration soon", /--duration must be a duration/],
   ["--runtime bun", /--runtime must be one of node, deno, mixed, not "bun"/],
   ["--application evm", /--application must be one of ledger, null/],
   ["--operations-per-transaction 1025", /from 1 to 1024/],

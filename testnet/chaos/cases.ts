@@ -3,6 +3,7 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
@@ -31,7 +32,6 @@ export type ProcessScenarioCase = CaseWords & {
 };
 export type Case = ScenarioCase | ProcessScenarioCase;
 
-const MINUTE_MS = 60_000;
 const SEEDS = 2 ** 32;
 
 /** Throws CommandFailure "usage" if a scenario cannot be read, or the driver cannot run it. */
@@ -87,19 +87,19 @@ function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
   };
 }
 
-function soakCase(options: ChaosRunOptions, { minutes, validators }: NonNullable<ChaosRunOptions["soak"]>): ScenarioCase {
+function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable<ChaosRunOptions["soak"]>): ScenarioCase {
   const seed = options.seed ?? randomInt(SEEDS);
   const scenarios = options.scenarios.map((name) => readScenario(name, options.modules));
   const mismatch = clusterMismatch(scenarios);
   if (mismatch !== undefined) throw new CommandFailure("usage", mismatch);
   if (options.driver === "process") requirePlans(options.scenarios.map((name) => readCase(name, options)));
-  const scenario = withChosen(soakScenario({ lastsMs: minutes * MINUTE_MS, seed, validators, scenarios }), options);
-  const words = [`--soak --minutes ${minutes}`, ...options.scenarios.map((name) => `--scenario ${quoted(name)}`)];
+  const scenario = withChosen(soakScenario({ lastsMs, seed, validators, scenarios }), options);
+  const words = [`--soak --minutes ${formatDuration(lastsMs)}`, ...options.scenarios.map((name) => `--scenario ${quoted(name)}`)];
   if (scenarios.length === 0) words.push(`--validators ${validators}`);
   return {
     type: "scenario",
     name: scenario.name,
-    purpose: `${scenario.faults.length} faults in ${minutes} minutes on one cluster, and after each of them the chain goes on.`,
+    purpose: `${scenario.faults.length} faults in ${formatDuration(lastsMs)} on one cluster: the chain recovers from each.`,
     scenario,
     plan: planProcesses(scenario, options.modules),
     replayCommand: commandOf(words, seed, options),

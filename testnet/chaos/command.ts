@@ -1,17 +1,13 @@
-/** `npm run chaos`: reads all scenarios first, reports what cannot be run, runs them in order, and prints a summary. */
+/** `sealstone chaos`: reads all scenarios first, reports what cannot be run, runs them in order, and prints a summary. */
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
-import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { describeTally } from "../../simulator/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
-import { listLibrary } from "../../simulator/scenario/library.ts";
-import { readCases, readScenario } from "./cases.ts";
-import { type ChaosRunOptions, DRIVERS, type DriverName } from "./options.ts";
-import { planProcesses } from "./plan.ts";
-import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
+import { readCases } from "./cases.ts";
+import type { ChaosRunOptions } from "./options.ts";
 import { renderChaosPage } from "./report/page.ts";
 import type { RunRecord } from "./report/record.ts";
 import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
@@ -51,27 +47,6 @@ export async function runChaos(options: ChaosRunOptions, endings: Endings): Prom
   if (reportFile !== undefined) output.say(`the page: ${reportFile}`);
   output.event({ type: "summary", ok: failed.length === 0, driver, scenarios: results });
   return exitCodeOf(results);
-}
-
-/** Lists all scenarios with their purposes. */
-export function listScenarios(json: boolean, modules: readonly SimulatedModule[]): void {
-  const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const scenarios = listLibrary(modules).map(({ name, purpose }) => {
-    const isForBoth = planProcesses(readScenario(name, modules), modules).ok;
-    return { name, drivers: isForBoth ? DRIVERS : (["simulated"] as const), purpose };
-  });
-  const stories = PROCESS_SCENARIOS.map(({ name, purpose }) => ({ name, drivers: ["process"] as const, purpose }));
-  const rows: readonly { readonly name: string; readonly drivers: readonly DriverName[]; readonly purpose: string }[] = [
-    ...scenarios,
-    ...stories,
-  ];
-  const width = Math.max(...rows.map(({ name }) => name.length));
-  const groups = { "Both drivers:": "process,simulated", "Only real processes:": "process", "Only --driver simulated:": "simulated" };
-  for (const [title, drivers] of Object.entries(groups)) {
-    const shown = rows.filter((row) => row.drivers.join() === drivers);
-    output.say([title, ...shown.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`), ""].join("\n"));
-  }
-  output.event({ type: "list", scenarios: rows });
 }
 
 function describe({ name, ok, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {

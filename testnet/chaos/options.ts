@@ -1,5 +1,6 @@
-/** The command line of `npm run chaos`. Every error message says what is allowed. */
+/** The command line of `sealstone chaos`. Every error message says what is allowed. */
 
+import { durationOf } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
@@ -13,7 +14,7 @@ export interface ChaosOptions extends ModuleOptions {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
-  readonly soak: { readonly minutes: number; readonly validators: number } | undefined;
+  readonly soak: { readonly lastsMs: number; readonly validators: number } | undefined;
   readonly driver: DriverName;
   /** The checkout of an older release. */
   readonly checkout: string | undefined;
@@ -30,55 +31,59 @@ export type ChaosRunOptions = ChaosOptions & LoadedChoice;
 
 export type ParsedChaosOptions =
   | { readonly type: "help" }
-  | { readonly type: "list"; readonly json: boolean }
+  | { readonly type: "list"; readonly json: boolean; readonly all: boolean }
+  | { readonly type: "schema" }
   | { readonly type: "run"; readonly options: ChaosOptions };
 
 const SEED_MAX = 2 ** 32 - 1;
-const SOAK_MINUTES_MAX = 60;
+const SOAK_LENGTH = { name: "--minutes", plainUnit: "m", minMs: 60_000, maxMs: 3_600_000 } as const;
 /** More real processes than this overload one machine. */
 const SOAK_VALIDATORS_MAX = 16;
 
 export const CHAOS_OPTIONS = {
-  list: { type: "boolean", about: "all scenarios by name, what each proves, and which drivers run it" },
+  list: { type: "boolean", about: "show ten built-in scenarios to start with; a pipe or --json gets all of them" },
+  all: { type: "boolean", about: "with --list: show every built-in scenario, grouped by the drivers that run it" },
+  schema: { type: "boolean", about: "print the JSON Schema of scenario files, for completion and validation in editors" },
   scenario: {
     type: "string",
     multiple: true,
     value: "NAME|FILE",
-    about: "one of them, or a scenario file (simulator/scenario/README.md); more than once: one after the other",
+    about: "a built-in scenario, or a YAML or JSON file; repeat it to run several",
   },
   soak: {
     type: "boolean",
     about:
-      "one cluster for --minutes, and one fault after the other, drawn from the seed; with --scenario: theirs, over and over. Ctrl-C ends the faults, and the run is checked",
+      "keep one cluster under one fault after another, drawn from the seed or taken from --scenario; Ctrl-C ends the faults and checks the run",
   },
-  minutes: { type: "string", value: "T", about: "of a soak (30)" },
-  validators: { type: "string", value: "N", about: "of a soak with drawn faults (4)" },
+  minutes: { type: "string", value: "T", about: "the length of a soak test, such as 90s or 1h; a plain number is minutes (30m)" },
+  validators: { type: "string", value: "N", about: "the number of validators in a soak test with drawn faults (4)" },
   driver: {
     type: "string",
     value: "process|simulated",
-    about: "real validators on this machine (process), or the simulator, in simulated time and with all its checks",
+    about: "run real validators on this machine, or simulated ones in simulated time (process)",
   },
   ...MODULE_OPTIONS,
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
-  seed: { type: "string", value: "N", about: "another seed than the scenario's own" },
-  runtime: { type: "string", value: "node|deno|mixed", about: "what runs real validators (the runtime of this command)" },
-  report: { type: "string", value: "FILE.html", about: "write a page that explains the run to people" },
+  seed: { type: "string", value: "N", about: "override the scenario's seed" },
+  runtime: { type: "string", value: "node|deno|mixed", about: "the runtime of real validators (that of this command)" },
+  report: { type: "string", value: "FILE.html", about: "write an HTML report with the verdict and a timeline" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
   json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 export const CHAOS_USAGE = helpOf(CHAOS_OPTIONS, {
-  usage: "npm run chaos -- --scenario NAME|FILE [options]        (with Deno: deno task chaos …)",
-  about: "Breaks a cluster by a scenario, heals it, and checks its invariants.",
+  usage: "sealstone chaos --scenario NAME|FILE [options]",
+  about: "Starts a cluster, injects the faults of a scenario, heals them, and checks safety and liveness.",
   examples: [
-    "npm run chaos -- --scenario all_killed",
-    "npm run chaos -- --scenario halves --report run.html",
-    "npm run chaos -- --scenario halves --application names.ts",
-    "npm run chaos -- --soak --minutes 10 --seed 7",
+    "sealstone chaos --list",
+    "sealstone chaos --scenario halves --report run.html",
+    "sealstone chaos --scenario halves --application names.ts",
+    "sealstone chaos --soak --minutes 10m --seed 7",
+    "sealstone chaos --schema > scenario.schema.json",
   ],
   notes:
-    "What real processes cannot do yet is named before anything starts, with exit code 1.\n\n" +
+    "A scenario that needs the simulator is refused before any process starts, with exit code 1.\n\n" +
     "Exit codes: 0 all passed, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
 });
 type Values = OptionValues<typeof CHAOS_OPTIONS>;
@@ -89,12 +94,17 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   if (values.help === true) return { type: "help" };
   const json = values.json === true;
   const { scenario: scenarios = [] } = values;
+  if (values.schema === true) {
+    if (scenarios.length > 0 || values.list === true || values.soak === true) throw usage("--schema only prints the schema: give it alone");
+    return { type: "schema" };
+  }
   if (values.list === true) {
     if (scenarios.length > 0) throw usage("--list and --scenario exclude each other");
-    return { type: "list", json };
+    return { type: "list", json, all: values.all === true };
   }
+  if (values.all === true) throw usage("--all goes with --list");
   const soak = soakOf(values);
-  if (scenarios.length === 0 && soak === undefined) throw usage("--scenario is needed: --list names them all, and a file does as well");
+  if (scenarios.length === 0 && soak === undefined) throw usage("--scenario is needed: give a file, or a name that --list shows");
   const driver = choiceOf(values.driver, { name: "--driver", allowed: DRIVERS, fallback: "process" });
   if (driver === "simulated" && values.runtime !== undefined) throw usage("--runtime goes with --driver process");
   const runtime = choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime });
@@ -112,7 +122,7 @@ function soakOf({ soak, minutes, validators, scenario }: Values): ChaosOptions["
   if (scenario !== undefined && validators !== undefined)
     throw usage("--validators goes with drawn faults: a scenario says how many there are");
   return {
-    minutes: integerOf(minutes, { name: "--minutes", min: 1, max: SOAK_MINUTES_MAX, fallback: 30 }),
+    lastsMs: durationOf(minutes ?? "30m", SOAK_LENGTH),
     validators: integerOf(validators, { name: "--validators", min: 2, max: SOAK_VALIDATORS_MAX, fallback: 4 }),
   };
 }

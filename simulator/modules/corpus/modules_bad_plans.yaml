@@ -1,5 +1,6 @@
 # Plans without a quorum, for another chain, forged, replayed, too late or with an impossible version change nothing, before the first plan and after
 # it. A pending plan is replaced, and one that cannot be applied is dropped.
+# yaml-language-server: $schema=../../scenario/scenario.schema.json
 version: 1
 name: modules_bad_plans
 seed: 9263
@@ -25,5 +26,5 @@ modules:
     - { defect: wrongVersion, modules: [{ name: lockers, version: 1 }] }
     - { heightsAhead: 6, modules: [{ name: lockers, version: 2, parameters: { lifeBlocks: 3 } }] }
 workload: { clients: 1, perSecond: 2 }
-phases: { faultsMs: 4000 }
+phases: { faultsMs: 4s }
 expect: pass

@@ -1,5 +1,7 @@
 # Two honest builders with searchers, one of which dies permanently halfway: no view times out, blocks keep coming, and every payment
-# matches its bid (B7). Δ is long enough for the calm-run checker, which accepts no builder fault as an excuse.
+# matches its bid. Δ is long enough for the calm-run checker, which accepts no builder fault as an excuse.
+# Covers: B7
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_calm
 seed: 811
@@ -11,5 +13,5 @@ builders:
   - { strategy: aggressive, bundlesPerSecond: 6 }
 workload: { clients: 2, perSecond: 12, mix: { transfer: 6, linked: 1 } }
 faults:
-  - { when: { on: time, atMs: 3000 }, action: { type: crash, validator: 5 } }
+  - { type: kill, validator: 5, at: 3s }
 expect: pass

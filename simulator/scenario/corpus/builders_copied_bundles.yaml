@@ -1,5 +1,7 @@
 # A proposer copies a received bundle into a colluding builder's bid, and replays bids for other blocks. A bundle decrypts only under its
-# own bid's label, and a bid is valid for one block (B1, B3).
+# own bid's label, and a bid is valid for one block.
+# Covers: B1, B3
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_copied_bundles
 seed: 1019
@@ -12,5 +14,5 @@ builders:
 workload: { clients: 1, perSecond: 1, mix: { transfer: 1 } }
 byzantine:
   - { validator: 2, strategy: bundleCopying, chance: 0.9 }
-phases: { faultsMs: 2000 }
+phases: { faultsMs: 2s }
 expect: pass

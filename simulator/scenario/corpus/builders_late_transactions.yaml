@@ -1,5 +1,6 @@
 # Transactions reach a following node long after the blocks that order them, as when signature checks wait for a busy worker. The node
 # waits for them.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_late_transactions
 seed: 842
@@ -10,6 +11,6 @@ builders:
   - { bundlesPerSecond: 0 }
 workload: { clients: 2, perSecond: 40, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 0 }, action: { type: link, from: [0, 1, 2, 3], to: [4], kinds: [transactions], extraDelayMs: [60, 80] } }
-phases: { faultsMs: 8000 }
+  - { type: delay, from: all, to: 4, by: 60ms..80ms, kinds: [transactions] }
+phases: { faultsMs: 8s }
 expect: pass

@@ -1,4 +1,6 @@
-# A proposer reorders full tails against what the builder signed (B4), or ignores bids. A builder gets exactly what it pays for.
+# A proposer reorders full tails against what the builder signed, or ignores bids. A builder gets exactly what it pays for.
+# Covers: B4
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_swapped_tails
 seed: 813
@@ -9,5 +11,5 @@ workload: { clients: 4, perSecond: 120, mix: { transfer: 6, linked: 1 } }
 byzantine:
   - { validator: 2, strategy: swappedTail, chance: 0.7 }
   - { validator: 2, strategy: bidCensoring, chance: 0.2 }
-phases: { faultsMs: 5000 }
+phases: { faultsMs: 5s }
 expect: pass

@@ -1,5 +1,7 @@
 # Bids come too late, name tails that nobody holds or that they do not carry, or are for other blocks. Leaders build their own blocks at
-# once (B9), and the calm-run checker sees that no view fails.
+# once, and the calm-run checker sees that no view fails.
+# Covers: B9
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_useless_bids
 seed: 814

@@ -1,5 +1,6 @@
 # A following node gets no decryption shares, like a full node without a direct link. It requests the openings of many blocks at a time,
 # and keeps up.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_without_shares
 seed: 841
@@ -10,6 +11,6 @@ builders:
   - {}
 workload: { clients: 2, perSecond: 10, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 0 }, action: { type: link, from: [0, 1, 2, 3], to: [4], kinds: [shares, seeds], loss: 1 } }
-phases: { faultsMs: 8000 }
+  - { type: drop, from: all, to: 4, chance: 100%, kinds: [shares, seeds] }
+phases: { faultsMs: 8s }
 expect: pass

@@ -1,4 +1,5 @@
 # No faults. Any violation here is a bug in the simulator, a checker, or the product's happy path.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: calm
 seed: 2100

@@ -1,4 +1,5 @@
 # No faults, and clients send many plain transfers. No view may time out, least of all by the timer of an earlier view.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: calm_busy
 seed: 77

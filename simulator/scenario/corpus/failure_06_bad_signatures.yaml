@@ -1,5 +1,6 @@
-# Failure 6: a well-formed invalid signature, votes in others' names, and certificates that do not verify. Aggregates are rebuilt without
-# them.
+# A well-formed invalid signature, votes in others' names, and certificates that do not verify. Aggregates are rebuilt without them.
+# Covers: failure 6
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: failure_06_bad_signatures
 seed: 46

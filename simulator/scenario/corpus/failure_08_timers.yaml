@@ -1,5 +1,7 @@
-# Failure 8: timers under load. Disks and links are about as slow as the smallest timeout, processes freeze and wake with every timer due, and
-# one clock runs fast: views are lost, and Δ must grow until they are not.
+# Timers under load. Disks and links are about as slow as the smallest timeout, processes freeze and wake with every timer due, and one
+# clock runs fast: views are lost, and Δ must grow until they are not.
+# Covers: failure 8
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: failure_08_timers
 seed: 48
@@ -8,10 +10,10 @@ topology: { type: uniform, delayMs: [5, 40] }
 protocol: { deltaMsMin: 20, deltaMsMax: 600, proposeDelayMs: 0 }
 workload: { clients: 4, perSecond: 25 }
 faults:
-  - { when: { on: time, atMs: 500 }, action: { type: slowDisk, validator: 1, syncMs: [10, 80] }, forMs: 5000 }
-  - { when: { on: time, atMs: 800 }, action: { type: slowDisk, validator: 2, syncMs: [5, 60] }, forMs: 5000 }
-  - { when: { on: leader, validator: 3, nth: 2 }, action: { type: pause, validator: 3 }, forMs: 700 }
-  - { when: { on: leader, validator: 0, nth: 3 }, action: { type: pause, validator: 0 }, forMs: 1200 }
-  - { when: { on: time, atMs: 1000 }, action: { type: clockDrift, validator: 2, partsPerMillion: 100000 }, forMs: 5000 }
-phases: { faultsMs: 7000 }
+  - { type: slowDisk, validator: 1, by: 10ms..80ms, at: 500ms, for: 5s }
+  - { type: slowDisk, validator: 2, by: 5ms..60ms, at: 800ms, for: 5s }
+  - { type: pause, validator: 3, when: { on: leader, validator: 3, nth: 2 }, for: 700ms }
+  - { type: pause, validator: 0, when: { on: leader, validator: 0, nth: 3 }, for: 1.2s }
+  - { type: clockDrift, validator: 2, partsPerMillion: 100000, at: 1s, for: 5s }
+phases: { faultsMs: 7s }
 expect: pass

@@ -1,4 +1,6 @@
-# R16: validator 0 restarts with a link to validator 1 only. Two of four are no quorum, so it waits for a third before it signs.
+# Validator 0 restarts with a link to validator 1 only. Two of four are no quorum, so it waits for a third before it signs.
+# Covers: R16
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: heard_by_too_few
 seed: 1604
@@ -6,7 +8,7 @@ validators: 4
 protocol: { heartbeatMs: 100 }
 workload: { perSecond: 10 }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: crash, validator: 0 }, forMs: 200 }
-  - { when: { on: time, atMs: 1000 }, action: { type: partition, groups: [[0, 1], [2, 3]] }, forMs: 2500 }
-phases: { faultsMs: 4500 }
+  - { type: kill, validator: 0, at: 1s, for: 200ms }
+  - { type: partition, groups: [[0, 1], [2, 3]], at: 1s, for: 2.5s }
+phases: { faultsMs: 4.5s }
 expect: pass

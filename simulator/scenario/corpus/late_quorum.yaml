@@ -1,4 +1,7 @@
-# R5: votes and timeouts take three seconds for a while, so a QC comes long after its view's deadline. Δ grows by a step, and not to the length of the wait.
+# Votes and timeouts take three seconds for a while, so a QC comes long after its view's deadline. Δ grows by a step, and not to the length
+# of the wait.
+# Covers: R5
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: late_quorum
 seed: 4801
@@ -7,8 +10,6 @@ topology: { type: uniform, delayMs: [2, 8] }
 protocol: { deltaMsMax: 10000, heartbeatMs: 100 }
 workload: { clients: 1, perSecond: 5 }
 faults:
-  - when: { on: time, atMs: 1000 }
-    action: { type: link, from: [0, 1, 2, 3], to: [0, 1, 2, 3], extraDelayMs: [3000, 3000], kinds: [vote, timeout] }
-    forMs: 3500
-phases: { faultsMs: 5000 }
+  - { type: delay, from: all, to: all, by: 3s, kinds: [vote, timeout], at: 1s, for: 3.5s }
+phases: { faultsMs: 5s }
 expect: pass

@@ -1,5 +1,6 @@
 # A peer lies about final blocks to a node whose disk was wiped and to one whose disk lost its last writes. Shrunk from seed 539 with
 # range-certificate-not-verified.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: lied_range
 seed: 539
@@ -19,9 +20,9 @@ protocol:
   }
 workload: { clients: 3, perSecond: 60, mix: { transfer: 4, pend: 5, duplicate: 2 } }
 faults:
-  - { when: { on: leader, validator: 6 }, action: { type: wipe, validator: 1 } }
-  - { when: { on: height, height: 4 }, action: { type: truncate, validator: 5 } }
+  - { type: wipe, validator: 1, when: { on: leader, validator: 6 } }
+  - { type: truncate, validator: 5, when: { on: height, height: 4 } }
 byzantine:
   - { validator: 2, strategy: syncLies }
-phases: { faultsMs: 1000, coreHeights: 3, settleMsMax: 120000 }
+phases: { faultsMs: 1s, coreHeights: 3, settleMsMax: 2m }
 expect: pass

@@ -1,5 +1,7 @@
-# Validator 1 is down for many blocks and several snapshots. It catches up by ranges of final blocks (R7), restarts once more meanwhile,
-# and must then vote, since validator 3 goes down.
+# Validator 1 is down for many blocks and several snapshots. It catches up by ranges of final blocks, restarts once more meanwhile, and must
+# then vote, since validator 3 goes down.
+# Covers: R7
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: long_outage
 seed: 7
@@ -7,8 +9,8 @@ validators: 4
 protocol: { snapshotBlocks: 8, heartbeatMs: 200 }
 workload: { clients: 3, perSecond: 12 }
 faults:
-  - { when: { on: time, atMs: 500 }, action: { type: crash, validator: 1 }, forMs: 7000 }
-  - { when: { on: time, atMs: 7550 }, action: { type: crash, validator: 1, unsynced: torn }, forMs: 100 }
-  - { when: { on: time, atMs: 9000 }, action: { type: crash, validator: 3 }, forMs: 1500 }
-phases: { faultsMs: 12000 }
+  - { type: kill, validator: 1, at: 500ms, for: 7s }
+  - { type: kill, validator: 1, unsynced: torn, at: 7.55s, for: 100ms }
+  - { type: kill, validator: 3, at: 9s, for: 1.5s }
+phases: { faultsMs: 12s }
 expect: pass

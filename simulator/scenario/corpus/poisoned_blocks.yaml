@@ -1,6 +1,8 @@
-# Failure 7: validator 0 returns, and only the Byzantine validator announces a height and serves it the blocks, with fabricated signatures
-# and certificates. Then validator 1 returns and requests one of those blocks from validator 0, which must neither pass on the forgeries
-# nor be blamed.
+# Validator 0 returns, and only the Byzantine validator announces a height and serves it the blocks, with fabricated signatures and
+# certificates. Then validator 1 returns and requests one of those blocks from validator 0, which must neither pass on the forgeries nor be
+# blamed.
+# Covers: failure 7
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: poisoned_blocks
 seed: 1
@@ -9,10 +11,10 @@ topology: { type: uniform, delayMs: [1, 4] }
 protocol: { heartbeatMs: 40, proposeDelayMs: 20 }
 workload: { perSecond: 20 }
 faults:
-  - { when: { on: time, atMs: 300 }, action: { type: crash, validator: 0 }, forMs: 1500 }
-  - { when: { on: time, atMs: 1300 }, action: { type: crash, validator: 1 }, forMs: 600 }
-  - { when: { on: time, atMs: 1700 }, action: { type: link, from: [1, 2, 3, 4, 5], to: [0], kinds: [status], loss: 1 }, forMs: 600 }
+  - { type: kill, validator: 0, at: 300ms, for: 1.5s }
+  - { type: kill, validator: 1, at: 1.3s, for: 600ms }
+  - { type: drop, from: [1, 2, 3, 4, 5], to: 0, chance: 100%, kinds: [status], at: 1.7s, for: 600ms }
 byzantine:
   - { validator: 6, strategy: poisonedBlocks }
-phases: { faultsMs: 3000 }
+phases: { faultsMs: 3s }
 expect: pass

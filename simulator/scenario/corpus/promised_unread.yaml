@@ -1,5 +1,7 @@
 # After a partition a leader proposes while the body of an earlier block, in which a sender spends its balance, is still in transit. So the
-# new block takes only one transaction from each sender (M6).
+# new block takes only one transaction from each sender.
+# Covers: M6
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: promised_unread
 seed: 40964
@@ -8,6 +10,6 @@ topology: { type: regions, regions: [island, west, west, island, west, west, isl
 protocol: { deltaMsMin: 163, deltaMsMax: 591, heartbeatMs: 731, proposeDelayMs: 0, resendMs: 381, snapshotBlocks: 4, syncMs: [2, 2] }
 workload: { clients: 3, perSecond: 5, mix: { transfer: 2, linked: 4, pend: 3, invalid: 2, replay: 6, promised: 1, dear: 2 } }
 faults:
-  - { when: { on: time, atMs: 246 }, action: { type: partition, groups: [[2, 3, 4, 7], [0, 1, 5, 6]] }, forMs: 3069 }
-phases: { faultsMs: 2800, settleMsMax: 120000 }
+  - { type: partition, groups: [[2, 3, 4, 7], [0, 1, 5, 6]], at: 246ms, for: 3.069s }
+phases: { faultsMs: 2.8s, settleMsMax: 2m }
 expect: pass

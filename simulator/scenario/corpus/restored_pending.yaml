@@ -1,4 +1,6 @@
-# Validators restart from a snapshot that holds pending transfers, which expire later all the same (L12).
+# Validators restart from a snapshot that holds pending transfers, which expire later all the same.
+# Covers: L12
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: restored_pending
 seed: 980
@@ -7,7 +9,7 @@ topology: { type: uniform, delayMs: [2, 6] }
 protocol: { snapshotBlocks: 4 }
 workload: { clients: 3, perSecond: 40, mix: { transfer: 1, pend: 5 } }
 faults:
-  - { when: { on: time, atMs: 1200 }, action: { type: crash, validator: 1, unsynced: kept }, forMs: 100 }
-  - { when: { on: time, atMs: 2000 }, action: { type: crash, validator: 2, unsynced: kept }, forMs: 100 }
-phases: { faultsMs: 5000 }
+  - { type: kill, validator: 1, unsynced: kept, at: 1.2s, for: 100ms }
+  - { type: kill, validator: 2, unsynced: kept, at: 2s, for: 100ms }
+phases: { faultsMs: 5s }
 expect: pass

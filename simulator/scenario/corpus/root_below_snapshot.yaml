@@ -1,4 +1,6 @@
-# E31: validator 0 adopts a snapshot at the end of the chain, and then gets a proposal that names an executed height below it.
+# Validator 0 adopts a snapshot at the end of the chain, and then gets a proposal that names an executed height below it.
+# Covers: E31
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: root_below_snapshot
 seed: 70071
@@ -19,29 +21,21 @@ protocol:
 builders:
   - { strategy: rubbishBundles, bond: 5000, bundlesPerSecond: 3, buildMs: [0, 11], chance: 0.5 }
   - { strategy: brokenBundles, bond: 1000, buildMs: [0, 15] }
-members: { seats: 7, parameters: { epochMsMin: 300, answerMs: 2101, absentMs: 4202 }, changes: [{ type: expel, atMs: 1736, validator: 6 }] }
+members: { seats: 7, parameters: { epochMsMin: 300, answerMs: 2101, absentMs: 4202 }, changes: [{ type: expel, at: 1.736s, validator: 6 }] }
 workload: { clients: 3, perSecond: 12, mix: { transfer: 1, linked: 3, pend: 1, replay: 4 } }
 faults:
-  - { when: { on: time, atMs: 901 }, action: { type: partition, groups: [[0, 1, 3, 4, 7], [2, 5, 6, 8]] }, forMs: 2162 }
-  - {
-      when: { on: save, validator: 4, content: proposal, edge: after, nth: 10 },
-      action: { type: crash, validator: 2, unsynced: torn },
-      forMs: 384,
-    }
-  - { when: { on: height, height: 12 }, action: { type: bitFlip, validator: 1 } }
-  - { when: { on: save, validator: 3, content: proposal, edge: after, nth: 10 }, action: { type: crash, validator: 3 }, forMs: 487 }
-  - {
-      when: { on: save, validator: 2, content: timeout, edge: before, nth: 7 },
-      action: { type: crash, validator: 4, unsynced: torn },
-      forMs: 508,
-    }
-  - { when: { on: save, validator: 0, content: block, edge: after }, action: { type: crash, validator: 0, unsynced: torn }, forMs: 1575 }
-  - { when: { on: height, height: 1 }, action: { type: crash, validator: 3, unsynced: kept }, forMs: 101 }
-  - { when: { on: height, height: 15 }, action: { type: crash, validator: 2 }, forMs: 366 }
+  - { type: partition, groups: [[0, 1, 3, 4, 7], [2, 5, 6, 8]], at: 901ms, for: 2.162s }
+  - { type: kill, validator: 2, unsynced: torn, when: { on: save, validator: 4, content: proposal, edge: after, nth: 10 }, for: 384ms }
+  - { type: bitFlip, validator: 1, when: { on: height, height: 12 } }
+  - { type: kill, validator: 3, when: { on: save, validator: 3, content: proposal, edge: after, nth: 10 }, for: 487ms }
+  - { type: kill, validator: 4, unsynced: torn, when: { on: save, validator: 2, content: timeout, edge: before, nth: 7 }, for: 508ms }
+  - { type: kill, validator: 0, unsynced: torn, when: { on: save, validator: 0, content: block, edge: after }, for: 1.575s }
+  - { type: kill, validator: 3, unsynced: kept, when: { on: height, height: 1 }, for: 101ms }
+  - { type: kill, validator: 2, when: { on: height, height: 15 }, for: 366ms }
 byzantine:
   - { validator: 1, strategy: unbidBundle, chance: 0.25 }
   - { validator: 1, strategy: bidCensoring }
   - { validator: 1, strategy: swappedTail, chance: 0.25 }
-phases: { faultsMs: 4000, settleMsMax: 120000 }
+phases: { faultsMs: 4s, settleMsMax: 2m }
 ties: shuffle
 expect: pass

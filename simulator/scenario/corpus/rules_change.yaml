@@ -1,4 +1,6 @@
-# R15: a chain under the first rules switches to the latest at height 60, while a leader tries to switch early and to switch back later.
+# A chain under the first rules switches to the latest at height 60, while a leader tries to switch early and to switch back later.
+# Covers: R15
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: rules_change
 seed: 43
@@ -8,8 +10,8 @@ protocol: { deltaMsMin: 20, deltaMsMax: 60, heartbeatMs: 20, proposeDelayMs: 0, 
 sealing: {}
 workload: { perSecond: 20 }
 faults:
-  - { when: { on: height, height: 58 }, action: { type: crash, validator: 1 }, forMs: 400 }
+  - { type: kill, validator: 1, when: { on: height, height: 58 }, for: 400ms }
 byzantine:
   - { validator: 3, strategy: otherRules, chance: 0.5 }
-phases: { faultsMs: 1500 }
+phases: { faultsMs: 1.5s }
 expect: pass

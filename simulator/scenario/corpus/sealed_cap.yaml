@@ -1,4 +1,5 @@
 # Decryption is blocked for long. Ordering continues, without sealed lanes once 16 blocks wait, until decryption catches up.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_cap
 seed: 308
@@ -8,10 +9,6 @@ protocol: { proposeDelayMs: 0, heartbeatMs: 100 }
 sealing: { perSecond: 50, openMs: 200, mix: { valid: 4, failing: 1 } }
 workload: { clients: 2, perSecond: 40 }
 faults:
-  - {
-      when: { on: time, atMs: 1500 },
-      action: { type: link, from: [0, 1, 2, 3], to: [0, 1, 2, 3], kinds: [shares, seeds], loss: 1 },
-      forMs: 2000,
-    }
-phases: { faultsMs: 5000 }
+  - { type: drop, from: all, to: all, chance: 100%, kinds: [shares, seeds], at: 1.5s, for: 2s }
+phases: { faultsMs: 5s }
 expect: pass

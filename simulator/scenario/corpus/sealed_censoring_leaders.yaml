@@ -1,4 +1,5 @@
 # A leader proposes sealed lanes that do not follow from its inclusion lists, in every way in turn.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_censoring_leaders
 seed: 1008
@@ -9,5 +10,5 @@ sealing: { keygenWindowMs: 300, perSecond: 60, mix: { valid: 1 } }
 workload: { clients: 1, perSecond: 2 }
 byzantine:
   - { validator: 1, strategy: censoringLeader, chance: 0.6 }
-phases: { faultsMs: 3000 }
+phases: { faultsMs: 3s }
 expect: pass

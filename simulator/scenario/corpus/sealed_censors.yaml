@@ -1,4 +1,5 @@
 # A leader proposes sealed lanes that do not follow from its inclusion lists, and another validator omits transactions from its lists.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_censors
 seed: 310
@@ -10,5 +11,5 @@ workload: { clients: 3, perSecond: 5 }
 byzantine:
   - { validator: 1, strategy: censoringLeader, chance: 1 }
   - { validator: 3, strategy: censoringLists }
-phases: { faultsMs: 6000 }
+phases: { faultsMs: 6s }
 expect: pass

@@ -1,4 +1,5 @@
 # One dealer copies the ephemeral point of another, and one complains without reason: neither gains anything.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_copied_ephemeral
 seed: 354
@@ -9,5 +10,5 @@ workload: { clients: 1, perSecond: 5 }
 byzantine:
   - { validator: 0, strategy: keygenCheating }
   - { validator: 3, strategy: keygenCheating }
-phases: { faultsMs: 2000, settleMsMax: 10000 }
+phases: { faultsMs: 2s, settleMsMax: 10s }
 expect: pass

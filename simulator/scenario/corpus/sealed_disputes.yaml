@@ -1,4 +1,5 @@
 # Wrong shares, wrong seeds, false failure claims and undecryptable ciphertexts among seven validators. Disputes settle each case.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_disputes
 seed: 309
@@ -11,5 +12,5 @@ byzantine:
   - { validator: 2, strategy: corruptedShares }
   - { validator: 4, strategy: falseFailures, chance: 0.5 }
   - { validator: 4, strategy: wrongSeeds, chance: 0.5 }
-phases: { faultsMs: 3500 }
+phases: { faultsMs: 3.5s }
 expect: pass

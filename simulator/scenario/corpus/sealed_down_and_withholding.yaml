@@ -1,4 +1,5 @@
 # One validator killed and one withholding its shares at n = 7: everything still opens.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_down_and_withholding
 seed: 302
@@ -8,8 +9,8 @@ protocol: { proposeDelayMs: 0 }
 sealing: { perSecond: 60, fewSealed: 0, mix: { valid: 4, failing: 2 } }
 workload: { clients: 3, perSecond: 5 }
 faults:
-  - { when: { on: time, atMs: 1500 }, action: { type: crash, validator: 6 } }
+  - { type: kill, validator: 6, at: 1.5s }
 byzantine:
   - { validator: 5, strategy: shareWithholding }
-phases: { faultsMs: 4000 }
+phases: { faultsMs: 4s }
 expect: pass

@@ -1,4 +1,5 @@
 # A validator is down, and with it every fourth opener. The all-to-all exchange of shares replaces it.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_opener_dead
 seed: 305
@@ -8,6 +9,6 @@ protocol: { proposeDelayMs: 20 }
 sealing: { perSecond: 120, fewSealed: 0, openMs: 60, mix: { valid: 4, failing: 1 } }
 workload: { clients: 3, perSecond: 5 }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: crash, validator: 1 } }
-phases: { faultsMs: 4000 }
+  - { type: kill, validator: 1, at: 1s }
+phases: { faultsMs: 4s }
 expect: pass

@@ -1,4 +1,6 @@
-# SL5: a returning node is served blocks that nobody has decrypted yet, decrypts them with everybody's shares, and executes them in order.
+# A returning node is served blocks that nobody has decrypted yet, decrypts them with everybody's shares, and executes them in order.
+# Covers: SL5
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_served_unopened
 seed: 13
@@ -8,12 +10,8 @@ protocol: { deltaMsMin: 200, deltaMsMax: 600, heartbeatMs: 300 }
 sealing: { keygenWindowMs: 500, openMs: 900, perSecond: 20 }
 workload: { clients: 1, perSecond: 7 }
 faults:
-  - { when: { on: time, atMs: 3000 }, action: { type: crash, validator: 1 }, forMs: 2000 }
-  - { when: { on: time, atMs: 7000 }, action: { type: crash, validator: 2 }, forMs: 2000 }
-  - {
-      when: { on: time, atMs: 4500 },
-      action: { type: link, from: [0, 2, 3], to: [0, 2, 3], kinds: [shares, seeds], extraDelayMs: [300, 900] },
-      forMs: 6000,
-    }
-phases: { faultsMs: 11000 }
+  - { type: kill, validator: 1, at: 3s, for: 2s }
+  - { type: kill, validator: 2, at: 7s, for: 2s }
+  - { type: delay, from: [0, 2, 3], to: [0, 2, 3], by: 300ms..900ms, kinds: [shares, seeds], at: 4.5s, for: 6s }
+phases: { faultsMs: 11s }
 expect: pass

@@ -1,4 +1,6 @@
-# R3, R10, R11: certificates that claim a quorum that never existed.
+# Certificates that claim a quorum that never existed.
+# Covers: R3, R10, R11
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: strategy_invalid_certificates
 seed: 709
@@ -7,5 +9,5 @@ topology: { type: uniform, delayMs: [1, 4] }
 protocol: { heartbeatMs: 100 }
 byzantine:
   - { validator: 3, strategy: invalidCertificates, chance: 0.5 }
-phases: { faultsMs: 2000 }
+phases: { faultsMs: 2s }
 expect: pass

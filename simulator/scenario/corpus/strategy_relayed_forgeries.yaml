@@ -1,4 +1,6 @@
-# R11: forged votes of others, and forged timeouts of the leader, arrive before the real ones.
+# Forged votes of others, and forged timeouts of the leader, arrive before the real ones.
+# Covers: R11
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: strategy_relayed_forgeries
 seed: 706
@@ -8,5 +10,5 @@ protocol: { heartbeatMs: 100, syncMs: [0, 1] }
 byzantine:
   - { validator: 3, strategy: relayedForgeries }
   - { validator: 3, strategy: silentLeader }
-phases: { faultsMs: 2000 }
+phases: { faultsMs: 2s }
 expect: pass

@@ -1,4 +1,6 @@
-# A leader proposes nothing, and the timeouts of its view are lost for a while. Nobody leaves the view unless they are repeated (R5).
+# A leader proposes nothing, and the timeouts of its view are lost for a while. Nobody leaves the view unless they are repeated.
+# Covers: R5
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: timeouts_lost
 seed: 951
@@ -7,8 +9,8 @@ topology: { type: uniform, delayMs: [2, 6] }
 protocol: { deltaMsMin: 50, deltaMsMax: 200 }
 workload: { perSecond: 20 }
 faults:
-  - { when: { on: time, atMs: 500 }, action: { type: link, from: [0, 1, 2, 3], to: [0, 1, 2, 3], kinds: [timeout], loss: 1 }, forMs: 1500 }
+  - { type: drop, from: all, to: all, chance: 100%, kinds: [timeout], at: 500ms, for: 1.5s }
 byzantine:
   - { validator: 0, strategy: silentLeader }
-phases: { faultsMs: 3000 }
+phases: { faultsMs: 3s }
 expect: pass

@@ -1,4 +1,5 @@
 # A store is wiped: the operator starts the validator again without its key. It follows as an observer and never signs.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: wiped_observer
 seed: 10
@@ -6,6 +7,6 @@ validators: 4
 protocol: { snapshotBlocks: 8, heartbeatMs: 200 }
 workload: { perSecond: 10 }
 faults:
-  - { when: { on: time, atMs: 3000 }, action: { type: wipe, validator: 3 } }
-phases: { faultsMs: 7000 }
+  - { type: wipe, validator: 3, at: 3s }
+phases: { faultsMs: 7s }
 expect: pass

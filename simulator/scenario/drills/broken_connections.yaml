@@ -1,4 +1,5 @@
 # All connections break at once, twice within a second: validators reconnect, and hardly a view is lost.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: broken_connections
 seed: 930
@@ -6,7 +7,7 @@ validators: 4
 protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 workload: { perSecond: 20, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: reset, from: [0, 1, 2, 3], to: [0, 1, 2, 3] } }
-  - { when: { on: time, atMs: 2000 }, action: { type: reset, from: [0, 1, 2, 3], to: [0, 1, 2, 3] } }
-phases: { faultsMs: 4000, settleMsMax: 30000 }
+  - { type: reset, from: all, to: all, at: 1s }
+  - { type: reset, from: all, to: all, at: 2s }
+phases: { faultsMs: 4s, settleMsMax: 30s }
 expect: pass

@@ -1,4 +1,5 @@
 # Half-open and frozen connections are detected and replaced.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: dead_connections
 seed: 931
@@ -6,7 +7,7 @@ validators: 4
 protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 workload: { perSecond: 20, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: freeze, from: [3], to: [0, 1, 2] }, forMs: 8000 }
-  - { when: { on: time, atMs: 12000 }, action: { type: halfOpen, from: [3], to: [0, 1, 2] } }
-phases: { faultsMs: 13000, settleMsMax: 60000 }
+  - { type: freeze, from: 3, to: [0, 1, 2], at: 1s, for: 8s }
+  - { type: halfOpen, from: 3, to: [0, 1, 2], at: 12s }
+phases: { faultsMs: 13s, settleMsMax: 1m }
 expect: pass

@@ -1,4 +1,5 @@
 # Two against two: neither half finalizes anything alone, and the chain resumes when the partition heals.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: halves
 seed: 901
@@ -6,6 +7,6 @@ validators: 4
 protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 workload: { perSecond: 20, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: partition, groups: [[0, 1], [2, 3]] }, forMs: 5000 }
-phases: { faultsMs: 8000, settleMsMax: 30000 }
+  - { type: partition, groups: [[0, 1], [2, 3]], at: 1s, for: 5s }
+phases: { faultsMs: 8s, settleMsMax: 30s }
 expect: pass

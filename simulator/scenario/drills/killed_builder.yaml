@@ -1,4 +1,5 @@
 # The only builder is killed while blocks use its bids: leaders build their own blocks at once, and no view is lost.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: killed_builder
 seed: 930
@@ -8,6 +9,6 @@ sealing: { keygenWindowMs: 1000, perSecond: 2 }
 builders: [{ strategy: plain }]
 workload: { perSecond: 10, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 8000 }, action: { type: crash, validator: 4, unsynced: kept }, forMs: 3000 }
-phases: { faultsMs: 14000, settleMsMax: 30000 }
+  - { type: kill, validator: 4, unsynced: kept, at: 8s, for: 3s }
+phases: { faultsMs: 14s, settleMsMax: 30s }
 expect: pass

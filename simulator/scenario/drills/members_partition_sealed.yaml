@@ -1,4 +1,5 @@
 # The sealing key follows a leave, a join and a key rotation during a partition, and sealed transactions keep opening.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: members_partition_sealed
 seed: 941
@@ -9,11 +10,11 @@ members:
   seats: 4
   parameters: { answerMs: 10000, absentMs: 2000 }
   changes:
-    - { type: leave, validator: 0, atMs: 4400 }
-    - { type: join, validator: 4, atMs: 4500 }
-    - { type: rotate, validator: 1, to: 5, atMs: 8000 }
+    - { type: leave, validator: 0, at: 4.4s }
+    - { type: join, validator: 4, at: 4.5s }
+    - { type: rotate, validator: 1, to: 5, at: 8s }
 workload: { perSecond: 3 }
 faults:
-  - { when: { on: time, atMs: 4000 }, action: { type: partition, groups: [[0], [1, 2, 3, 4, 5]] }, forMs: 11000 }
-phases: { faultsMs: 17000, settleMsMax: 90000 }
+  - { type: partition, groups: [[0], [1, 2, 3, 4, 5]], at: 4s, for: 11s }
+phases: { faultsMs: 17s, settleMsMax: 90s }
 expect: pass

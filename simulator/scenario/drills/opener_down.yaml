@@ -1,4 +1,5 @@
 # One of the validators that decrypt sealed transactions is killed: the others' shares suffice, and everything is decrypted.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: opener_down
 seed: 932
@@ -7,6 +8,6 @@ protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 sealing: { keygenWindowMs: 1000 }
 workload: { perSecond: 10 }
 faults:
-  - { when: { on: time, atMs: 4000 }, action: { type: crash, validator: 2, unsynced: kept }, forMs: 5000 }
-phases: { faultsMs: 12000, settleMsMax: 30000 }
+  - { type: kill, validator: 2, unsynced: kept, at: 4s, for: 5s }
+phases: { faultsMs: 12s, settleMsMax: 30s }
 expect: pass

@@ -1,4 +1,5 @@
 # Each write of validator 2 takes a fifth of a second: it lags with its votes, and nobody waits for it.
+# yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: slow_disk
 seed: 926
@@ -6,6 +7,6 @@ validators: 4
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 workload: { perSecond: 20, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 1000 }, action: { type: slowDisk, validator: 2, syncMs: [150, 250] }, forMs: 8000 }
-phases: { faultsMs: 10000, settleMsMax: 30000 }
+  - { type: slowDisk, validator: 2, by: 150ms..250ms, at: 1s, for: 8s }
+phases: { faultsMs: 10s, settleMsMax: 30s }
 expect: pass

@@ -43,6 +43,13 @@ t.test("DM4: simulate --application fails in the first seed on a clock, and its 
   t.match(readFileSync(join(directory, "shrunk-determinism-1.yaml"), "utf8"), /^modules: .*name: notes/m);
 });
 
+t.test("simulate --module: the verdict comes first, without the consensus cases that were not reached", async (t) => {
+  const { exitCode, stdout } = await run("simulate", ["--module", "lockers", "--seeds", "2"]);
+  t.equal(exitCode, 0);
+  t.match(stdout, /^2 passed, 0 failed.*\nResults of operations:/m);
+  t.notMatch(stdout, "never reached");
+});
+
 t.test("simulate: --module with a name that no module has is a usage error", async (t) => {
   t.match(await run("simulate", ["--module", "locker"]), { exitCode: 1, stderr: /--module takes one of .*lockers, not "locker"/ });
 });

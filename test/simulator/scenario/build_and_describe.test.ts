@@ -135,7 +135,7 @@ t.test("writeScenario: short, sections in order, one line per fault, defaults le
       "seed: 1",
       "validators: 4",
       "faults:",
-      "  - { when: { on: time, atMs: 500 }, action: { type: crash, validator: 1 }, forMs: 100 }",
+      "  - { type: kill, validator: 1, at: 500ms, for: 100ms }",
       "byzantine:",
       "  - { validator: 2, strategy: amnesia }",
       "expect: pass",

@@ -22,7 +22,7 @@ t.test("readCases: scenarios and drills of processes, each with the command that
   t.match(cases[0]?.replayCommand, /^npm run chaos -- --scenario halves( --runtime node)? --seed 3$/);
   t.match(cases[1]?.replayCommand, /--scenario release_upgrade --from /);
   t.match(casesOf("--soak", "--minutes", "1", "--seed", "5"), [
-    { name: "soak, seed 5", replayCommand: /--soak --minutes 1 --validators 4.* --seed 5$/ },
+    { name: "soak, seed 5", replayCommand: /--soak --minutes 1m --validators 4.* --seed 5$/ },
   ]);
 });
 

@@ -37,10 +37,13 @@ t.test("parseChaosOptions: defaults, several scenarios, and each option", async 
   t.match(all, {
     options: { scenarios: ["a", "b.yaml"], driver: "simulated", seed: 7, junitFile: "x.xml", reportFile: "x.html", json: true },
   });
-  t.same(parse("--list", "--json"), { type: "list", json: true });
+  t.same(parse("--list", "--json"), { type: "list", json: true, all: false });
+  t.same(parse("--list", "--all"), { type: "list", json: false, all: true });
+  t.same(parse("--schema"), { type: "schema" });
+  t.match(parse("--soak", "--minutes", "90s"), { options: { soak: { lastsMs: 90_000 } } });
   t.same(parse("--help"), { type: "help" });
-  t.match(parse("--soak"), { options: { scenarios: { length: 0 }, soak: { minutes: 30, validators: 4 } } });
-  t.match(parse("--soak", "--minutes", "2", "--validators", "7"), { options: { soak: { minutes: 2, validators: 7 } } });
+  t.match(parse("--soak"), { options: { scenarios: { length: 0 }, soak: { lastsMs: 1_800_000, validators: 4 } } });
+  t.match(parse("--soak", "--minutes", "2", "--validators", "7"), { options: { soak: { lastsMs: 120_000, validators: 7 } } });
 });
 
 t.test("parseChaosOptions: mistakes, each with what is allowed", async (t) => {
@@ -53,7 +56,9 @@ t.test("parseChaosOptions: mistakes, each with what is allowed", async (t) => {
     [["--scenario", "halves", "--driver", "simulated", "--runtime", "deno"], /--runtime goes with --driver process/],
     [["halves"], /is no command or option/],
     [["--scenario", "halves", "--minutes", "2"], /--minutes goes with --soak/],
-    [["--soak", "--minutes", "0"], /--minutes must be a whole number from 1 to 60/],
+    [["--soak", "--minutes", "0"], /--minutes must be a duration from 1m to 1h/],
+    [["--all"], /--all goes with --list/],
+    [["--schema", "--scenario", "halves"], /give it alone/],
     [["--soak", "--scenario", "halves", "--validators", "7"], /--validators goes with drawn faults/],
   ];
   for (const [args, message] of refused) t.throws(() => parse(...args), { code: "usage", message });

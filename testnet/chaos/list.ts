@@ -1,0 +1,49 @@
+/** `sealstone chaos --list`: the built-in scenarios, with what each shows and the drivers that run it. */
+
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import { listLibrary } from "../../simulator/scenario/library.ts";
+import { readScenario } from "./cases.ts";
+import { DRIVERS, type DriverName } from "./options.ts";
+import { planProcesses } from "./plan.ts";
+import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
+
+export interface ListedScenario {
+  readonly name: string;
+  readonly drivers: readonly DriverName[];
+  readonly purpose: string;
+}
+
+/** The scenarios to start with, one for each family of faults. */
+const FEATURED = [
+  "halves",
+  "all_killed",
+  "rolling_restart",
+  "slow_leader",
+  "lossy_wide_area",
+  "disk_full",
+  "clock_jump",
+  "equivocating_leader",
+  "withheld_shares",
+  "members_partition",
+];
+
+const GROUPS = { "Both drivers:": "process,simulated", "Only real processes:": "process", "Only --driver simulated:": "simulated" };
+
+export function listScenarios(modules: readonly SimulatedModule[]): readonly ListedScenario[] {
+  const files = listLibrary(modules).map(({ name, purpose }): ListedScenario => {
+    const isForBoth = planProcesses(readScenario(name, modules), modules).ok;
+    return { name, drivers: isForBoth ? DRIVERS : ["simulated"], purpose };
+  });
+  return [...files, ...PROCESS_SCENARIOS.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];
+}
+
+export function describeList(scenarios: readonly ListedScenario[], { all }: { readonly all: boolean }): string {
+  const shown = all ? scenarios : FEATURED.flatMap((name) => scenarios.filter((each) => each.name === name));
+  const width = Math.max(...shown.map(({ name }) => name.length));
+  const groups = Object.entries(GROUPS).flatMap(([title, drivers]) => {
+    const rows = shown.filter((row) => row.drivers.join() === drivers);
+    return rows.length === 0 ? [] : [title, ...rows.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`), ""];
+  });
+  const more = `Run one with --scenario NAME. --list --all shows ${scenarios.length - shown.length} more.`;
+  return [...groups, ...(all ? [] : [more])].join("\n");
+}
