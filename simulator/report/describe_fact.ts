@@ -59,7 +59,7 @@ function describeAct(fact: Act): string {
       return `proposes a block at height ${header.height} in view ${header.view} with ${counted(header.transactionCount, "transaction")}, over the block ${shortHash(header.parentHash)} of view ${header.parentView}`;
     }
     case "saved":
-      return `has safely written ${describeDurable(fact.durable)}`;
+      return `has synced to disk ${describeDurable(fact.durable)}`;
     case "snapshot":
       return `has stored a snapshot of the state after height ${fact.height}`;
     case "enteredView":
@@ -69,13 +69,13 @@ function describeAct(fact: Act): string {
     case "certificate":
       return `has the ${describeCertificate(fact.certificate)}, signed by ${namesOf(signersOf(fact.certificate))}`;
     case "finalized":
-      return `has as final: ${joined(fact.blocks.map(({ blockHash, header }) => `height ${header.height} (block ${shortHash(blockHash)} of view ${header.view})`))}`;
+      return `finalizes ${joined(fact.blocks.map(({ blockHash, header }) => `height ${header.height} (block ${shortHash(blockHash)} of view ${header.view})`))}`;
     case "ordered":
-      return `has as ordered for good: ${joined(fact.blocks.map(({ blockHash, height }) => `height ${height} (block ${shortHash(blockHash)})`))}`;
+      return `has fixed the order of ${joined(fact.blocks.map(({ blockHash, height }) => `height ${height} (block ${shortHash(blockHash)})`))}`;
     case "keyLive":
       return `has the sealing key ${shortHash(fact.key.keyId)}, live from height ${fact.activationHeight} on${fact.secretShare === undefined ? ", and no share of it" : ""}`;
     case "opened":
-      return `has opened all sealed transactions of block ${shortHash(fact.blockHash)}`;
+      return `has decrypted all sealed transactions of block ${shortHash(fact.blockHash)}`;
     case "evidence":
       return `has evidence: ${describeEvidence(fact.evidence)}`;
     case "epochBegan":
@@ -83,7 +83,7 @@ function describeAct(fact: Act): string {
     case "inputDropped":
       return `has a full input queue, and drops an input of V${fact.from} (${fact.input})`;
     case "penalized":
-      return `blames ${describeSender(fact.sender)} for: ${fact.reason}`;
+      return `penalizes ${describeSender(fact.sender)} for: ${fact.reason}`;
     case "diverged":
       return `computed state root ${shortHash(fact.ours)} at height ${fact.height}, but ${shortHash(fact.certified)} is certified; it signs nothing more`;
     default:
@@ -119,11 +119,11 @@ function describeClientAct(
 function describePhase({ phase, core }: FactOf<"phase">): string {
   switch (phase) {
     case "faults":
-      return "the run begins; faults may strike";
+      return "the fault phase begins";
     case "core":
       return `no new faults; the core ${namesOf(core)} heals and must make progress`;
     case "heal":
-      return "everybody heals; all must come level";
+      return "all faults heal; every validator must catch up";
     case "end":
       return "the run is over";
     default:
@@ -139,7 +139,7 @@ function describeStart({ life, finalHeight, isSigning, restoredHeight }: FactOf<
 
 const STOPS: Readonly<Record<FactOf<"stopped">["why"], string>> = {
   crash: "crashes",
-  upgrade: "stops in order",
+  upgrade: "shuts down cleanly",
   diskFull: "stops, because its disk is full",
   wipe: "stops, and its store is wiped",
   end: "stops with the run",
@@ -179,7 +179,7 @@ function describeMessage(message: WireMessage): string {
     case "boundary":
       return describeBoundary(message.proof);
     case "signaturesRequest":
-      return "the question which of its signatures the other holds";
+      return "a request for its own signatures (double-sign check)";
     case "signatures":
       return `${counted(message.held.votes.length + message.held.proposals.length, "signature")} that it holds of the other`;
     default:

@@ -2,9 +2,10 @@
 
 import { unreachable } from "../../types/assert.ts";
 import type { Fault, FaultAction, Trigger } from "../scenario/manifest.ts";
+import { writtenNameOf } from "../scenario/write_fault.ts";
 import { compactIndices, joined, nameOf, namesOf } from "./words.ts";
 
-/** "V2 is cut off from V0 and V1 for 700 ms (from 1000 ms on)". */
+/** "V2 is paused for 700 ms (from 1000 ms on)". */
 export function describeFault({ when, action, forMs }: Fault): string {
   const length = forMs === undefined ? "" : ` for ${forMs} ms`;
   return `${describeAction(action)}${length} (${describeTrigger(when)})`;
@@ -16,9 +17,9 @@ export function describeAction(action: FaultAction): string {
     case "partition":
       return `the network is split into ${action.groups.map((group) => `{${namesOf(group)}}`).join(" and ")}`;
     case "cut":
-      return `${namesOf(action.to)} cannot hear ${namesOf(action.from)}`;
+      return `all messages from ${namesOf(action.from)} to ${namesOf(action.to)} are lost`;
     case "link":
-      return `${action.kinds.length === 0 ? "messages" : joined(action.kinds)} from ${namesOf(action.from)} to ${namesOf(action.to)} suffer: ${linkHarm(action)}`;
+      return `${action.kinds.length === 0 ? "messages" : joined(action.kinds)} from ${namesOf(action.from)} to ${namesOf(action.to)}: ${linkHarm(action)}`;
     case "bandwidth":
       return `the links from ${namesOf(action.from)} to ${namesOf(action.to)} carry only ${action.bytesPerSecond} bytes per second`;
     case "stall":
@@ -26,7 +27,7 @@ export function describeAction(action: FaultAction): string {
     case "reset":
       return `the links between ${namesOf(action.from)} and ${namesOf(action.to)} are reset, and what was in flight is lost`;
     case "halfOpen":
-      return `${namesOf(action.from)} has lost its connections with ${namesOf(action.to)}, at whose end they look whole`;
+      return `the connections are lost at ${namesOf(action.from)}, and still look open at ${namesOf(action.to)}`;
     case "freeze":
       return `the connections from ${namesOf(action.from)} to ${namesOf(action.to)} stay, and nothing flows`;
     case "message": {
@@ -35,15 +36,15 @@ export function describeAction(action: FaultAction): string {
       return `${kind} message ${nth} of view ${view} from ${nameOf(from)} to ${nameOf(to)} ${fate}`;
     }
     case "crash":
-      return `${nameOf(action.validator)} is killed, ${UNSYNCED[action.unsynced]}`;
+      return `${nameOf(action.validator)} is killed${UNSYNCED[action.unsynced]}`;
     case "pause":
-      return `${nameOf(action.validator)} is frozen`;
+      return `${nameOf(action.validator)} is paused`;
     case "upgrade":
-      return `${nameOf(action.validator)} is stopped in order, as for an upgrade`;
+      return `${nameOf(action.validator)} is shut down cleanly`;
     case "lateStart":
       return `${nameOf(action.validator)} starts late`;
     case "wipe":
-      return `${nameOf(action.validator)} loses its store, and comes back as an observer`;
+      return `${nameOf(action.validator)} loses its store, and returns without signing`;
     case "diskFull":
       return `the disk of ${nameOf(action.validator)} is full`;
     case "slowDisk":
@@ -51,9 +52,9 @@ export function describeAction(action: FaultAction): string {
     case "bitFlip":
       return `a bit in the store of ${nameOf(action.validator)} flips`;
     case "truncate":
-      return `a file in the store of ${nameOf(action.validator)} is cut short`;
+      return `a file in the store of ${nameOf(action.validator)} is truncated`;
     case "rollback":
-      return `the store of ${nameOf(action.validator)} is put back by ${action.saves} writes`;
+      return `the store of ${nameOf(action.validator)} is rolled back by ${action.saves} writes`;
     case "clockSkew":
       return `the clock of ${nameOf(action.validator)} is off by ${action.offsetMs} ms`;
     case "clockDrift":
@@ -71,7 +72,7 @@ export function labelOfAction(action: FaultAction): string {
     case "cut":
       return `cut ${linkText(action)}`;
     case "link":
-      return `bad link ${linkText(action)}${action.kinds.length === 0 ? "" : ` (${action.kinds.join(", ")})`}`;
+      return `${writtenNameOf(action)} ${linkText(action)}${action.kinds.length === 0 ? "" : ` (${action.kinds.join(", ")})`}`;
     case "bandwidth":
       return "low bandwidth";
     case "stall":
@@ -85,11 +86,11 @@ export function labelOfAction(action: FaultAction): string {
     case "message":
       return action.delaysMs.length === 0 ? "message lost" : "message late";
     case "crash":
-      return "crash";
+      return "kill";
     case "pause":
-      return "frozen";
+      return "pause";
     case "upgrade":
-      return "upgrade";
+      return "stop";
     case "lateStart":
       return "late start";
     case "wipe":
@@ -101,7 +102,7 @@ export function labelOfAction(action: FaultAction): string {
     case "bitFlip":
       return "bit flip";
     case "truncate":
-      return "file cut short";
+      return "store truncated";
     case "rollback":
       return "store rolled back";
     case "clockSkew":
@@ -143,9 +144,10 @@ const linkText = ({ from, to }: { readonly from: readonly number[]; readonly to:
   `${compactIndices(from)} → ${compactIndices(to)}`;
 
 const UNSYNCED = {
-  kept: "and what it was writing is kept",
-  lost: "and what it was writing is lost",
-  torn: "and what it was writing is torn",
+  kept: ", and its unsynced writes are kept",
+  // The default. It loses unsynced writes only in the simulator, where the stop's own event says so.
+  lost: "",
+  torn: ", and its last write is torn",
 } as const;
 
 function linkHarm({ loss, duplicate, reorder, reorderMs, extraDelayMs }: Extract<FaultAction, { type: "link" }>): string {
@@ -159,7 +161,7 @@ function linkHarm({ loss, duplicate, reorder, reorderMs, extraDelayMs }: Extract
 }
 
 function describeTrigger(when: Trigger): string {
-  const by = (validator: number | undefined): string => (validator === undefined ? "somebody" : nameOf(validator));
+  const by = (validator: number | undefined): string => (validator === undefined ? "any validator" : nameOf(validator));
   switch (when.on) {
     case "time":
       return `from ${when.atMs} ms on`;

@@ -97,12 +97,12 @@ function banner(result: ReportedResult, { expect }: Scenario): string {
 
 function headline(isPassed: boolean, first: Violation | undefined, expect: Scenario["expect"]): string {
   if (!isPassed) return first === undefined ? "Failed" : `Failed: ${first.kind}, invariant “${first.invariant}”`;
-  if (expect === "break") return "Passed: agreement broke, as this scenario expects, and the checkers saw it";
+  if (expect === "break") return "Passed: agreement broke, as this scenario expects, and the checkers detected it";
   return expect === "stall" ? "Passed: nothing became final without a quorum, as expected" : "Passed: every invariant held";
 }
 
 function meta(scenario: Scenario, { endUs, facts }: Timeline, { traceHash }: ReportedResult): string {
-  const text = `${scenario.weights.length} validators · ${describeMoment(endUs)} simulated · ${facts} facts · trace ${traceHash}`;
+  const text = `${scenario.weights.length} validators · ${describeMoment(endUs)} simulated · ${facts} events · trace ${traceHash}`;
   return `<p class="meta">${escapeMarkup(text)}</p>
 <details><summary>All options of the scenario</summary><p class="note"><code>${escapeMarkup(describeScenario(scenario))}</code></p></details>`;
 }
@@ -169,7 +169,7 @@ function coverageTable(coverage: ReadonlyMap<CoveragePoint, number>): string {
     const count = coverage.get(point) ?? 0;
     return `<tr${count === 0 ? ' class="zero"' : ""}><td class="number">${count}</td><td>${escapeMarkup(description)}</td></tr>`;
   });
-  return `<h2>Moments of interest</h2>
+  return `<h2>Coverage</h2>
 <p class="note">${reached} of ${COVERAGE_POINTS.length} were reached in this run.</p>
 <div class="scroll"><table>
 <thead><tr><th scope="col" class="number">Times</th><th scope="col">What happened</th></tr></thead>

@@ -68,6 +68,6 @@ export function rolesOf({ byzantine, weights, builders = [] }: Scenario, validat
 }
 
 function phaseText({ phase, core }: PhaseBand): string {
-  if (phase === "faults") return "faults may strike";
-  return phase === "core" ? `core ${namesOf(core)} must make progress` : "all heal and come level";
+  if (phase === "faults") return "fault phase";
+  return phase === "core" ? `core ${namesOf(core)} must make progress` : "all faults heal";
 }

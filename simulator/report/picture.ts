@@ -27,14 +27,14 @@ ${buttons(hasViolation)}
 <fieldset><legend>Validators</legend>${lanes.join("")}<button type="button" id="allLanes">all / none</button></fieldset>
 </div>
 <div id="stage">
-<canvas id="picture" tabindex="0" role="application" aria-label="Lanes of validators over time. The facts near the cursor are listed as text below; arrow up and down move the cursor from fact to fact." aria-describedby="keys"></canvas>
+<canvas id="picture" tabindex="0" role="application" aria-label="Lanes of validators over time. The events near the cursor are listed as text below; arrow up and down move the cursor from event to event." aria-describedby="keys"></canvas>
 <div id="tip" hidden></div>
 </div>
 <p class="note" id="shown"></p>
 <p class="note" id="keys">Wheel: zoom. Shift and wheel, or drag: move. Click: put the cursor. With the picture in focus: ${keys()}.</p>
 ${notes.map((note) => `<p class="note">${escapeMarkup(note)}</p>`).join("\n")}
 ${LEGEND}
-<h2 id="near-title">Facts near the cursor</h2>
+<h2 id="near-title">Events near the cursor</h2>
 <p class="note" id="at" aria-live="polite"></p>
 <ul id="near" tabindex="0" aria-labelledby="near-title"></ul>
 </section>`;
@@ -62,8 +62,8 @@ function buttons(hasViolation: boolean): string {
     ["zoomOut", "Zoom out"],
     ["left", "← Earlier"],
     ["right", "Later →"],
-    ["previous", "Previous fact"],
-    ["next", "Next fact"],
+    ["previous", "Previous event"],
+    ["next", "Next event"],
     ...(hasViolation ? [["violation", "First violation"] as const] : []),
   ];
   return all.map(([action, text]) => `<button type="button" data-action="${action}">${text}</button>`).join("\n");
@@ -75,8 +75,8 @@ function keys(): string {
     ["−", "zoom out"],
     ["←", "earlier"],
     ["→", "later"],
-    ["↑", "previous fact"],
-    ["↓", "next fact"],
+    ["↑", "previous event"],
+    ["↓", "next event"],
     ["Home", "whole run"],
     ["v", "first violation"],
   ];

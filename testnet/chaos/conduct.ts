@@ -160,5 +160,5 @@ async function observerKeygenOf(genesis: Genesis, { domain, verifyEd25519: verif
 
 export function describeGuilty(guilty: readonly Offence[]): string {
   const names = guilty.map(({ validator, view, what }) => `validator ${validator} (in view ${view}: ${what})`);
-  return `Guilty by their own signatures: ${names.join("; ")}.`;
+  return `Equivocation, proven by their own signatures: ${names.join("; ")}.`;
 }

@@ -3,6 +3,7 @@
 
 import { join } from "node:path";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
@@ -53,8 +54,6 @@ export interface ProcessRunOptions {
 
 export interface ProcessRunResult {
   readonly findings: readonly Finding[];
-  /** The longest time from the end of the last active fault to the next final block. Undefined if finality never resumed. */
-  readonly recoveryMs: number | undefined;
   readonly finalHeight: number;
   readonly transactionsFinal: number;
 }
@@ -68,7 +67,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const { name, plan, runtime, output, signal } = options;
   const { scenario, validators, application, applicationFile } = plan;
   const impure = probeApplications(scenario, options.modules);
-  if (impure !== undefined) return { findings: [impure], recoveryMs: undefined, finalHeight: 0, transactionsFinal: 0 };
+  if (impure !== undefined) return { findings: [impure], finalHeight: 0, transactionsFinal: 0 };
   let weights: readonly number[] | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
@@ -115,7 +114,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const chaosRun = createChaosRun(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
-    output.live("judging what the validators did");
+    output.live("checking the invariants");
     const { findings, ...judged } = conduct.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
@@ -187,7 +186,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     recovery.require(performance.now());
     while (!(recovery.isOver && clients.isSettled && findOwed(context).length === 0) && performance.now() < untilMs)
       await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
-    const waiting = findOwed(context);
+    const waiting = findOwed(context).map(seenNow);
+    const dueMs = Date.now();
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const crashes = [...last.ended, ...failures].map((detail): Finding => {
@@ -195,20 +195,17 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     });
     const figures = {
       checkedUntilUs,
-      recoveryMs: recovery.longestMs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
-    const detail = `Nothing became final within ${plan.settleMsMax} ms of the heal. ${last.why}`;
-    const stands: readonly Finding[] = recovery.isOver ? [] : [{ invariant: "progress", kind: "liveness", validators: [], detail }];
+    const stands = recovery.isOver ? [] : [{ ...noRecovery(plan.settleMsMax, last.why), timeMs: dueMs }];
     const concluded = await testnet.conclude(Math.max(untilMs, performance.now() + SHOWN_MS));
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
       findings: [...reported, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
       checkedUntilUs,
-      recoveryMs: recovery.longestMs,
       finalHeight,
       transactionsFinal,
     };
@@ -217,9 +214,17 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   return { schedule, run };
 }
 
+/** `why` is the validators' explanation, which they give only after a longer stall. */
+export function noRecovery(settleMsMax: number, why: string | null): Finding {
+  const detail = `No block became final within ${formatDuration(settleMsMax)} (phases.settleMsMax) after the faults ended.`;
+  return { invariant: "progress", kind: "liveness", validators: [], detail: why === null ? detail : `${detail} Reason: ${why}` };
+}
+
+const seenNow = (finding: Finding): Finding => ({ ...finding, timeMs: Date.now() });
+
 /** What clients and owners still wait for. */
 function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding[] {
-  const late = `${plan.settleMsMax} ms after the heal`;
+  const late = `${formatDuration(plan.settleMsMax)} after the faults ended`;
   const finding = (invariant: Finding["invariant"], detail: string): Finding => ({ invariant, kind: "liveness", validators: [], detail });
   return [
     ...clients.outstanding.map((what) => finding("progress", `The ${what} is still due ${late}.`)),
@@ -241,6 +246,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
   const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
   let isOver = false;
   let isStalled = false;
+  const found: Finding[] = [];
 
   async function look(): Promise<void> {
     const status = (await testnet.perform({ type: "status" })) as LiveStatus;
@@ -257,6 +263,8 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
       },
       nowMs,
     );
+    const isNew = ({ invariant }: Finding): boolean => !found.some((known) => known.invariant === invariant);
+    found.push(...[...cut.findings, ...goOn.findings].filter(isNew).map(seenNow));
     conduct.catchUp();
     if (testnet.isBroken()) context.onBroken();
     if (!canDecide && !isStalled) {
@@ -278,7 +286,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
     async end() {
       isOver = true;
       await looking;
-      return [...cut.findings, ...goOn.findings];
+      return found;
     },
   };
 }

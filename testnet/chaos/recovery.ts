@@ -5,7 +5,8 @@ export interface Recovery {
   end(nowMs: number): void;
   /** Starts waiting for a recovery, unless one was seen already. */
   require(nowMs: number): void;
-  observe(finalHeight: number, nowMs: number): void;
+  /** Returns the recovery time if this height completes a recovery. */
+  observe(finalHeight: number, nowMs: number): number | undefined;
   /** True if no recovery is awaited. */
   readonly isOver: boolean;
   /** The longest recovery; undefined while there was none. */
@@ -32,9 +33,11 @@ export function createRecovery(): Recovery {
     },
     observe(finalHeight, nowMs) {
       height = Math.max(height, finalHeight);
-      if (waiting === undefined || height <= waiting.height) return;
-      longestMs = Math.max(longestMs ?? 0, Math.round(nowMs - waiting.sinceMs));
+      if (waiting === undefined || height <= waiting.height) return undefined;
+      const ms = Math.round(nowMs - waiting.sinceMs);
+      longestMs = Math.max(longestMs ?? 0, ms);
       waiting = undefined;
+      return ms;
     },
     get isOver() {
       return waiting === undefined;

@@ -8,14 +8,14 @@ import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
-import { ScenarioError } from "../../simulator/run.ts";
+import { runScenario, ScenarioError } from "../../simulator/run.ts";
 import { assert } from "../../types/assert.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
-import { type ProcessRunOptions, type ProcessRunResult, runProcesses } from "./process_run.ts";
+import { type ProcessRunOptions, runProcesses } from "./process_run.ts";
 import { runMixedReleases } from "./process_scenarios/mixed_releases.ts";
 import { planProcessScenario } from "./process_scenarios/plan.ts";
 import { BREAK_INVARIANTS, invariantsOf, PROCESS_SCENARIO_INVARIANTS, SHOWN_INVARIANTS } from "./report/invariants.ts";
@@ -23,7 +23,6 @@ import { type MemoryUse, memoryOf } from "./report/memory.ts";
 import { createProcessRecorder } from "./report/process_recorder.ts";
 import type { RunRecord } from "./report/record.ts";
 import { createSimulatedRecorder } from "./report/simulated_recorder.ts";
-import { runSimulated } from "./simulated_run.ts";
 
 export interface ScenarioResult {
   readonly name: string;
@@ -83,12 +82,12 @@ export async function runCase(
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
   const run = { name: `chaos-${process.pid}`, runtime, modules, chosen, tally, signal, healNow, output: { ...output, event }, onLook };
-  const { findings, recoveryMs } = await runReal(each, run);
+  const findings = await runReal(each, run);
   const recorded = recorder.finish();
   const result = {
     name,
     ok: findings.length === 0,
-    recoveryMs: recoveryMs ?? null,
+    recoveryMs: each.type === "story" ? null : (recorded.recoveryMs ?? null),
     violations: findings,
     memory: memoryOf(recorded.looks),
     ...operationsOf(tally),
@@ -113,35 +112,30 @@ function checkedIn(each: Case): readonly string[] {
   return each.checkout === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
 }
 
-async function runReal(
-  each: Case,
-  run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-): Promise<Pick<ProcessRunResult, "findings" | "recoveryMs">> {
+async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & LoadedChoice): Promise<readonly Finding[]> {
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
-    if (checkout !== undefined) {
-      return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell }), recoveryMs: undefined };
-    }
-    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell });
-    return { findings, recoveryMs: undefined };
+    if (checkout !== undefined) return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell });
+    return (await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell })).findings;
   }
   assert(each.plan.ok, "what has no plan was refused before");
-  return runProcesses({ ...run, plan: each.plan.plan });
+  return (await runProcesses({ ...run, plan: each.plan.plan })).findings;
 }
 
 function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
   const about = { name: scenario.name, purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
   const recorder = createSimulatedRecorder(about.validators);
   try {
-    const { violation, violatingFact, recoveryMs } = runSimulated(scenario, modules, recorder.observe, tally);
+    const { violation, violatingFact } = runScenario(scenario, { modules, tally, observers: [recorder.observe] });
+    const recorded = recorder.finish();
     const violations = violation === undefined ? [] : [violation];
     const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
     return {
-      result: { name, ok: violation === undefined, recoveryMs: recoveryMs ?? null, violations, ...operationsOf(tally) },
+      result: { name, ok: violation === undefined, recoveryMs: recorded.recoveryMs ?? null, violations, ...operationsOf(tally) },
       record: {
-        ...{ ...about, ...recorder.finish(), driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
+        ...{ ...about, ...recorded, driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
         violations: violations.map((each) => ({ ...each, atMs: each.atUs / 1_000, event })),
       },
     };

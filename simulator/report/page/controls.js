@@ -244,7 +244,7 @@ function listNear(scene) {
   const list = byId("near");
   list.replaceChildren();
   if (!scene.hasCursor) {
-    list.append(row("", "Click into the picture, or press an arrow key up or down in it, to list the facts near a moment."));
+    list.append(row("", "Click into the picture, or press an arrow key up or down in it, to list the events near a moment."));
     return;
   }
   let reachUs = 2_000;

@@ -37,7 +37,7 @@ t.test("renderHtmlReport: a failed run, verdict, first violating event, replay c
   const page = pageOf(FAILED);
   t.match(page, "Failed: safety, invariant “agreement”");
   t.match(page, "At 0.200 s, at V0 and V1: Two blocks at height 3: &lt;i&gt;A&lt;/i&gt; &amp; B.");
-  t.match(page, "First violating event: V2 has as final: height 7 (block 0000005b5555 of view 12).");
+  t.match(page, "First violating event: V2 finalizes height 7 (block 0000005b5555 of view 12).");
   t.match(page, "Also seen: attribution (safety).");
   t.match(page, "npm run simulate -- --seed 9</code>");
   t.equal(page.split('<td class="bad">violated</td>').length - 1, 2);

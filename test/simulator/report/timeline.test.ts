@@ -49,7 +49,7 @@ t.test("buildTimeline: one lane, its views with their ends, its time down with t
   );
   t.same(downTimes[1], [
     { fromUs: 0, toUs: 10, label: "not started" },
-    { fromUs: 60, toUs: 90, label: "crash" },
+    { fromUs: 60, toUs: 90, label: "kill" },
   ]);
   t.match(totals[1], { highestView: 3, viewsEntered: 4, viewsLost: 1, restarts: 1, downUs: 40 });
   t.same(downTimes[0], [{ fromUs: 0, toUs: 100, label: "not started" }]);

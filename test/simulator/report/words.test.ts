@@ -11,7 +11,7 @@ import { ALL_SAMPLES, SAMPLE_FACTS } from "./sample_facts.ts";
 const WORDS: { readonly [Type in FactType]: string } = {
   phase: "no new faults; the core V0, V1 and V3 heals and must make progress",
   fault:
-    "fault 2 begins: vote from V0 to V1 and V2 suffer: 25 % are lost, 50 % come up to 20 ms late and all take 1 to 5 ms longer for 700 ms (right after the 3rd write of V1 that holds a vote)",
+    "fault 2 begins: vote from V0 to V1 and V2: 25 % are lost, 50 % come up to 20 ms late and all take 1 to 5 ms longer for 700 ms (right after the 3rd write of V1 that holds a vote)",
   started: "V1 starts at final height 4, its state restored from the snapshot of height 3",
   stopped: "V1 crashes; a write under way was lost",
   refusedStart: "V1 refuses to start: damaged: segment 3",
@@ -23,19 +23,19 @@ const WORDS: { readonly [Type in FactType]: string } = {
   signedVote: "V3 signs a vote in view 12 for block 0000005b5555 at height 7",
   signedProposal: "V2 proposes a block at height 7 in view 12 with 2 transactions, over the block 0000005a5555 of view 10",
   saved:
-    "V2 has safely written 1 record (view 12), 1 block, finality up to height 7, execution up to height 7, shares of 1 block and 1 of evidence",
+    "V2 has synced to disk 1 record (view 12), 1 block, finality up to height 7, execution up to height 7, shares of 1 block and 1 of evidence",
   snapshot: "V2 has stored a snapshot of the state after height 64",
   enteredView: "V2 enters view 13 by a QC; V1 leads it",
   certified: "V2 holds block 0000005b5555 of view 12 certified",
-  ordered: "V2 has as ordered for good: height 7 (block 0000005b5555)",
+  ordered: "V2 has fixed the order of height 7 (block 0000005b5555)",
   keyLive: "V2 has the sealing key 0000004d5555, live from height 4 on",
-  opened: "V2 has opened all sealed transactions of block 0000005b5555",
+  opened: "V2 has decrypted all sealed transactions of block 0000005b5555",
   certificate:
     "V2 has the CC of view 12 for block 0000005b5555 at height 7, signed by V0, V3, V4, V6, V7, V13, V14, V15, V16, V17, V18, V21, V22, V23, V25, V26, V27, V29, V30, V31, V32, V34, V36, V37, V38, V39, V42, V43, V44, V45, V46, V47, V48, V49, V57 and V59",
-  finalized: "V2 has as final: height 7 (block 0000005b5555 of view 12)",
+  finalized: "V2 finalizes height 7 (block 0000005b5555 of view 12)",
   evidence:
     "V2 has evidence: V3 signed a vote in view 12 for block 0000005b5555 at height 7 and a vote in view 12 for block 000000635555 at height 7",
-  penalized: "V2 blames V3 for: invalidSignature",
+  penalized: "V2 penalizes V3 for: invalidSignature",
   diverged: "V2 computed state root 000000015555 at height 7, but 000000025555 is certified; it signs nothing more",
   submitted: "V2 is given transaction 0000001f5555 by client 1",
   answered: "V2 refuses transaction 0000001f5555 of client 1: expired",
@@ -92,11 +92,11 @@ const ACTIONS: {
     "partition 0–2 | 2 3",
     [0, 1, 3],
   ],
-  cut: [{ type: "cut", from: [0], to: [1, 2] }, "V1 and V2 cannot hear V0", "cut 0 → 1 2", [1, 2]],
+  cut: [{ type: "cut", from: [0], to: [1, 2] }, "all messages from V0 to V1 and V2 are lost", "cut 0 → 1 2", [1, 2]],
   link: [
     { type: "link", from: [0], to: [3], kinds: [], loss: 0, duplicate: 0.1, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] },
-    "messages from V0 to V3 suffer: 10 % arrive twice",
-    "bad link 0 → 3",
+    "messages from V0 to V3: 10 % arrive twice",
+    "duplicate 0 → 3",
     [3],
   ],
   bandwidth: [
@@ -114,7 +114,7 @@ const ACTIONS: {
   ],
   halfOpen: [
     { type: "halfOpen", from: [0], to: [1, 2] },
-    "V0 has lost its connections with V1 and V2, at whose end they look whole",
+    "the connections are lost at V0, and still look open at V1 and V2",
     "half-open 0 → 1 2",
     [0, 1, 2],
   ],
@@ -125,16 +125,16 @@ const ACTIONS: {
     "message lost",
     [1],
   ],
-  crash: [{ type: "crash", validator: 2, unsynced: "torn" }, "V2 is killed, and what it was writing is torn", "crash", [2]],
-  pause: [{ type: "pause", validator: 2 }, "V2 is frozen", "frozen", [2]],
-  upgrade: [{ type: "upgrade", validator: 2 }, "V2 is stopped in order, as for an upgrade", "upgrade", [2]],
+  crash: [{ type: "crash", validator: 2, unsynced: "torn" }, "V2 is killed, and its last write is torn", "kill", [2]],
+  pause: [{ type: "pause", validator: 2 }, "V2 is paused", "pause", [2]],
+  upgrade: [{ type: "upgrade", validator: 2 }, "V2 is shut down cleanly", "stop", [2]],
   lateStart: [{ type: "lateStart", validator: 2 }, "V2 starts late", "late start", [2]],
-  wipe: [{ type: "wipe", validator: 2 }, "V2 loses its store, and comes back as an observer", "store wiped", [2]],
+  wipe: [{ type: "wipe", validator: 2 }, "V2 loses its store, and returns without signing", "store wiped", [2]],
   diskFull: [{ type: "diskFull", validator: 2 }, "the disk of V2 is full", "disk full", [2]],
   slowDisk: [{ type: "slowDisk", validator: 2, syncMs: [3, 9] }, "a write of V2 takes 3 to 9 ms", "slow disk", [2]],
   bitFlip: [{ type: "bitFlip", validator: 2 }, "a bit in the store of V2 flips", "bit flip", [2]],
-  truncate: [{ type: "truncate", validator: 2 }, "a file in the store of V2 is cut short", "file cut short", [2]],
-  rollback: [{ type: "rollback", validator: 2, saves: 4 }, "the store of V2 is put back by 4 writes", "store rolled back", [2]],
+  truncate: [{ type: "truncate", validator: 2 }, "a file in the store of V2 is truncated", "store truncated", [2]],
+  rollback: [{ type: "rollback", validator: 2, saves: 4 }, "the store of V2 is rolled back by 4 writes", "store rolled back", [2]],
   clockSkew: [{ type: "clockSkew", validator: 2, offsetMs: 40 }, "the clock of V2 is off by 40 ms", "clock +40 ms", [2]],
   clockDrift: [
     { type: "clockDrift", validator: 2, partsPerMillion: -9 },
@@ -155,12 +155,12 @@ t.test("RP4: describeAction, labelOfAction, validatorsTouched: each fault, its w
 t.test("describeFault: each trigger, when it strikes", async (t) => {
   const cases: readonly (readonly [Trigger, string])[] = [
     [{ on: "time", atMs: 5 }, "from 5 ms on"],
-    [{ on: "height", height: 3 }, "once somebody has height 3"],
+    [{ on: "height", height: 3 }, "once any validator has height 3"],
     [{ on: "view", view: 3, validator: 1 }, "once V1 is in view 3"],
     [{ on: "leader", validator: 1, nth: 12 }, "when V1 leads for the 12th time"],
     [{ on: "save", validator: 1, content: "vote", edge: "before", nth: 2 }, "before the 2nd write of V1 that holds a vote"],
   ];
   for (const [when, words] of cases) {
-    t.equal(describeFault({ when, action: { type: "pause", validator: 0 } }), `V0 is frozen (${words})`);
+    t.equal(describeFault({ when, action: { type: "pause", validator: 0 } }), `V0 is paused (${words})`);
   }
 });

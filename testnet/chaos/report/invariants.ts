@@ -10,71 +10,80 @@ interface InvariantWords {
 
 const WORDS: Readonly<Record<string, InvariantWords>> = {
   agreement: {
-    holds: "All validators have the same final block at each height.",
-    broken: "Validators have different final blocks at the same height",
+    holds: "All honest validators have the same final block at each height.",
+    broken: "Honest validators have different final blocks at the same height",
   },
   stateRoots: {
-    holds: "All validators come to the same state after each block.",
-    broken: "Validators come to different states after the same block",
+    holds: "All honest validators have the same state root after each block.",
+    broken: "Honest validators have different state roots after the same block",
   },
   progress: {
-    holds: "While a quorum runs and is connected, new blocks become final; after the last fault everybody catches up.",
-    broken: "Blocks became final too late, or not everywhere",
+    holds: "While a quorum is running and connected, new blocks become final. After the last fault all honest validators catch up.",
+    broken: "Blocks became final too late, or not on every honest validator",
   },
   noProgressWhenCut: {
-    holds: "While the faults leave no quorum, nothing new becomes final.",
+    holds: "While the faults leave no quorum, no new block becomes final.",
     broken: "A block became final without a quorum",
   },
   everyTransactionAnswered: {
-    holds: "Every submitted transaction becomes final or is refused.",
-    broken: "Transactions were accepted and never became final",
+    holds: "Every submitted transaction becomes final or is rejected.",
+    broken: "Transactions were accepted and did not become final in time",
   },
-  noCrash: { holds: "No validator exits unexpectedly.", broken: "A validator ended by itself" },
-  ancestry: { holds: "Every final block stands on the final block below it.", broken: "A final block does not stand on the one below it" },
+  noCrash: { holds: "No honest validator crashes.", broken: "A validator crashed" },
+  ancestry: { holds: "Every final block extends the previous final block.", broken: "A final block does not extend the previous one" },
   oneCertificate: {
-    holds: "Only one block of a view gets a certificate, and a genuine one.",
-    broken: "A view has two certificates, or a false one",
+    holds: "At most one block of a view gets a quorum certificate, and every certificate is valid.",
+    broken: "A view has two quorum certificates, or an invalid one",
   },
   commitExcludesTimeout: {
-    holds: "A view that made a block final was never given up by a quorum.",
-    broken: "A quorum both made a block final and gave its view up",
+    holds: "No view has both a commit certificate and a timeout certificate.",
+    broken: "A view has both a commit certificate and a timeout certificate",
   },
-  validity: { holds: "Every block that gets votes is valid.", broken: "Validators voted for an invalid block" },
-  signedOnce: {
-    holds: "No validator ever signs two things that contradict each other.",
-    broken: "A validator contradicted its own signature",
-  },
+  validity: { holds: "Honest validators vote only for valid blocks.", broken: "An honest validator voted for an invalid block" },
+  signedOnce: { holds: "No honest validator ever double-signs, even across restarts.", broken: "An honest validator double-signed" },
   recordBeforeSignature: {
-    holds: "What a validator signs is on its disk before the signature leaves.",
-    broken: "A signature left before its record was on disk",
+    holds: "An honest validator syncs each vote to disk before it sends the signature.",
+    broken: "An honest validator sent a signature before its record was on disk",
   },
   heardFirst: {
-    holds: "After a start, a validator completes its double-sign check before it signs.",
-    broken: "A validator signed before its double-sign check had ended",
+    holds: "After a start, an honest validator completes its double-sign check before it signs.",
+    broken: "An honest validator signed before its double-sign check had ended",
   },
-  noHonestAccused: { holds: "Nobody is accused of what it did not do.", broken: "An honest validator was accused" },
-  attribution: { holds: "When agreement breaks, the guilty are named.", broken: "Agreement broke, and the guilty are not named" },
-  conservation: { holds: "No money appears or disappears.", broken: "Money appeared or disappeared" },
-  executedOnce: { holds: "No transaction takes effect twice.", broken: "A transaction took effect twice" },
-  outcomes: { holds: "Every transaction has the result that follows from the rules.", broken: "A transaction has a wrong result" },
+  noHonestAccused: { holds: "Evidence and peer penalties never hit an honest validator.", broken: "An honest validator was accused" },
+  attribution: {
+    holds: "If agreement breaks, signatures identify at least a third of the weight as Byzantine.",
+    broken: "Agreement broke, and the signatures do not identify the Byzantine validators",
+  },
+  conservation: { holds: "The supply of every asset is conserved.", broken: "The supply of an asset is not conserved" },
+  executedOnce: { holds: "No transaction executes twice.", broken: "A transaction executed twice" },
+  outcomes: {
+    holds: "Every receipt matches an independent model of the ledger.",
+    broken: "A receipt differs from the model of the ledger",
+  },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {
-    holds: "Nobody can read a sealed transaction before its place is certain.",
-    broken: "A sealed transaction could be read too early",
+    holds: "Nobody can decrypt a sealed transaction before its position in the chain is fixed.",
+    broken: "A sealed transaction could be decrypted too early",
   },
   sealedLane: {
-    holds: "Sealed transactions are ordered by rule, not by choice.",
-    broken: "Sealed transactions are not in the order of the rule",
+    holds: "The order of sealed transactions follows from the inclusion lists, so a leader cannot choose it.",
+    broken: "The order of sealed transactions does not follow from the inclusion lists",
   },
-  noCensorship: { holds: "Nobody can keep a transaction out that all validators have.", broken: "A transaction was kept out" },
-  sameOpenings: { holds: "A sealed transaction opens to the same content everywhere.", broken: "A sealed transaction opened differently" },
-  bids: { holds: "Only a builder's valid bid gets into a block.", broken: "A block stands on an invalid bid" },
-  bonds: { holds: "Builders pay what they promised.", broken: "A builder did not pay what it promised" },
+  noCensorship: {
+    holds: "No leader can censor a sealed transaction that all honest validators hold.",
+    broken: "A sealed transaction was censored",
+  },
+  sameOpenings: {
+    holds: "A sealed transaction decrypts to the same content on every honest validator.",
+    broken: "A sealed transaction decrypted differently on two validators",
+  },
+  bids: { holds: "Blocks contain only valid bids of builders.", broken: "A block contains an invalid bid" },
+  bonds: { holds: "Builders pay what they bid.", broken: "A builder did not pay what it bid" },
   allJudged: {
-    holds: "Everything that the validators did was checked.",
-    broken: "Only a part of the run was checked, since validators did more than could be read",
+    holds: "No trace events were dropped, so the verdict covers the whole run.",
+    broken: "Trace events were dropped, so only a part of the run was checked",
   },
-  bounds: { holds: "No queue, pool or store grows beyond its bound.", broken: "Something grew beyond its bound" },
+  bounds: { holds: "No queue, mempool or store exceeds its limit.", broken: "A queue, mempool or store exceeded its limit" },
 };
 
 export const whatHolds = (invariant: string): string => WORDS[invariant]?.holds ?? "";
@@ -108,8 +117,7 @@ export const PROCESS_SCENARIO_INVARIANTS: readonly string[] = [...PROCESS_INVARI
 
 /** If agreement is expected to break, the invariants that depend on it are not checked. */
 export const BREAK_INVARIANTS: readonly string[] = ["agreement", ...NEVER_EVEN_IN_A_BREAK];
-export const BREAK_SEEN =
-  "Two different blocks were final at one height, as it must come with so many who misbehave, and the checkers saw it.";
+export const BREAK_SEEN = "Two different blocks were final at one height. No protocol prevents that with so many Byzantine validators.";
 
 /** The last invariants apply only to scenarios with the matching clients or builders. */
 export const invariantsOf = ({

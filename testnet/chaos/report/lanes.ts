@@ -72,11 +72,11 @@ function stateOf(
 }
 
 const MEANINGS: Readonly<Record<LaneState, string>> = {
-  level: "has all final blocks",
-  behind: "is behind the others",
-  still: "waits: nothing becomes final anywhere",
-  byzantine: "misbehaves",
-  paused: "is frozen",
+  level: "is in sync",
+  behind: "is lagging",
+  still: "is stalled: no new block is final anywhere",
+  byzantine: "is Byzantine",
+  paused: "is paused",
   down: "is down",
 };
 
@@ -101,7 +101,7 @@ const titleOf = ({ state, detail }: LanePart, validator: number): string =>
 
 const DOWN_WORDS: Partial<Record<ValidatorState, string>> = {
   absent: "not started yet",
-  ended: "it ended by itself",
+  ended: "it crashed",
   refused: "it refuses to start from its store",
 };
 

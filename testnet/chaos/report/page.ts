@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { escapeMarkup } from "../../../simulator/report/escape.ts";
 import { pageStyle } from "../../../simulator/report/page_files.ts";
 import { nameOf, namesOf } from "../../../simulator/report/words.ts";
-import { effectOf } from "./effects.ts";
+import { longestStallOf } from "./effects.ts";
 import { headlineOf } from "./headline.ts";
 import { BREAK_SEEN, whatHolds } from "./invariants.ts";
 import { type LaneState, seconds } from "./lanes.ts";
@@ -49,10 +49,11 @@ function overview(title: string, runs: readonly RunRecord[]): string {
 }
 
 function section(run: RunRecord, index: number): string {
-  const { name, purpose, driver, validators, endMs, looks } = run;
+  const { name, purpose, driver, validators, endMs, looks, recoveryMs } = run;
   const last = looks.at(-1);
   const who = validators === 1 ? "1 validator (V0)" : `${validators} validators (V0 to ${nameOf(validators - 1)})`;
   const facts = [`${who}, ${driver}`, seconds(endMs), `final height ${last?.finalHeight ?? 0}`];
+  if (recoveryMs !== undefined) facts.push(`longest recovery ${recoveryMs} ms`);
   return `<section id="run-${index}">
 <h1>${escapeMarkup(name)}</h1>
 <p>${escapeMarkup(purpose)}</p>
@@ -67,18 +68,18 @@ ${invariantTable(run)}
 
 const PASSED = {
   pass: "Passed: all checked invariants hold.",
-  stall: "Passed: nothing became final without a quorum, as it must be.",
-  break: "Passed: too many misbehave, so agreement broke, and that was noticed.",
+  stall: "Passed: nothing became final without a quorum, as expected.",
+  break: "Passed: too many validators are Byzantine, so agreement broke as expected, and the checkers detected it.",
 } as const satisfies Record<NonNullable<RunRecord["expect"]>, string>;
 
 /** Lists the faults that never began, since the run then proves less than its name says. */
 const missedMarkup = ({ missed = [] }: RunRecord): string =>
-  missed.length === 0 ? "" : `<p>${escapeMarkup(`Never happened, so this run says nothing about it: ${missed.join("; ")}.`)}</p>\n`;
+  missed.length === 0 ? "" : `<p>${escapeMarkup(`These faults never began, so this run does not test them: ${missed.join("; ")}.`)}</p>\n`;
 
 function verdict(run: RunRecord): string {
   const { violations, replayCommand, guilty } = run;
   const [first] = violations;
-  const replay = `<p>${first === undefined ? "Run it again" : "See it again"}: <code>${escapeMarkup(replayCommand)}</code></p>`;
+  const replay = `<p>Replay: <code>${escapeMarkup(replayCommand)}</code></p>`;
   if (first === undefined) {
     const named = guilty === undefined ? "" : `<p>${escapeMarkup(guilty)}</p>\n`;
     return `<div class="verdict good" role="status"><strong>${PASSED[run.expect ?? "pass"]}</strong>\n${named}${missedMarkup(run)}${replay}</div>`;
@@ -87,7 +88,7 @@ function verdict(run: RunRecord): string {
   const lines = [
     `<strong>${escapeMarkup(`Failed: ${headline}.`)}</strong>`,
     `<div>${violationMarkup(first)}</div>`,
-    ...(first.event === undefined ? [] : [`<p>${escapeMarkup(`The event that showed it: ${first.event}.`)}</p>`]),
+    ...(first.event === undefined ? [] : [`<p>${escapeMarkup(`First violating event: ${first.event}.`)}</p>`]),
     ...(guilty === undefined ? [] : [`<p>${escapeMarkup(guilty)}</p>`]),
     ...(others.length === 0 ? [] : [`<p>${escapeMarkup(`Also: ${others.join("; ")}.`)}</p>`]),
   ];
@@ -100,17 +101,17 @@ function violationMarkup({ atMs, validators, detail }: RecordedViolation): strin
   const [lead = "", ...more] = detail.split(/(?<=\.) /);
   const head = escapeMarkup(`${when}${validators.length === 0 ? "" : `, at ${namesOf(validators)}`}: ${lead}`);
   if (more.length === 0) return head;
-  return `${head}<details class="more"><summary>What the validators said then</summary>${escapeMarkup(more.join(" "))}</details>`;
+  return `${head}<details class="more"><summary>Details</summary>${escapeMarkup(more.join(" "))}</details>`;
 }
 
 const KEY: readonly (readonly [LaneState | "shade", string])[] = [
-  ["level", "has all final blocks"],
-  ["behind", "behind the others"],
-  ["still", "waits: nothing becomes final anywhere"],
-  ["byzantine", "misbehaves on purpose"],
-  ["paused", "frozen"],
-  ["down", "process not running"],
-  ["shade", "a fault is in force; a line over a lane: it touches this validator"],
+  ["level", "in sync"],
+  ["behind", "lagging"],
+  ["still", "stalled: no new block is final anywhere"],
+  ["byzantine", "Byzantine"],
+  ["paused", "paused"],
+  ["down", "down"],
+  ["shade", "active fault; a line above a lane marks the validators that it affects"],
 ];
 
 function key(): string {
@@ -121,21 +122,21 @@ function key(): string {
   return `<ul class="key">${items.join("")}</ul>`;
 }
 
+const NO_RECOVERY = { never: "no new final block", covered: "overlaps another fault", active: "active until the end" } as const;
+
 function faultTable(run: RunRecord): string {
   if (run.faults.length === 0) return "";
   const rows = run.faults.map((fault) => {
-    const { stillMs, recovery } = effectOf(fault, run);
-    const after = { never: "nothing any more", covered: "another fault was in force" };
+    const { recovery } = fault;
     const isBad = recovery === "never" && isFailed(run);
     return `<tr>${[
       cell(fault.text, "wide"),
       cell(`${seconds(fault.fromMs)} to ${seconds(fault.toMs)}`, "number"),
-      cell(seconds(stillMs), "number"),
-      cell(typeof recovery === "number" ? seconds(recovery) : after[recovery], isBad ? "bad" : "number"),
+      cell(seconds(longestStallOf(fault, run.looks)), "number"),
+      cell(typeof recovery === "number" ? `${recovery} ms` : NO_RECOVERY[recovery], isBad ? "bad" : "number"),
     ].join("")}</tr>`;
   });
-  return `<h2>Faults, and how the chain took them</h2>
-${table(["What happened", "When", "Longest pause meanwhile", "Next final block after its end"], rows)}`;
+  return `<h2>Faults</h2>\n${table(["Fault", "When", "Longest stall", "Recovery time"], rows)}`;
 }
 
 function invariantTable({ expect, invariants, violations }: RunRecord): string {
@@ -143,11 +144,11 @@ function invariantTable({ expect, invariants, violations }: RunRecord): string {
   const rows = names.map((name) => {
     const first = violations.find(({ invariant }) => invariant === name);
     const isBreakSeen = expect === "break" && name === "agreement";
-    const judged = first === undefined ? cell(isBreakSeen ? "broken, and noticed" : "holds", "good") : cell("VIOLATED", "bad");
+    const judged = first === undefined ? cell(isBreakSeen ? "violated, as expected" : "holds", "good") : cell("VIOLATED", "bad");
     const words = first === undefined ? escapeMarkup(isBreakSeen ? BREAK_SEEN : whatHolds(name)) : violationMarkup(first);
     return `<tr><th scope="row">${escapeMarkup(name)}</th>${judged}<td class="wide">${words}</td></tr>`;
   });
-  return `<h2>What was checked</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
+  return `<h2>Invariants</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
 }
 
 function table(heads: readonly string[], rows: readonly string[]): string {

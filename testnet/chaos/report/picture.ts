@@ -87,7 +87,7 @@ function drawFaults(rows: readonly Row[], { x, top }: { readonly x: TimeScale; r
 }
 
 /** Marks the heal and the first violation. */
-function drawMoments({ healedMs, violations }: RunRecord, { x, height }: Frame): readonly string[] {
+function drawMoments({ healedMs, endMs, violations }: RunRecord, { x, height }: Frame): readonly string[] {
   const moment = (atMs: number, text: string, row: number, className: string): readonly string[] => {
     const width = widthOf(text) + 8;
     const left = Math.max(PLOT_LEFT, Math.min(x(atMs), PLOT_RIGHT - width));
@@ -98,9 +98,10 @@ function drawMoments({ healedMs, violations }: RunRecord, { x, height }: Frame):
       words(text, { x: left + 4, y: y + 13 }, "words inverse"),
     ];
   };
-  const first = violations.find(({ atMs }) => atMs !== undefined);
+  // A violation without a time was found by the checks at the end of the run.
+  const firstMs = Math.min(...violations.map(({ atMs = endMs }) => atMs));
   return [
-    ...(healedMs === undefined ? [] : moment(healedMs, "all faults over", 0, "heal")),
-    ...(first?.atMs === undefined ? [] : moment(first.atMs, "first violation", 1, "violation")),
+    ...(healedMs === undefined ? [] : moment(healedMs, "all faults healed", 0, "heal")),
+    ...(violations.length === 0 ? [] : moment(firstMs, "first violation", 1, "violation")),
   ];
 }

@@ -47,7 +47,10 @@ export function createProcessRecorder(options: {
         startTimeMs = options.timeMs();
       }
       if (event.type === "judged") guilty = event.guilty as readonly Offence[];
-      if (event.type === "healed") healedMs = elapsedMs();
+      if (event.type === "healed") {
+        healedMs = elapsedMs();
+        log.heal(healedMs);
+      }
       if (event.type !== "fault") return;
       const name = String(event.fault);
       if (event.edge === "missed") missed.push(words.get(name)?.text ?? name);
@@ -61,6 +64,7 @@ export function createProcessRecorder(options: {
     },
     onLook(status) {
       finalHeight = Math.max(finalHeight, status.finalHeight);
+      log.observe(finalHeight, elapsedMs());
       if (startMs === undefined) return;
       looks.push({
         atMs: elapsedMs(),
@@ -82,7 +86,7 @@ export function createProcessRecorder(options: {
     momentOf: (timeMs) => Math.max(0, Math.round(timeMs - startTimeMs)),
     finish() {
       const endMs = Math.max(healedMs ?? 0, looks.at(-1)?.atMs ?? 0);
-      return { looks, faults: log.all(endMs), healedMs, endMs, guilty: guilty.length === 0 ? undefined : describeGuilty(guilty), missed };
+      return { looks, ...log.finish(endMs), healedMs, endMs, guilty: guilty.length === 0 ? undefined : describeGuilty(guilty), missed };
     },
   };
 }

@@ -22,6 +22,8 @@ export interface RunRecord {
   readonly missed?: MissedFaults | undefined;
   /** When all faults had ended. Undefined if the run ended earlier. */
   readonly healedMs: number | undefined;
+  /** The longest recovery. Undefined if there was none. */
+  readonly recoveryMs: number | undefined;
   readonly endMs: number;
   /** The names of the invariants that were checked. */
   readonly invariants: readonly string[];
@@ -55,6 +57,9 @@ export interface RecordedFault {
   readonly validators: readonly number[];
   readonly fromMs: number;
   readonly toMs: number;
+  /** The milliseconds from its end to the next new final block. never: none came. covered: another fault was active before one came.
+   *  active: the run ended first. */
+  readonly recovery: number | "never" | "covered" | "active";
 }
 
 export interface RecordedViolation {
@@ -73,6 +78,8 @@ export interface Recorded {
   readonly looks: readonly Look[];
   readonly faults: readonly RecordedFault[];
   readonly healedMs: number | undefined;
+  /** The longest recovery. Undefined if there was none. */
+  readonly recoveryMs: number | undefined;
   readonly endMs: number;
   readonly guilty?: string | undefined;
   readonly missed?: MissedFaults | undefined;

@@ -43,6 +43,7 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
   function onFinal({ validator, blocks }: FactOf<"finalized">, atMs: number): void {
     const own = validators[validator];
     const height = blocks.at(-1)?.header.height;
+    log.observe(height ?? 0, atMs);
     if (own === undefined || height === undefined) return;
     own.finalHeight = Math.max(own.finalHeight ?? 0, height);
     finalHeight = Math.max(finalHeight, height);
@@ -67,7 +68,10 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
       for (; lastMs + LOOK_EVERY_MS <= atMs; lastMs += LOOK_EVERY_MS) look(lastMs);
       if (fact.type === "finalized") return onFinal(fact, atMs);
       if (fact.type === "submitted" && fact.hash !== undefined && !submittedMs.has(fact.hash)) submittedMs.set(fact.hash, atMs);
-      if (fact.type === "phase" && fact.phase === "heal") healedMs = atMs;
+      if (fact.type === "phase" && fact.phase === "heal") {
+        healedMs = atMs;
+        log.heal(atMs);
+      }
       if (fact.type !== "fault") return onState(fact);
       const { action } = fact.fault;
       if (fact.edge === "begin") log.begin(String(fact.index), wordsOfAction(action, count), atMs);
@@ -77,7 +81,7 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
     },
     finish() {
       look(lastMs);
-      return { looks, faults: log.all(lastMs), healedMs, endMs: lastMs };
+      return { looks, ...log.finish(lastMs), healedMs, endMs: lastMs };
     },
   };
 }

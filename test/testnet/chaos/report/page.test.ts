@@ -2,7 +2,9 @@
 
 import t from "tap";
 import { INVARIANTS } from "../../../../simulator/checks/checker.ts";
-import { effectOf } from "../../../../testnet/chaos/report/effects.ts";
+import { noRecovery } from "../../../../testnet/chaos/process_run.ts";
+import { longestStallOf } from "../../../../testnet/chaos/report/effects.ts";
+import { createFaultLog } from "../../../../testnet/chaos/report/faults.ts";
 import { PROCESS_INVARIANTS, whatBroke, whatHolds } from "../../../../testnet/chaos/report/invariants.ts";
 import { laneParts } from "../../../../testnet/chaos/report/lanes.ts";
 import { renderChaosPage } from "../../../../testnet/chaos/report/page.ts";
@@ -19,11 +21,11 @@ const LATE: RecordedViolation = {
 t.test("renderChaosPage: a passed run, its verdict, replay command, faults and invariants", async (t) => {
   const page = renderChaosPage([SAMPLE_RUN]);
   t.match(page, "Passed: all checked invariants hold.");
-  t.match(page, "Run it again: <code>npm run chaos -- --scenario sample</code>");
+  t.match(page, "Replay: <code>npm run chaos -- --scenario sample</code>");
   t.match(page, "V0 cannot hear V1");
   t.match(page, whatHolds("agreement"));
-  t.notMatch(page, /VIOLATED|Failed|Never happened/);
-  t.match(renderChaosPage([{ ...SAMPLE_RUN, missed: ["V1 is killed"] }]), /Passed[\s\S]*Never happened.*: V1 is killed\./);
+  t.notMatch(page, /VIOLATED|Failed|never began/);
+  t.match(renderChaosPage([{ ...SAMPLE_RUN, missed: ["V1 is killed"] }]), /Passed[\s\S]*never began.*: V1 is killed\./);
 });
 
 t.test("TN12: renderChaosPage: a failed run says who failed, when, and what the validators said, without markup of theirs", async (t) => {
@@ -38,12 +40,12 @@ t.test("TN12: renderChaosPage: a failed run says who failed, when, and what the 
 t.test("renderChaosPage: runs that were to stall or to break, said as such, with the guilty", async (t) => {
   t.match(renderChaosPage([{ ...SAMPLE_RUN, expect: "stall" }]), "Passed: nothing became final without a quorum");
   const broken: RunRecord = { ...SAMPLE_RUN, expect: "break", guilty: "Guilty: validator 2." };
-  t.match(renderChaosPage([broken]), /Passed: too many misbehave.*\n<p>Guilty: validator 2\.<\/p>/);
-  t.match(renderChaosPage([broken]), "broken, and noticed");
+  t.match(renderChaosPage([broken]), /Passed: too many validators are Byzantine.*\n<p>Guilty: validator 2\.<\/p>/);
+  t.match(renderChaosPage([broken]), "violated, as expected");
   t.notMatch(renderChaosPage([broken]), whatHolds("agreement"));
   t.match(
     renderChaosPage([{ ...broken, violations: [{ ...LATE, invariant: "agreement" }] }]),
-    /Failed: agreement had to break[\s\S]*Guilty: validator 2/,
+    /Failed: the scenario expects a safety violation[\s\S]*Guilty: validator 2/,
   );
 });
 
@@ -54,7 +56,7 @@ t.test("renderChaosPage: several runs, a list of them first; a run without a sin
   t.match(page, "2 scenarios, 1 failed");
   t.match(page, '<a href="#run-1">');
   t.match(page, "After 2.5 s, at V2");
-  t.match(page, "The event that showed it: V1 has another block.");
+  t.match(page, "First violating event: V1 has another block.");
   t.match(page, "first violation</text>");
 });
 
@@ -77,12 +79,48 @@ t.test("laneParts: who has all, who is behind, who is down, and when nothing bec
   );
 });
 
-t.test("effectOf: the pause while a fault lasts, and the next final block after it", async (t) => {
-  const [cut, crash] = SAMPLE_RUN.faults;
-  if (cut === undefined || crash === undefined) throw new Error("the sample has both");
-  t.same(effectOf(cut, SAMPLE_RUN), { stillMs: 3_000, recovery: "covered" });
-  t.same(effectOf(cut, { ...SAMPLE_RUN, faults: [cut] }), { stillMs: 3_000, recovery: 100 });
-  t.same(effectOf({ ...cut, toMs: 9_000 }, { ...SAMPLE_RUN, faults: [] }).recovery, "never");
+t.test("longestStallOf: the longest time without a final block while a fault lasts", async (t) => {
+  t.equal(longestStallOf({ fromMs: 2_000, toMs: 5_000 }, SAMPLE_RUN.looks), 3_000);
+  t.equal(longestStallOf({ fromMs: 0, toMs: 1_000 }, SAMPLE_RUN.looks), 100);
+});
+
+t.test("createFaultLog: each fault's recovery time, of which the longest is the run's and is on the page", async (t) => {
+  const log = createFaultLog();
+  const begin = (key: string, atMs: number): void => log.begin(key, { label: key, text: key, validators: [] }, atMs);
+  log.observe(5, 0);
+  begin("overlapped", 10);
+  begin("recovered", 20);
+  log.end("overlapped", 30);
+  log.end("recovered", 1_000);
+  log.observe(5, 1_100);
+  log.observe(6, 1_180);
+  begin("followed at once", 2_000);
+  log.end("followed at once", 2_100);
+  begin("fatal", 2_200);
+  log.end("fatal", 2_300);
+  const recorded = log.finish(3_000);
+  t.same(
+    recorded.faults.map(({ recovery }) => recovery),
+    ["covered", 180, "covered", "never"],
+  );
+  t.equal(recorded.recoveryMs, 180);
+  t.match(renderChaosPage([{ ...SAMPLE_RUN, ...recorded }]), /longest recovery 180 ms[\s\S]*>180 ms<\/td>/);
+  begin("unended", 2_400);
+  t.equal(log.finish(3_000).faults.at(-1)?.recovery, "active");
+});
+
+t.test("renderChaosPage: a run that recovers too late has no null, and its violation is marked on the timeline", async (t) => {
+  const page = renderChaosPage([{ ...SAMPLE_RUN, violations: [noRecovery(100, null)] }]);
+  t.match(page, "No block became final within 100ms (phases.settleMsMax) after the faults ended.</div>");
+  t.notMatch(page, /null|undefined|NaN|Infinity/);
+  t.match(page, "first violation</text>");
+  t.notMatch(renderChaosPage([SAMPLE_RUN]), "first violation");
+  t.match(noRecovery(100, "the leader is silent").detail, /Reason: the leader is silent$/);
+});
+
+t.test("renderChaosPage: beside a Byzantine validator's equivocation, the invariant speaks of honest validators", async (t) => {
+  const page = renderChaosPage([{ ...SAMPLE_RUN, guilty: "Equivocation: validator 3.", invariants: ["signedOnce"] }]);
+  t.match(page, /Equivocation: validator 3[\s\S]*holds.*No honest validator ever double-signs/);
 });
 
 t.test("whatHolds, whatBroke: every invariant has words", async (t) => {

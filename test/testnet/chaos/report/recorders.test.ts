@@ -14,9 +14,11 @@ const { scenario } = read;
 t.test("createSimulatedRecorder: heights grow, stand still while the halves are apart, and grow again", async (t) => {
   const recorder = createSimulatedRecorder(4);
   runScenario(scenario, { observers: [recorder.observe] });
-  const { looks, faults, healedMs } = recorder.finish();
+  const { looks, faults, healedMs, recoveryMs } = recorder.finish();
   const heightAt = (atMs: number): number => looks.find((look) => look.atMs >= atMs)?.finalHeight ?? 0;
   t.match(faults, [{ label: "partition 0 1 | 2 3", validators: [0, 1, 2, 3], fromMs: 1_000, toMs: 6_000 }]);
+  t.ok(recoveryMs !== undefined && recoveryMs > 0);
+  t.equal(faults[0]?.recovery, recoveryMs);
   t.ok((healedMs ?? 0) >= 8_000);
   t.ok(heightAt(900) > 0 && heightAt(5_900) === heightAt(1_500) && heightAt(7_000) > heightAt(5_900));
   t.ok((looks[5]?.finalityMs ?? 0) > 0);

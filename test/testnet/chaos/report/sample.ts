@@ -21,10 +21,11 @@ export const SAMPLE_RUN: RunRecord = {
   validators: 3,
   looks: SAMPLE_LOOKS,
   faults: [
-    { label: "cut", text: "V0 cannot hear V1", validators: [0], fromMs: 2_000, toMs: 5_000 },
-    { label: "crash V2", text: "V2 is killed", validators: [2], fromMs: 0, toMs: 6_000 },
+    { label: "cut", text: "V0 cannot hear V1", validators: [0], fromMs: 2_000, toMs: 5_000, recovery: "covered" },
+    { label: "crash V2", text: "V2 is killed", validators: [2], fromMs: 0, toMs: 6_000, recovery: 100 },
   ],
   healedMs: 6_000,
+  recoveryMs: 100,
   endMs: 8_000,
   invariants: ["agreement", "progress"],
   violations: [],
