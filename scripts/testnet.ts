@@ -1,4 +1,4 @@
-/** `npm run testnet`: a local cluster, see testnet/README.md. After a change of the sources it rebuilds the prebuild, which is faster
+/** `npm run testnet`: a local cluster, see docs/build/testnet.md. After a change of the sources it rebuilds the prebuild, which is faster
  *  than starting four validators without one. */
 
 import { prebuildDirectory, runProgram } from "../node/command/prebuild.ts";

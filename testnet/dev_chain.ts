@@ -6,8 +6,8 @@
 import { createHash } from "node:crypto";
 import { TESTNET_ACCOUNTS, testnetSeed } from "../client/testnet.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
-import { plannedModuleOf } from "../crypto/table_proof.ts";
-import { formatSymbolList, symbols } from "../types/assets/symbols.ts";
+import { withSymbols } from "../node/config/genesis_venue.ts";
+import { symbols } from "../types/assets/symbols.ts";
 import { toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type AccountId, TimestampMs } from "../types/ids.ts";
@@ -38,13 +38,12 @@ export function createDevSeeds(name: string): () => Uint8Array {
   return () => new Uint8Array(createHash("sha256").update(`sealstone testnet ${name} seed ${count++}`).digest());
 }
 
-/** Adds the symbols module to a genesis plan, unless the plan has it. `registrar` may name further assets. */
-export function withSymbols(
+/** Adds the symbols module to a genesis plan, unless `--module` has put it there. `registrar` may name further assets. */
+export function withTestnetSymbols(
   plan: UpgradePlan | undefined,
   { assets, registrar }: Pick<Genesis, "assets"> & { readonly registrar: AccountId },
 ): UpgradePlan {
   if (plan?.modules.some(({ id }) => id === symbols.id) === true) return plan;
-  const list = assets.slice(0, SYMBOLS.length).map(({ asset }) => ({ asset, symbol: SYMBOLS[asset - FEE_ASSET] ?? "" }));
-  const modules = [...(plan?.modules ?? []), plannedModuleOf(symbols, { registrar, assets: formatSymbolList(list) })];
-  return { name: plan?.name ?? symbols.name, sequence: 0, height: 0, modules: modules.sort((left, right) => left.id - right.id) };
+  const named = assets.slice(0, SYMBOLS.length).map(({ asset }) => ({ asset, symbol: SYMBOLS[asset - FEE_ASSET] ?? "" }));
+  return withSymbols(plan, { registrar, assets: named });
 }

@@ -23,7 +23,7 @@ import type { MembersParameters } from "../types/members/members.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
-import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withSymbols } from "./dev_chain.ts";
+import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
 import { writeRoster } from "./facts/roster.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
@@ -306,7 +306,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners
   const { assets: given, balances, markets } = plan.chain ?? own;
   const members = plan.chain?.members;
   const hasSymbols = plan.chain === undefined && plan.application === "ledger" && extraCount > 0;
-  const firstPlan = hasSymbols ? withSymbols(plan.plan, { assets: given, registrar: operator }) : (plan.chain?.plan ?? plan.plan);
+  const firstPlan = hasSymbols ? withTestnetSymbols(plan.plan, { assets: given, registrar: operator }) : (plan.chain?.plan ?? plan.plan);
   return {
     name: "sealstone-testnet",
     application: plan.application,

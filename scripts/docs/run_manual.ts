@@ -22,7 +22,7 @@ export interface ManualRun {
   readonly isVerbose?: boolean | undefined;
 }
 
-const SHARED_TESTNET = parsePage("the shared testnet", "```sh\nnpx sealstone testnet up --markets 1 --load 0\n```\n");
+const SHARED_TESTNET = parsePage("the shared testnet", "```sh\nnpx sealstone testnet up --markets 1 --builders 1\n```\n");
 const NPM_SETTINGS = { npm_config_audit: "false", npm_config_fund: "false", npm_config_prefer_offline: "true" };
 const PAGES_AT_A_TIME = 2;
 

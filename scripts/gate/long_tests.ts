@@ -176,6 +176,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/released_networks.test.ts",
   "test/scripts/docs/run_page.test.ts",
   "test/testnet/settle.test.ts",
+  "test/testnet/start_testnet.test.ts",
   "test/testnet/surroundings.test.ts",
   "modules/markets/test/testnet_trading.test.ts",
   "test/testnet/transactions.test.ts",

@@ -1,4 +1,4 @@
-/** Command line of the local cluster: `npm run testnet`, see testnet/README.md. The clock of "first final block" starts with this
+/** Command line of the local cluster: `npm run testnet`, see docs/build/testnet.md. The clock of "first final block" starts with this
  *  process, so everything heavy is imported only when a run really begins. */
 
 import module from "node:module";

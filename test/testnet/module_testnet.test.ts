@@ -9,7 +9,7 @@ import {
   type RunningChain,
   startModules,
 } from "../../testnet/module_testnet.ts";
-import { activationPlanOf } from "../../testnet/modules/activation.ts";
+import { activationPlanOf, withPlanned } from "../../testnet/modules/activation.ts";
 import { loadApplicationLoad } from "../../testnet/modules/application_load.ts";
 import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
 import { accountRangesOf } from "../../testnet/parameters.ts";
@@ -90,4 +90,16 @@ t.test("TN19: --module with an unknown name, a module with a legacy placement or
   t.throws(() => optionsOf("--module trail"), { code: "usage", message: /choose one of .*base, trial/ });
   t.throws(() => optionsOf("--module members"), { code: "usage", message: /^--module "members" is not/ });
   t.throws(() => optionsOf("--module trial --application null"), { code: "usage", message: /needs --application ledger/ });
+});
+
+t.test("TN19: --parameters sets a module's parameters without any code for the testnet", async (t) => {
+  const planOf = ({ activated = [], parameters }: TestnetOptions) => activationPlanOf(activated, parameters);
+  t.strictSame((await planOf(optionsOf('--module base --parameters {"size":258}')))?.modules[0]?.parameters, Uint8Array.of(2, 1, 0, 0));
+  t.strictSame((await withPlanned(undefined, base, { size: "9" })).modules[0]?.parameters, Uint8Array.of(9, 0, 0, 0));
+  await t.rejects(withPlanned(undefined, base, {}), { code: "usage", message: /"base" needs "size"/ });
+  await t.rejects(planOf(optionsOf('--module base --parameters {"sise":1}')), { code: "usage", message: /did you mean "size"/ });
+  await t.rejects(planOf(optionsOf('--module base --parameters {"size":-1}')), { code: "usage", message: /needs "size", which must be/ });
+  for (const text of ["size=7", "[7]", '{"size":12345678901234567890}'])
+    t.throws(() => optionsOf(`--module base --parameters ${text}`), { code: "usage", message: /must be a JSON object/ }, text);
+  t.throws(() => optionsOf('--parameters {"size":1}'), { code: "usage", message: /needs --application FILE or --module/ });
 });

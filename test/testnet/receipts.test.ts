@@ -7,8 +7,8 @@ import { startTestnet } from "../../scripts/entries/testnet.ts";
 
 t.setTimeout(120_000);
 
-t.test("X59: startTestnet with receipts: a payment that failed is proven to have failed", async (t) => {
-  await using testnet = await startTestnet({ validators: 1, receipts: true });
+t.test("X59: startTestnet certifies results by default: a payment that failed is proven to have failed", async (t) => {
+  await using testnet = await startTestnet({ validators: 1 });
   const [payer, payee] = testnet.accounts;
   const rpc = createRpc({ baseUrl: testnet.urls[0] ?? "", deadlineMs: 30_000 });
   const [chain, account] = [await rpc.genesis(), payer && accountFromSeed(payer.seed)];

@@ -26,6 +26,7 @@ t.test("TN16, TN17: the first URL answers as an RPC at once, and a second testne
     const before = look();
     const second = await runTestnet(["--data", directory, "--duration", "1"]);
     t.match(second, { exitCode: 2, stderr: /is in use by a running node \(v0\)/ });
+    t.notMatch(second.stderr, /final height/, "a run that never started has no figures to show");
     t.same(look(), before);
   } finally {
     process.kill(pid, "SIGINT");

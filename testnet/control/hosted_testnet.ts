@@ -71,7 +71,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
     const { origin: url, port } = new URL(dashboard);
     const [wanted = 0] = ports.tried;
     const hasMoved = wanted !== 0 && wanted !== Number(port);
-    // TN21: scripts that rely on the default address must go on reaching the node that listens there.
+    // TN21: scripts that rely on the default address must go on reaching a node that listens there.
     if (isPublished && !(hasMoved && (await isNodeAt(wanted)))) publishAddress(testnetDirectoryOf(plan.name).path, Number(port));
     return {
       testnet,

@@ -12,7 +12,11 @@ import type { TestnetModule } from "../module_testnet.ts";
 
 export const MODULE_OPTION = {
   module: { type: "string", value: "NAME", about: "activate this declared module in genesis; the load is then its operations" },
-  parameters: { type: "string", value: "JSON", about: `the parameters of --application FILE, or else of --module, such as '{"size":7}'` },
+  parameters: {
+    type: "string",
+    value: "JSON",
+    about: `the parameters of the module that --application or else --module names, such as '{"size":7}'`,
+  },
 } as const;
 
 /** By name, as the user wrote them. */

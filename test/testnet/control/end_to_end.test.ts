@@ -3,12 +3,16 @@
 
 import { execFile } from "node:child_process";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { testnetAccount, testnetSeed } from "../../../client/testnet.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import type { LiveStatus } from "../../../testnet/control/status.ts";
+import { toHex } from "../../../types/bytes.ts";
 
 t.setTimeout(240_000);
 
@@ -20,23 +24,38 @@ const STILL_MS = 3_000;
 interface Answer {
   readonly exitCode: number;
   readonly result: Readonly<Record<string, unknown>>;
+  readonly text: string;
 }
 
 const directory = await mkdtemp(join(tmpdir(), "ss-"));
 const root = join(directory, `sealstone-testnets-${userInfo().uid}`);
 t.teardown(() => rm(directory, { recursive: true, force: true }));
 
-function notify(...words: readonly string[]): Promise<Answer> {
-  const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", [...words, "--json"]);
-  const { NODE_OPTIONS: _, ...own } = process.env;
-  const options = { cwd: PROJECT_ROOT, env: { ...own, ...env, TMPDIR: directory }, timeout: COMMAND_MS_MAX };
+// Another program has the default port.
+const squatter = createServer((_, response) => response.writeHead(404, { connection: "close" }).end());
+await new Promise<void>((resolve) => squatter.listen(0, "127.0.0.1", resolve));
+t.teardown(() => squatter.close());
+const defaultPort = (squatter.address() as AddressInfo).port;
+
+/** Resolves with the exit code, the first JSON value of the output, and the text for people. */
+function run(script: string, words: readonly string[]): Promise<Answer> {
+  const { command, args, env } = commandLineOf(OWN_RUNTIME, script, [...words, "--json"]);
+  const { NODE_OPTIONS: _, SEALSTONE_NODE: __, ...own } = process.env;
+  const options = {
+    cwd: PROJECT_ROOT,
+    env: { ...own, ...env, TMPDIR: directory, SEALSTONE_PORT: `${defaultPort}` },
+    timeout: COMMAND_MS_MAX,
+  };
   return new Promise((resolve, reject) => {
-    const child = execFile(command, args, options, (error, stdout, stderr) => {
-      if (stdout === "") reject(new Error(`${words.join(" ")}: ${error?.message ?? "no answer"} ${stderr}`));
-      else resolve({ exitCode: child.exitCode ?? -1, result: JSON.parse(stdout) });
+    const child = execFile(command, args, options, (error, stdout, text) => {
+      if (stdout === "") reject(new Error(`${words.join(" ")}: ${error?.message ?? "no answer"} ${text}`));
+      else resolve({ exitCode: child.exitCode ?? -1, result: JSON.parse(stdout.split(/\n(?=\{)/)[0] ?? ""), text });
     });
   });
 }
+
+const notify = (...words: readonly string[]): Promise<Answer> => run("scripts/testnet.ts", words);
+const sealstone = (line: string): Promise<Answer> => run("scripts/sealstone.ts", line.split(" "));
 
 const statusNow = async (): Promise<LiveStatus> => (await notify("status")).result as unknown as LiveStatus;
 
@@ -61,23 +80,17 @@ async function tradedAbove(origin: string, height: number): Promise<void> {
 t.test(
   "TN9: up, two against two, nothing final; heal, final again and traders trade; a full node joins, connections break; down, nothing is left",
   async (t) => {
+    let following: Promise<Answer> | undefined;
     try {
-      const up = await notify(
-        "up",
-        "--name",
-        "halves",
-        "--port",
-        "0",
-        "--validators",
-        "4",
-        "--markets",
-        "1",
-        "--makers",
-        "1",
-        "--takers",
-        "1",
-      );
+      const up = await notify("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
       t.match(up, { exitCode: 0, result: { type: "up", name: "halves", isFinal: true, dashboard: /^http:/ } });
+      const { url, chainId } = up.result;
+      t.match(up.text, `Port ${defaultPort} is taken, so this testnet uses port ${new URL(String(url)).port}.`);
+      const [banner = ""] = /RPC .*public.*\(4\) \w{64}/s.exec(up.text) ?? [];
+      for (const part of [url, chainId, testnetAccount(0).id, toHex(testnetSeed(0)), / USD, .* ETH, .* BTC/]) t.match(banner, part);
+      t.match((await notify("status")).text, banner);
+      t.match(await sealstone("pay 12.5 ETH --from 0 --to 1"), { exitCode: 0 }, "TN21: found without a flag");
+      t.match(await sealstone(`faucet ${"ab".repeat(32)} 2.5 btc`), { result: { sent: [{ symbol: "BTC", amount: "2.5" }] } });
       t.match(await notify("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
       // What was under way when the links were cut may still become final.
       await new Promise((resolve) => setTimeout(resolve, STILL_MS / 3));
@@ -92,6 +105,7 @@ t.test(
       await tradedAbove(origin, healed.finalHeight);
       const lent = await fetch(`${origin}/account`, { method: "POST", headers: { origin } });
       t.match(await lent.json(), { seed: /^[0-9a-f]{64}$/ }, "the page that breaks it trades as well");
+      following = notify("logs", "-f");
       t.match(await notify("pause", "7"), { exitCode: 1, result: { type: "failed", code: "usage", message: /there are 0 to 3/ } });
       t.match(await notify("add"), { exitCode: 0, result: { done: /^full node f0 has joined/ } });
       t.match(await notify("reset", "all"), { exitCode: 0, result: { done: /broken off/ } });
@@ -101,6 +115,7 @@ t.test(
     } finally {
       t.match(await notify("down"), { exitCode: 0, result: { done: /nothing of it is left/ } });
     }
+    t.match(await following, { exitCode: 0, text: /^v3 .* final height=/m }, "logs -f ends with the testnet");
     t.same(await readdir(root), [], "no file is left");
   },
 );

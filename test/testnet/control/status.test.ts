@@ -1,6 +1,7 @@
 /** The verdict on a testnet from one look at it: final or not, and why not. */
 
 import t from "tap";
+import { createHealth } from "../../../testnet/control/health.ts";
 import { describeStatus, type LiveStatus, type StatusView, statusOf, type ValidatorState } from "../../../testnet/control/status.ts";
 import type { ValidatorStatus } from "../../../testnet/rpc_shapes.ts";
 
@@ -64,4 +65,43 @@ t.test("statusOf: a quorum goes by weight", async (t) => {
   const status = look({ states: ["killed", "up", "up", "up"], weights: [4, 3, 3, 2] });
   t.match(status, { canDecide: false, why: /^a quorum weighs 9 of 12 \(validators weigh 4, 3, 3, 2\), and only 1, 2, 3 are up$/ });
   t.equal(look({ states: ["up", "up", "up", "killed"], weights: [4, 3, 3, 2] }).canDecide, true);
+});
+
+t.test("describeStatus: traders count as load, and a killed validator's cells stay in their columns", async (t) => {
+  t.match(describeStatus(look({ loadPerSecond: 0 })), /load +none,/);
+  t.match(describeStatus(look({ loadPerSecond: 0, traffic: ["4 makers"] })), /load +4 makers,/);
+  t.match(describeStatus(look({ traffic: ["4 makers"] })), /load +20 transactions\/s, 4 makers,/);
+  const table = describeStatus(look({ heights: [8, 8, 8], states: ["up", "up", "up", "killed"] })).split("\n");
+  t.same(
+    [table.at(-5), ...table.slice(-2)],
+    ["  validator  state   height  view  waits for", "  2          up      8       9", "  3          killed  –       –"],
+  );
+});
+
+t.test("TN16: a validator is healthy if it is honest, responds, keeps up, and has links with a quorum", async (t) => {
+  const health = createHealth();
+  const healthy = (isOpen = (_from: number, _to: number): boolean => true) => [0, 1, 2, 3].filter((each) => health.isHealthy(each, isOpen));
+  health.note(look(), 0);
+  t.same(healthy(), [0, 1, 2, 3]);
+  t.same(
+    healthy((from, to) => from !== 0 && to !== 0),
+    [1, 2, 3],
+    "cut off",
+  );
+  t.same(
+    healthy((from) => from !== 0),
+    [1, 2, 3],
+    "it hears all, but nothing that it accepts gets out",
+  );
+  t.same(
+    healthy((from, to) => from < 2 === to < 2),
+    [],
+    "two against two",
+  );
+  health.note(look({ heights: [8, 20, 20, 20] }), 1_000);
+  t.same(healthy(), [0, 1, 2, 3], "a short lag is normal");
+  health.note(look({ heights: [8, 30, 30, 30] }), 3_000);
+  t.same(healthy(), [1, 2, 3]);
+  health.note(look({ heights: [30, 30, 30], states: ["up", "byzantine", "up", "up"] }), 4_000);
+  t.same(healthy(), [0, 2]);
 });

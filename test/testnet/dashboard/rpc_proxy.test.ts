@@ -42,7 +42,15 @@ async function startValidator(t: Test, name: string) {
 async function startWorld(t: Test, started?: Promise<void>) {
   const [a, b] = [await startValidator(t, "a"), await startValidator(t, "b")];
   const rpcs: (string | undefined)[] = [a.rpc, b.rpc];
-  const dashboard = await openDashboard({ validators: 2, rpcOf: (validator) => rpcs[validator], started });
+  const healthy = [true, true];
+  const isHealthy = (validator: number): boolean => healthy[validator] === true;
+  const dashboard = await openDashboard({
+    validators: 2,
+    rpcOf: (validator) => rpcs[validator],
+    isHealthy,
+    started,
+    ports: { tried: [0] },
+  });
   t.teardown(() => dashboard.close());
   const port = Number(new URL(dashboard.address).port);
   const open = (path: string, options: RequestOptions = {}, body?: Uint8Array): Promise<IncomingMessage> =>
@@ -55,7 +63,7 @@ async function startWorld(t: Test, started?: Promise<void>) {
     const response = await open(...args);
     return `${response.statusCode} ${await text(response)}`;
   };
-  return { a, b, rpcs, dashboard, port, open, ask };
+  return { a, b, rpcs, healthy, dashboard, port, open, ask };
 }
 
 async function openSocket(port: number): Promise<WebSocket> {
@@ -141,6 +149,22 @@ t.test("TN16: the next validator takes over, also before the testnet knows of a 
   rpcs.fill(undefined);
   t.match(await ask("/v1/status"), /^503 .*no validator of this testnet runs/);
   await t.rejects(openSocket(port), /503/);
+});
+
+t.test("TN16: the address leaves an unhealthy validator and ends its streams, unless no other is better", async (t) => {
+  const { ask, dashboard, healthy, port } = await startWorld(t);
+  const socket = await openSocket(port);
+  healthy.fill(false);
+  dashboard.review();
+  t.equal(await ask("/v1/status"), "202 a GET /v1/status 0");
+  t.equal(await echoOf(socket), "a /v1/events?from=1 hello");
+  healthy[1] = true;
+  dashboard.review();
+  await once(socket, "close");
+  t.equal(await ask("/v1/status"), "202 b GET /v1/status 0");
+  healthy[0] = true;
+  dashboard.review();
+  t.equal(await ask("/v1/status"), "202 b GET /v1/status 0", "it does not go back without need");
 });
 
 t.test("openDashboard: malformed, truncated and reset requests and upgrades end nothing", async (t) => {
