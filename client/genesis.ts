@@ -8,13 +8,12 @@ import {
   areParametersOfOneFormat,
   FEE_LEVELS_MAX,
   FIRST_RULES_PARAMETERS,
-  GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
   genesisCodec,
 } from "../types/genesis.ts";
 import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
-import { VALIDATORS_MAX } from "../types/limits.ts";
+import { GENESIS_ASSETS_MAX, VALIDATORS_MAX } from "../types/limits.ts";
 import { LISTED_MARKETS_MAX } from "../types/markets/markets.ts";
 import { PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../types/modules/limits.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";

@@ -12,14 +12,13 @@
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "./ids.ts";
-import { VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
+import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
 import { type FeeLevel, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "./markets/markets.ts";
 import type { MembersParameters } from "./members/members.ts";
 import { PLAN_BYTES_MAX, type UpgradePlan, upgradePlanCodec } from "./modules/upgrade_plan.ts";
 import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
 import { type Validator, validatorType } from "./votes/validator_set.ts";
 
-export const GENESIS_ASSETS_MAX = 1_024;
 export const GENESIS_BALANCES_MAX = 65_536;
 
 export interface GenesisAsset {

@@ -76,6 +76,8 @@ export const KEYGEN_STATE_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Largest frame of the consensus and gossip protocols, in bytes. */
 export const FRAME_BYTES_MAX = 1024 * 1024;
+/** Most assets in a genesis. */
+export const GENESIS_ASSETS_MAX = 1_024;
 /** Largest response of a request/response protocol, in bytes. */
 export const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 

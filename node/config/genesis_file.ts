@@ -9,14 +9,13 @@ import {
   type ChainParameters,
   FEE_LEVELS_MAX,
   FIRST_RULES_PARAMETERS,
-  GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
   type GenesisOrigin,
   genesisCodec,
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
-import { VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
+import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
 import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";

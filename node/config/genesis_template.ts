@@ -1,7 +1,8 @@
 /** Reads the template from which `genesis` makes a genesis. */
 
 import * as z from "zod";
-import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS, GENESIS_ASSETS_MAX } from "../../types/genesis.ts";
+import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
+import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import {

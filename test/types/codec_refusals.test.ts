@@ -7,12 +7,13 @@ import { AssertionError } from "../../types/assert.ts";
 import { type Block, blockCodec, blockHeaderCodec, PLAIN_BLOCK, proposalCodec } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
-import { GENESIS_ASSETS_MAX, GENESIS_BALANCES_MAX, genesisCodec } from "../../types/genesis.ts";
+import { GENESIS_BALANCES_MAX, genesisCodec } from "../../types/genesis.ts";
 import { Height, type TransactionHash, View, ZERO_HASH } from "../../types/ids.ts";
 import {
   BLOCK_BODY_BYTES_MAX,
   BLOCK_TRANSACTIONS_MAX,
   BODY_REQUEST_TRANSACTIONS_MAX,
+  GENESIS_ASSETS_MAX,
   INLINE_TIMEOUT_CERTIFICATES_MAX,
   RANGE_BLOCKS_MAX,
   RANGE_CERTIFICATES_MAX,

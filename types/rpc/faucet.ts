@@ -1,6 +1,6 @@
 /** The faucet of a testnet. The address that `sealstone testnet up` prints serves this route. Validators never do. */
 
-import { GENESIS_ASSETS_MAX } from "../genesis.ts";
+import { GENESIS_ASSETS_MAX } from "../limits.ts";
 import { t } from "../schema/index.ts";
 import { defineRoute } from "./route.ts";
 import { count, height, transactionHash } from "./values.ts";
