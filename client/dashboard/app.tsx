@@ -3,6 +3,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { Chaos } from "./chaos/chaos.tsx";
 import { EXPLORER_PAGES, Explorer } from "./explorer/explorer.tsx";
+import { Faucet } from "./faucet.tsx";
 import type { Feed } from "./feed/feed.ts";
 import { Icon } from "./look/icon.tsx";
 import { Overview } from "./overview/overview.tsx";
@@ -13,11 +14,13 @@ import { useStore } from "./store.ts";
 const OVERVIEW: Panel = { name: "Overview", pages: [""], show: (feed) => <Overview feed={feed} /> };
 const EXPLORER: Panel = { name: "Explorer", pages: EXPLORER_PAGES, show: (feed, at) => <Explorer feed={feed} route={at} /> };
 const CHAOS: Panel = { name: "Chaos", pages: ["chaos"], show: (feed) => <Chaos feed={feed} /> };
+const FAUCET: Panel = { name: "Faucet", pages: ["faucet"], show: (feed, { name }) => <Faucet key={name} feed={feed} account={name} /> };
 
 export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {
   const at = useStore(route);
   useTitle(feed);
-  const parts = [OVERVIEW, EXPLORER, ...useActivePanels(feed, panels), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
+  const ofTestnet = [...(feed.site.hasFaucet ? [FAUCET] : []), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
+  const parts = [OVERVIEW, EXPLORER, ...useActivePanels(feed, panels), ...ofTestnet];
   const open = parts.find(({ pages }) => pages.includes(at.page)) ?? OVERVIEW;
   return (
     <>

@@ -1,12 +1,15 @@
 /** Describes the server of this page: which nodes the page may query, and whether it can control a testnet. */
 
-import { listOf, objectOf, textOf } from "../json.ts";
+import { integerOf, listOf, objectOf, textOf } from "../json.ts";
 import { ask } from "./ask.ts";
 
 export interface Site {
   /** The URL prefixes before `/v1`, by validator index if there are several. */
   readonly nodes: readonly string[];
   readonly testnet: "live" | "run" | undefined;
+  readonly hasFaucet: boolean;
+  /** Tells apart the testnets that have run at one address, since they may have the same chain id. */
+  readonly startedMs: number | undefined;
   /** The token that authorizes fault injection. */
   readonly token: string | undefined;
   /** The strategies that the testnet's Byzantine validators support. */
@@ -33,5 +36,19 @@ export async function readSite(): Promise<Site> {
   const nodes = listOf(json?.nodes, textOf, NODES_MAX) ?? ["."];
   const testnet = json?.testnet === "live" || json?.testnet === "run" ? json.testnet : undefined;
   const strategies = listOf(json?.strategies, textOf, STRATEGIES_MAX) ?? [];
-  return { nodes, testnet, strategies, token: testnet === "live" ? token : undefined };
+  return {
+    nodes,
+    testnet,
+    strategies,
+    hasFaucet: json?.faucet === true,
+    startedMs: integerOf(json?.startedMs),
+    token: testnet === "live" ? token : undefined,
+  };
+}
+
+/** Reloads the page if another testnet has taken this one's address. Against the old chain, its nodes' data would look invalid. */
+export async function reloadIfReplaced({ startedMs }: Site): Promise<void> {
+  if (startedMs === undefined) return;
+  const json = objectOf(await ask("site.json"));
+  if (json !== undefined && json.startedMs !== startedMs) location.reload();
 }

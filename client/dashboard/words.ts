@@ -39,6 +39,11 @@ export function amountText(amount: bigint, decimals: number): string {
   return decimals === 0 ? `${sign}${whole}` : `${sign}${whole}.${padded.slice(-decimals)}`;
 }
 
+/** Adds thousands separators to a decimal number. */
+export const grouped = (decimal: string): string => decimal.replace(/\d+/, (whole) => numberText(BigInt(whole)));
+
+export const capitalized = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
+
 /** Shortens a hash for display. */
 export const shortHash = (hash: string): string => (hash.length <= 16 ? hash : `${hash.slice(0, 8)}…${hash.slice(-6)}`);
 

@@ -5,8 +5,9 @@
 import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
-import { loadPage } from "../../node/dashboard/files.ts";
+import { BUILT, loadPage } from "../../node/dashboard/files.ts";
 import { startTestnet, type Testnet } from "../entries/testnet.ts";
+import { pageSizeOf } from "../package/page_size.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 import { finalityOf, medianMs } from "./rpc_bench.ts";
 
@@ -25,10 +26,11 @@ const OPEN_MS_MAX = 120_000;
 export async function benchDashboard(): Promise<object> {
   const executable = findChromium();
   if (executable === undefined) throw new Error("there is no Chromium on the PATH");
-  const gzipBytes = [...(await loadPage()).values()].reduce((sum, { gzip }) => sum + gzip.length, 0);
+  await loadPage();
+  const { firstLoad: gzipBytes, lazy: lazyGzipBytes } = pageSizeOf(BUILT);
   await using browser = await openBrowser(executable);
   browser.setDefaultTimeout(OPEN_MS_MAX);
-  return { gzipBytes, oneValidator: await benchMotion(browser), fourValidators: await benchFinality(browser) };
+  return { gzipBytes, lazyGzipBytes, oneValidator: await benchMotion(browser), fourValidators: await benchFinality(browser) };
 }
 
 async function benchMotion(browser: BrowserContext): Promise<object> {

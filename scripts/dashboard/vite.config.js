@@ -60,10 +60,12 @@ export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   plugins: [workerAsChunk, withoutTrees, withoutDescriptions, withoutConstantChecks],
   build: {
-    modulePreload: { polyfill: false },
+    modulePreload: { polyfill: false, resolveDependencies: (_file, files, { hostType }) => (hostType === "html" ? files : []) },
     // Codecs and routes that the page never uses are left out.
     rolldownOptions: {
       shimMissingExports: true,
+      // scripts/package/page_size.ts recognizes by this prefix what is loaded only on demand.
+      output: { chunkFileNames: ({ isDynamicEntry }) => `assets/${isDynamicEntry ? "lazy-" : ""}[name]-[hash].js` },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },
   },

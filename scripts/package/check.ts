@@ -1,11 +1,10 @@
 /** Checks that the package works without a checkout: packs it, installs it into an empty folder, and runs it there. */
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { gzipSync } from "node:zlib";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { findRuntime, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
@@ -13,9 +12,9 @@ import { manualPages, readPage } from "../docs/blocks.ts";
 import { runManual } from "../docs/run_manual.ts";
 import { findNpm } from "../gate/npm.ts";
 import { TARGET } from "./build.ts";
+import { requireSmallPage } from "./page_size.ts";
 
 const DEADLINE_MS = 240_000;
-const PAGE_BYTES_MAX = 150_000;
 const PROGRAM = `
 import { accountFromSeed, createRpc, generateSeed } from "sealstone";
 import { startTestnet } from "sealstone/testnet";
@@ -37,7 +36,7 @@ export async function checkPackage(nodeMajor: number | undefined): Promise<void>
     execFileSync(program, all, { cwd, stdio: ["ignore", 2, 2], timeout: DEADLINE_MS, env: environment(folder) });
   };
   try {
-    requireSmallPage();
+    requireSmallPage(join(TARGET, "client", "dashboard", "built"));
     run(npm, ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], PROJECT_ROOT);
     const [packed] = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
     assert(packed !== undefined, "npm names the package");
@@ -71,14 +70,6 @@ async function runInstallingPages(given: { readonly packed: string; readonly nod
   assert(pages.length > 0, "a page of the manual installs the package");
   const failed = await runManual(pages, { ...given, print: (line) => void process.stderr.write(`${line}\n`) });
   if (failed > 0) throw new Error("a page of the manual fails with it");
-}
-
-/** Bounds the compressed size of what a browser loads. */
-function requireSmallPage(): void {
-  const folder = join(TARGET, "client", "dashboard", "built");
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const bytes = files.reduce((sum, { parentPath, name }) => sum + gzipSync(readFileSync(join(parentPath, name)), { level: 9 }).length, 0);
-  assert(files.length > 0 && bytes <= PAGE_BYTES_MAX, `the dashboard has ${bytes} bytes, and may have ${PAGE_BYTES_MAX}`);
 }
 
 /** Leaves out the settings that npm passes to its scripts, which would affect the npm that is started here. */

@@ -49,7 +49,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
   { pattern: /^commander$/, folders: ["node/command", "node/cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
-  { pattern: /^(preact|uplot)$/, folders: ["client/dashboard"] },
+  { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
   { pattern: /^zod$/, folders: ["node/command", "node", "simulator", "testnet"] },

@@ -1,134 +1,82 @@
-/** The dashboard as people use it, in a real browser on a running testnet: by keyboard, on a phone, and on a node that lies.
- *  `SCREENSHOTS=folder` keeps pictures of it. */
+/** The dashboard as people use it, in a real browser on a running testnet: by keyboard, on a phone, and on a node that lies. */
 
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import process from "node:process";
 import type { BrowserContext, Page } from "playwright-core";
 import type { Test } from "tap";
+import { createRpc, createTrader, testnetAccount, transfer } from "../../client/index.ts";
 import { openBrowser } from "../../scripts/bench/chromium.ts";
+import { addSvgExport } from "../../scripts/docs/screenshots.ts";
 import type { Testnet } from "../../scripts/entries/testnet.ts";
 import { openDashboard } from "../../testnet/dashboard/server.ts";
 import { executable } from "./example_page.ts";
 
 const PHONE = { width: 390, height: 844 };
-const DESK = { width: 1360, height: 900 };
-const WAIT_MS_MAX = 45_000;
+export const DESK = { width: 1360, height: 900 };
+export const WAIT_MS_MAX = 45_000;
 
 export async function checkDashboard(t: Test, testnet: Testnet, account: string): Promise<void> {
   await using browser = await openBrowser(executable ?? "");
   browser.setDefaultTimeout(WAIT_MS_MAX);
-  const faults: string[] = [];
-  const hosts = new Set<string>();
-  browser.on("request", (request) => hosts.add(new URL(request.url()).host));
-  browser.on("weberror", (error) => faults.push(String(error.error())));
+  const errors = watchErrors(browser);
+  const requested: URL[] = [];
+  browser.on("request", (request) => requested.push(new URL(request.url())));
+  await addSvgExport(browser);
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
   const address = await testnet.openDashboard();
   await page.goto(address);
   await page.locator(".headline.final .seal.proven").waitFor();
   t.notMatch(page.url(), /token/, "a copied address gives nothing away");
-  await keepPictures(page, "overview");
 
   await page.getByRole("link", { name: "Explorer" }).click();
   await page.getByRole("searchbox").fill(account);
   await page.keyboard.press("Enter");
-  await page.locator(".balance .seal.proven").waitFor();
-  t.match(await page.locator(".balance .large").textContent(), /^[\d,]+\.\d{6}$/);
-  await page.getByRole("link", { name: /^got / }).first().click();
+  await page.locator(".balance:first-child .seal.proven").waitFor();
+  t.match(await page.locator(".balance .large").first().textContent(), /^[\d,]+\.\d{6}$/);
+  await page
+    .getByRole("link", { name: /^Received 0\.000005 USD from / })
+    .first()
+    .click();
   await page.locator(".place .seal.proven").waitFor();
   await page.locator(".content .seal.proven").waitFor();
-  t.match(await page.locator(".result").textContent(), /^ok unverified: this chain certifies balances, not results/);
+  t.match(await page.locator(".result:has(.seal.proven)").textContent(), /^Succeeded/);
   t.match(await page.locator(".journey").textContent(), /submitted.*certified.*final.*executed/, "with the time at which any node took it");
-  await keepPictures(page, "transaction");
   await lieAbout(page, /\/details$/, ['"amount":"', '"amount":"1']);
+  // With no markets and no modules, it looks like a chain that has no root over results.
+  await lieAbout(page, /\/(statuses|v1\/modules)$/, [/"(markets|modules)":/g, '"hidden":']);
   await page.reload();
   t.match(await page.locator(".content [role=alert]").textContent(), /Invalid data from this node/, "about the amount");
+  t.match(await page.locator(".result").textContent(), /^Succeeded unverified: this chain certifies balances, not results/);
   await page.unrouteAll({ behavior: "wait" });
 
+  await checkFaucet(t, page, testnet);
   await breakAndHeal(t, page);
-  for (const part of ["", "blocks", "chaos"]) {
+  for (const part of ["", "blocks", "faucet", "chaos"]) {
     await page.goto(`${new URL(address).origin}/#/${part}`);
     await page.locator("h1").first().waitFor();
     await checkLayout(t, page);
   }
-  t.same([...hosts], [new URL(address).host], "it asks nobody else");
+  const reloaded = page.waitForEvent("load");
+  await lieAbout(page, /\/site\.json$/, ['"startedMs":1', '"startedMs":2']);
+  await lieAbout(page, /\/statuses$/, [/"uptimeMs":\d+/g, '"uptimeMs":1']);
+  await t.resolves(reloaded, "the page reloads when a new testnet has taken the address, also with the same chain id");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  t.same([...new Set(requested.map(({ host }) => host))], [new URL(address).host], "it asks nobody else");
+  t.notMatch(requested.join(), /lazy-/, "only the market page loads the lazy files");
   await catchLiar(t, browser, { node: testnet.urls[0] ?? "", account });
-  t.same(faults, []);
+  t.same(errors, []);
 }
 
-/** On a testnet with markets and traders. */
-export async function checkTrading(t: Test, { address, seed }: { readonly address: string; readonly seed: string }): Promise<void> {
-  await using browser = await openBrowser(executable ?? "");
-  browser.setDefaultTimeout(WAIT_MS_MAX);
-  const faults: string[] = [];
-  browser.on("weberror", (error) => faults.push(String(error.error())));
-  const page = await browser.newPage();
-  await page.setViewportSize(DESK);
-  await page.goto(`${address}#/markets`);
-  await page.getByRole("link", { name: "Markets" }).click();
-  await page.getByRole("button", { name: "Trade along" }).click();
-  await page.getByRole("button", { name: "Buy" }).click();
-  await page.locator(".fills .seal.proven").first().waitFor();
-  await page.getByRole("status").getByText("the order is filled").waitFor();
-  await page.locator(".holdings", { hasText: "asset 2: 2,000,000" }).locator(".seal.proven").waitFor();
-  await page.getByLabel("Kind").selectOption("limit");
-  await page.locator("[name=price]").fill("5000");
-  await page.getByRole("button", { name: "Buy" }).click();
-  await page.locator(".orders", { hasText: "buy 2,000 at 5,000" }).waitFor();
-  await keepPictures(page, "market");
-  await page.getByRole("button", { name: "Cancel" }).click();
-  await page.locator(".orders li").waitFor({ state: "detached" });
-  t.match(await page.locator(".fills").textContent(), /bought [\d,]+ at [\d,]+\s+verified in your browser/);
-  await checkLayout(t, page);
-  await checkReceipt(t, page);
-  await checkOwnSeed(t, page, seed);
-  t.same(faults, []);
+/** Collects uncaught errors, and whatever the content security policy blocks. */
+export function watchErrors(browser: BrowserContext): readonly string[] {
+  const errors: string[] = [];
+  browser.on("weberror", (error) => errors.push(String(error.error())));
+  browser.on("console", (message) => /Content Security Policy/.test(message.text()) && errors.push(message.text()));
+  return errors;
 }
 
-/** From the desk to the trader's last order; then the node tells another result of it, and another time of its block. */
-async function checkReceipt(t: Test, page: Page): Promise<void> {
-  await page.locator(".trade header a").click();
-  await page
-    .getByRole("link", { name: /^place / })
-    .first()
-    .click();
-  await page.locator(".result .seal.proven").waitFor();
-  t.match(await page.locator(".journey").textContent(), /submitted.*order final.*opened.*executed/);
-  await checkLayout(t, page);
-  await page.getByRole("link", { name: /^Block / }).click();
-  await page.locator(".title .seal.proven").waitFor();
-  await lieAbout(page, /\/details$/, ['"code":0', '"code":9']);
-  await page.goBack();
-  t.match(await page.locator(".result [role=alert]").textContent(), /Invalid data from this node/);
-  await lieAbout(page, /\/blocks\/\d+$/, ['"timeMs":1', '"timeMs":2']);
-  await page.goForward();
-  t.match(await page.locator(".title [role=alert]").textContent(), /Invalid data from this node/);
-}
-
-/** Of an account that has traded; the node tells other prices of its trades. */
-async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
-  await page.getByRole("link", { name: "Markets" }).click();
-  await page.getByRole("button", { name: "Forget the key" }).click();
-  await lieAbout(page, /\/fills\?count/, ['"price":', '"price":1']);
-  await page.getByLabel("Seed of your account").fill("abc");
-  await page.keyboard.press("Enter");
-  await page.getByText("a seed has 64 hex digits").waitFor();
-  await page.getByLabel("Seed of your account").fill(seed);
-  await page.keyboard.press("Enter");
-  t.match(await page.locator(".fills [role=alert]").first().textContent(), /Invalid data from this node/);
-  await page.getByText("Deposit or withdraw").click();
-  await page.getByLabel("Grains").fill("5");
-  await page.getByRole("button", { name: "Withdraw" }).click();
-  await page
-    .getByRole("status")
-    .getByText(/^in block/)
-    .waitFor();
-  await page.unrouteAll({ behavior: "wait" });
-}
-
-async function lieAbout(page: Page, url: RegExp, [truth, lie]: readonly [string, string]): Promise<void> {
+export async function lieAbout(page: Page, url: RegExp, [truth, lie]: readonly [string | RegExp, string]): Promise<void> {
   await page.route(url, async (route) => {
     const answer = await fetch(route.request().url());
     await route.fulfill({ status: answer.status, contentType: "application/json", body: (await answer.text()).replace(truth, lie) });
@@ -136,7 +84,7 @@ async function lieAbout(page: Page, url: RegExp, [truth, lie]: readonly [string,
 }
 
 /** It fits a phone, and a screen reader has a name for everything that can be used or seen. */
-async function checkLayout(t: Test, page: Page): Promise<void> {
+export async function checkLayout(t: Test, page: Page): Promise<void> {
   await page.setViewportSize(PHONE);
   // Charts take their new width a frame later.
   const fits = () => page.evaluate<boolean>("document.documentElement.scrollWidth <= innerWidth");
@@ -148,6 +96,43 @@ async function checkLayout(t: Test, page: Page): Promise<void> {
     page.url(),
   );
   await page.setViewportSize(DESK);
+}
+
+/** A payment to a new account fails. Then the faucet opens and funds that account. */
+async function checkFaucet(t: Test, page: Page, { url, chainId }: Testnet): Promise<void> {
+  const to = "fa".repeat(32);
+  const payer = createTrader({ rpc: createRpc({ baseUrl: url, deadlineMs: WAIT_MS_MAX }), chainId, account: testnetAccount(9) });
+  await payer.send([transfer({ to, asset: 1, amount: 500n })]);
+  await page.goto(`${new URL(page.url()).origin}/#/account/${to}`);
+  await page.getByRole("link", { name: "Get test funds" }).click();
+  await page.getByLabel("Asset").selectOption("USD");
+  await page.getByLabel("Amount").fill("lots");
+  await page.keyboard.press("Enter");
+  t.match(await page.locator(".faucet .failed").textContent(), /^Failed: .*amount/);
+  await page.getByLabel("Amount").fill("0.0005");
+  await page.keyboard.press("Enter");
+  await page
+    .locator("[role=status]", { hasText: /^Sent 0\.0005 USD to / })
+    .getByRole("link")
+    .first()
+    .click();
+  await page.locator(".history li").nth(1).waitFor();
+  const lines = await page.locator(".history p > :first-child").allTextContents();
+  t.same(lines, ["Received 0.000500 USD", "Failed: payee has no account"]);
+  await page.getByRole("link", { name: /^Failed/ }).click();
+  t.equal(await page.locator(".result b").textContent(), "Failed: payee has no account");
+  t.match(await page.locator(".operations tbody").textContent(), /^Payment of 0\.000500 USD to fafa.*Failed: payee has no account Code 13/);
+  await page.getByRole("link", { name: /^Block / }).click();
+  await page.getByRole("cell", { name: "Failed: payee has no account" }).waitFor();
+}
+
+/** What `npm run screenshots` writes for the README. */
+async function checkSvg(t: Test, page: Page): Promise<void> {
+  const svg = await page.evaluate<string>('pageToSvg("<title>")');
+  const parse = (text: string) => new DOMParser().parseFromString(text, "image/svg+xml").querySelector("parsererror")?.textContent;
+  t.equal(await page.evaluate(parse, svg), undefined, "the SVG is well-formed");
+  t.match(svg, />Not final<.*>no quorum<.*>now</s, "it has the page's text and the labels of its charts");
+  t.notMatch(svg, /<image|<foreignObject|<script|NaN|undefined/);
 }
 
 /** By dragging, then by keyboard. */
@@ -165,7 +150,7 @@ async function breakAndHeal(t: Test, page: Page): Promise<void> {
     await page.locator(".headline .sentence").textContent(),
     /^A quorum is 3 of 4 validators, but the faults leave nobody connected to more than 2/,
   );
-  await keepPictures(page, "chaos");
+  await checkSvg(t, page);
   await page.getByRole("button", { name: /^Heal/ }).press("Enter");
   await page.locator(".headline.final").waitFor();
   t.equal(await page.locator(".act:focus code").textContent(), "heal", "the keyboard stays where it was");
@@ -190,21 +175,8 @@ async function catchLiar(
   t.teardown(() => dashboard.close());
   const page = await browser.newPage();
   await page.goto(`${dashboard.address}#/account/${account}`);
-  const alarm = page.getByRole("alert");
+  const alarm = page.getByRole("alert").first();
   await alarm.waitFor();
   t.match(await alarm.textContent(), /Invalid data from this node/);
-  t.equal(await page.locator(".balance .large").textContent(), "–", "what is false is not shown");
-  await keepPictures(page, "lie");
-}
-
-async function keepPictures(page: Page, name: string): Promise<void> {
-  const folder = process.env.SCREENSHOTS;
-  if (folder === undefined) return;
-  for (const colorScheme of ["light", "dark"] as const) {
-    await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: join(folder, `${name}-${colorScheme}.png`), fullPage: true });
-  }
-  await page.setViewportSize(PHONE);
-  await page.screenshot({ path: join(folder, `${name}-phone.png`), fullPage: true });
-  await page.setViewportSize(DESK);
+  t.equal(await page.locator(".balance .large").first().textContent(), "–", "what is false is not shown");
 }

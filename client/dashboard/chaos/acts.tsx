@@ -61,7 +61,7 @@ export function ValidatorActs({
           <Act label="Pause" command={`pause ${validator}`} run={run} isAllowed={isUp} />
         )}
         {isGone ? (
-          <Act label="Start again" command={`restart ${validator}`} run={run} />
+          <Act label="Start" command={`restart ${validator}`} run={run} />
         ) : (
           <Act label="Kill" command={`kill ${validator}`} run={run} isAllowed={isUp || state === "paused"} />
         )}
@@ -82,7 +82,7 @@ export function ValidatorActs({
               ))}
             </select>
             {state === "byzantine" ? (
-              <Act label="Honest again" command={`byzantine ${validator} honest`} run={run} isOn />
+              <Act label="Make honest" command={`byzantine ${validator} honest`} run={run} isOn />
             ) : (
               <Act label="Make Byzantine" command={`byzantine ${validator} ${strategy}`} run={run} isAllowed={state === "up"} />
             )}
@@ -105,7 +105,7 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
   };
   return (
     <fieldset>
-      <legend>All of them</legend>
+      <legend>Whole testnet</legend>
       <div class="acts common">
         <Act label="Heal" command="heal" run={run} isAllowed={faults.length > 0} />
         {LOADS.map((load) => (
@@ -127,7 +127,7 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
           autocomplete="off"
           spellcheck={false}
         />
-        <button type="submit">Do it</button>
+        <button type="submit">Run</button>
       </form>
     </fieldset>
   );

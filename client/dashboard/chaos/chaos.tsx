@@ -21,7 +21,7 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
       <Headline feed={feed} />
       <div class="console">
         <div>
-          <section class="panel" aria-label="Break it">
+          <section class="panel" aria-label="Fault injection">
             {testnet === undefined ? (
               <p role="status">Loading…</p>
             ) : (
@@ -46,14 +46,14 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
 function NoControl({ isLive }: { readonly isLive: boolean }) {
   return (
     <section class="panel">
-      <h1>Break it</h1>
+      <h1>Fault injection</h1>
       {isLive ? (
-        <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you break things.</p>
+        <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you inject faults.</p>
       ) : (
         <>
           <p>
-            This run ends with a verdict, so nobody may disturb it. Start a testnet that stays up, and break that one from its page or from
-            any terminal:
+            This testnet is a checked run and accepts no faults. Start one that stays up, and inject faults from its dashboard or from a
+            terminal:
           </p>
           <p>
             <code class="command">{inTerminal("up", undefined)}</code>

@@ -1,4 +1,4 @@
-/** Draws the groups of a partition as islands. Dragging a validator to another island, or pressing an arrow key on it, changes the
+/** Draws the groups of a partition as boxes. Dragging a validator to another group, or pressing an arrow key on it, changes the
  *  partition. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -73,9 +73,9 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
             key={group[0] ?? "new"}
             class={`island ${group.length === 0 ? "new" : hasQuorum(group) ? "" : "lacking"} ${drag?.over === island ? "over" : ""}`}
             data-island={island}
-            aria-label={group.length === 0 ? "A new island" : `Island ${island + 1}`}
+            aria-label={group.length === 0 ? "A new group" : `Group ${island + 1}`}
           >
-            {group.length === 0 && <span>drop a validator here to cut it off</span>}
+            {group.length === 0 && <span>drop a validator here to partition it off</span>}
             {group.map((validator) => {
               const isDragged = drag?.validator === validator;
               const state = status.states[validator] ?? "";
@@ -86,7 +86,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
                   type="button"
                   class={`validator ${state} ${isDragged ? "dragged" : ""}`}
                   aria-pressed={chosen === validator}
-                  aria-label={`v${validator}, ${state}, on island ${island + 1}; arrow keys move it to another one`}
+                  aria-label={`v${validator}, ${state}, in group ${island + 1}; arrow keys move it to another one`}
                   style={{ transform: isDragged ? `translate(${drag.by.x}px, ${drag.by.y}px)` : "" }}
                   onClick={() => choose(validator)}
                   onKeyDown={(event) => onKeyDown(event, validator, island)}
@@ -104,7 +104,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
           </fieldset>
         ))}
       </div>
-      <p class="soft">Validators on different islands cannot reach each other. Drag one, or press ← or → on it.</p>
+      <p class="soft">Validators in different groups cannot reach each other. Drag one, or press ← or → on it.</p>
     </>
   );
 }

@@ -26,13 +26,13 @@ export async function tell(control: TestnetControl, command: string): Promise<vo
 
 /** `name` is the testnet's name. The default name needs no flag. */
 export const inTerminal = (command: string, name: string | undefined): string =>
-  `npm run testnet -- ${command}${name === undefined || name === "local" ? "" : ` --name ${name}`}`;
+  `npx sealstone testnet ${command}${name === undefined || name === "local" ? "" : ` --name ${name}`}`;
 
 export function Transcript({ name }: { readonly name: string | undefined }) {
   const all = useStore(reported);
   return (
     <section class="panel transcript" aria-labelledby="transcript-title">
-      <h2 id="transcript-title">The same in a terminal</h2>
+      <h2 id="transcript-title">Commands</h2>
       {all.length === 0 && <p class="soft">Each click appears here as the command that does the same from any terminal.</p>}
       <ol aria-live="polite">
         {all.map(({ id, atMs, command, result }) => (

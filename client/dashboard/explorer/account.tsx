@@ -2,16 +2,20 @@
 
 import { useState } from "preact/hooks";
 import type { AccountId } from "../../../types/ids.ts";
+import type { AssetInfo, Catalog } from "../../catalog.ts";
 import { useProof } from "../proof/prove.ts";
 import { Seal } from "../proof/seal.tsx";
-import { amountText, clockText, numberText, shortHash } from "../words.ts";
-import { type Assets, accountOf, assetsOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./answers.ts";
+import { type Units, unitsOf } from "../units.ts";
+import { amountText, clockText, countOf, numberText, shortHash } from "../words.ts";
+import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { BlockTable } from "./latest_blocks.tsx";
 import { useAnswer } from "./use_answer.ts";
+import { linesOf } from "./wording.ts";
 
 const EVERY_MS = 2_000;
-const ASSETS_MAX = 8;
+/** Each balance is polled with its proof, so further ones are shown on request. */
+const ASSETS_AT_ONCE = 8;
 const BLOCKS_SEARCHED = 200;
 
 interface AccountProps {
@@ -19,24 +23,43 @@ interface AccountProps {
   readonly account: string;
 }
 
-export function AccountPage({ node, account }: AccountProps) {
-  const assets = useAnswer(`${node}/v1/genesis`, assetsOf);
-  const shown = useAnswer(assets ? accountUrl(node, account, assets.feeAsset) : undefined, accountOf, EVERY_MS);
-  if (!assets || !shown) return <Nothing answer={assets === null || shown === null ? null : undefined} what="such account" />;
-  const others = [...assets.decimals.keys()].filter((asset) => asset !== assets.feeAsset);
+export function AccountPage({
+  node,
+  account,
+  catalog,
+  hasFaucet,
+}: AccountProps & { readonly catalog: Catalog; readonly hasFaucet: boolean }) {
+  const { feeAsset } = catalog;
+  const [count, setCount] = useState(ASSETS_AT_ONCE);
+  const shown = useAnswer(accountUrl(node, account, feeAsset), accountOf, EVERY_MS);
+  if (!shown) return <Nothing answer={shown} what="such account" />;
+  const assets = catalog.assets.toSorted((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
+  const units = unitsOf(catalog);
   return (
     <>
       <section class="panel">
         <header class="title">
           <h1>Account</h1>
           <code>{account}</code>
+          {hasFaucet && (
+            <nav aria-label="Testnet">
+              <a href={`#/faucet/${account}`}>Get test funds</a>
+            </nav>
+          )}
         </header>
-        {[assets.feeAsset, ...others].slice(0, ASSETS_MAX).map((asset) => (
-          <Balance key={asset} {...{ node, account, asset, assets }} />
-        ))}
+        <div class="balances">
+          {assets.slice(0, count).map((asset) => (
+            <Balance key={asset.asset} node={node} account={account} info={asset} isFeeAsset={asset.asset === feeAsset} />
+          ))}
+        </div>
+        {assets.length > count && (
+          <button type="button" onClick={() => setCount(count + ASSETS_AT_ONCE)}>
+            Show more assets
+          </button>
+        )}
       </section>
-      {shown.builder !== undefined && <Builder {...{ node, account, shown, assets }} />}
-      <History {...{ node, account, assets }} />
+      {shown.builder !== undefined && <Builder node={node} account={account} shown={shown} units={units} />}
+      <History node={node} account={account} units={units} />
     </>
   );
 }
@@ -45,17 +68,17 @@ const accountUrl = (node: string, account: string, asset: number): string =>
   `${node}/v1/accounts/${encodeURIComponent(account)}?asset=${asset}`;
 
 /** Only a verified balance is shown in large type. */
-function Balance({ node, account, asset, assets }: AccountProps & { readonly asset: number; readonly assets: Assets }) {
+function Balance({ node, account, info, isFeeAsset }: AccountProps & { readonly info: AssetInfo; readonly isFeeAsset: boolean }) {
+  const { asset, symbol, decimals } = info;
   const reported = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
   const question = { type: "balance", account: account as AccountId, asset } as const;
   const checked = useProof(node, question, `${account} ${asset}`, EVERY_MS);
-  const text = (amount: bigint | undefined): string =>
-    amount === undefined ? "not open" : amountText(amount, assets.decimals.get(asset) ?? 0);
+  const text = (amount: bigint | undefined): string => (amount === undefined ? "no account" : amountText(amount, decimals));
   return (
     <div class="balance">
       <span class="soft">
-        Asset {asset}
-        {asset === assets.feeAsset && ", the fee asset"}
+        <b>{symbol}</b>
+        {isFeeAsset && " pays the fees"}
       </span>
       <p class="large">{checked?.ok === true ? text(checked.value) : "–"}</p>
       <Seal checked={checked} what={`The account's balance after block ${checked?.ok === true ? checked.header.executedHeight : ""}`} />
@@ -63,20 +86,20 @@ function Balance({ node, account, asset, assets }: AccountProps & { readonly ass
       {reported &&
         (checked?.ok !== true || (checked.value !== reported.available && reported.executedHeight >= checked.header.executedHeight)) && (
           <p class="soft">
-            After block {numberText(reported.executedHeight)} it is {text(reported.available)} according to this node.
+            Unverified, after block {numberText(reported.executedHeight)}: {text(reported.available)}
           </p>
         )}
     </div>
   );
 }
 
-function Builder({ node, account, shown, assets }: AccountProps & { readonly shown: ShownAccount; readonly assets: Assets }) {
+function Builder({ node, account, shown, units }: AccountProps & { readonly shown: ShownAccount; readonly units: Units }) {
   const from = Math.max(1, shown.executedHeight - BLOCKS_SEARCHED + 1);
   // The range of blocks is fixed when the page opens.
   const [url] = useState(`${node}/v1/blocks?from=${from}&count=${BLOCKS_SEARCHED}`);
   const blocks = (useAnswer(url, blockRowsOf) ?? []).filter(({ builder }) => builder === account);
   const { builder } = shown;
-  const amount = (value: bigint): string => amountText(value, assets.decimals.get(assets.feeAsset) ?? 0);
+  const amount = (value: bigint): string => units.amountText(units.feeAsset, value);
   return (
     <section class="panel">
       <h2>Builder</h2>
@@ -89,7 +112,7 @@ function Builder({ node, account, shown, assets }: AccountProps & { readonly sho
               {shortHash(builder?.feeRecipient ?? "")}
             </a>,
           ],
-          ["State", builder?.unbondingHeight === undefined ? "may build" : `unbonding since block ${numberText(builder.unbondingHeight)}`],
+          ["State", builder?.unbondingHeight === undefined ? "active" : `unbonding since block ${numberText(builder.unbondingHeight)}`],
           [
             `Of the last ${BLOCKS_SEARCHED} blocks`,
             `built ${blocks.length}, paid ${amount(blocks.reduce((sum, { paid }) => sum + paid, 0n))}`,
@@ -101,7 +124,7 @@ function Builder({ node, account, shown, assets }: AccountProps & { readonly sho
   );
 }
 
-function History({ node, account, assets }: AccountProps & { readonly assets: Assets }) {
+function History({ node, account, units }: AccountProps & { readonly units: Units }) {
   const [before, setBefore] = useState<string | undefined>(undefined);
   const url = `${node}/v1/accounts/${encodeURIComponent(account)}/history?count=25${before === undefined ? "" : `&before=${before}`}`;
   const page = useAnswer(url, historyOf, before === undefined ? EVERY_MS : undefined);
@@ -109,14 +132,10 @@ function History({ node, account, assets }: AccountProps & { readonly assets: As
     <section class="panel">
       <h2>History</h2>
       {page === null && <p class="soft">This node keeps no history of accounts.</p>}
-      {page?.transactions.length === 0 && <p class="soft">Nothing yet.</p>}
+      {page?.transactions.length === 0 && <p class="soft">No transactions yet.</p>}
       <ul class="history">
         {page?.transactions.map((transaction) => (
-          <li key={transaction.hash}>
-            <time>{clockText(transaction.timeMs)}</time>
-            <a href={`#/transaction/${transaction.hash}`}>{summaryOf(transaction, account, assets)}</a>
-            {transaction.code !== 0 && <span class="warn"> {transaction.codeName}</span>}
-          </li>
+          <Entry key={transaction.hash} transaction={transaction} account={account} units={units} />
         ))}
       </ul>
       <p>
@@ -135,18 +154,19 @@ function History({ node, account, assets }: AccountProps & { readonly assets: As
   );
 }
 
-const TERMS_CHARACTERS_MAX = 400;
-const shortened = (terms: string): string =>
-  terms.length > TERMS_CHARACTERS_MAX ? `${terms.slice(0, TERMS_CHARACTERS_MAX).toWellFormed()}…` : terms;
-
-function summaryOf({ operations, sender, hash }: Details, account: string, assets: Assets): string {
-  const [first, ...more] = operations ?? [];
-  if (first === undefined) return `transaction ${shortHash(hash)}`;
-  const amount = amountText(first.amount, assets.decimals.get(first.asset) ?? 0);
-  const rest = more.length === 0 ? "" : ` and ${more.length} more`;
-  if (first.terms !== undefined) return `${first.kind} ${shortened(first.terms)}${rest}`;
-  if (first.kind !== "transfer") return `${first.kind} ${amount}${rest}`;
-  return sender === account
-    ? `paid ${amount} to ${shortHash(first.account)}${rest}`
-    : `got ${amount} from ${shortHash(sender ?? "")}${rest}`;
+function Entry({ transaction, account, units }: { readonly transaction: Details; readonly account: string; readonly units: Units }) {
+  const { lines, more } = linesOf(transaction, account, units);
+  return (
+    <li>
+      <time>{clockText(transaction.timeMs)}</time>
+      <a href={`#/transaction/${transaction.hash}`}>
+        {lines.map(({ isFailure, text, detail }, index) => (
+          <p key={`${index} ${text}`}>
+            <span class={isFailure ? "failed" : ""}>{text}</span> <span class="soft">{detail}</span>
+          </p>
+        ))}
+        {more > 0 && <p class="soft">and {countOf(more, "more operation")}</p>}
+      </a>
+    </li>
+  );
 }

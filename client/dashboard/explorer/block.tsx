@@ -5,14 +5,16 @@ import type { Height } from "../../../types/ids.ts";
 import { useProof } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
+import type { Units } from "../units.ts";
 import { dateText, numberText, shortHash } from "../words.ts";
 import { blockOf, type ShownBlock } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
+import { resultText } from "./reasons.ts";
 import { useAnswer } from "./use_answer.ts";
 
 const ROWS_FIRST = 50;
 
-export function BlockPage({ node, name }: { readonly node: string; readonly name: string }) {
+export function BlockPage({ node, name, units }: { readonly node: string; readonly name: string; readonly units: Units }) {
   const block = useAnswer(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
   const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
   const proof = useProof<"block">(node, question, `${block?.height}`);
@@ -33,11 +35,11 @@ export function BlockPage({ node, name }: { readonly node: string; readonly name
           ["Time", dateText(timeMs)],
           ["Proposed by", `v${proposer}, in view ${numberText(view)}`],
           ["Built by", builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>],
-          ...(builder === undefined ? [] : [["Paid to the proposer", numberText(paid)] as const]),
+          ...(builder === undefined ? [] : [["Paid to the proposer", units.amountText(units.feeAsset, paid)] as const]),
           ["Transactions", `${numberText(transactionCount)}, ${numberText(sealedCount)} of them sealed`],
           ["Hash", <code key="hash">{hash}</code>],
           [
-            "Block before",
+            "Parent block",
             <a key="parent" href={`#/block/${parentHash}`}>
               {shortHash(parentHash)}
             </a>,
@@ -63,7 +65,7 @@ function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: tru
 
 function Results({ block: { results } }: { readonly block: ShownBlock }) {
   const [count, setCount] = useState(ROWS_FIRST);
-  if (results.length === 0) return <p class="soft">An empty block: it keeps an idle chain going.</p>;
+  if (results.length === 0) return <p class="soft">This block has no transactions.</p>;
   return (
     <>
       <div class="wide">
@@ -76,15 +78,15 @@ function Results({ block: { results } }: { readonly block: ShownBlock }) {
             </tr>
           </thead>
           <tbody>
-            {results.slice(0, count).map(({ hash, lane, code, codeName }) => (
-              <tr key={hash}>
+            {results.slice(0, count).map((result) => (
+              <tr key={result.hash}>
                 <th scope="row">
-                  <a href={`#/transaction/${hash}`}>
-                    <code>{shortHash(hash)}</code>
+                  <a href={`#/transaction/${result.hash}`}>
+                    <code>{shortHash(result.hash)}</code>
                   </a>
                 </th>
-                <td>{lane}</td>
-                <td class={code === 0 ? "" : "warn"}>{codeName}</td>
+                <td>{result.lane}</td>
+                <td class={result.code === 0 ? "" : "failed"}>{resultText(result)}</td>
               </tr>
             ))}
           </tbody>

@@ -5,6 +5,8 @@ import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
 import type { Route } from "../route.ts";
 import { useStore } from "../store.ts";
+import { unitsOf } from "../units.ts";
+import { useCatalog } from "../use_catalog.ts";
 import { AccountPage } from "./account.tsx";
 import { BlockPage } from "./block.tsx";
 import { LatestBlocks } from "./latest_blocks.tsx";
@@ -17,13 +19,16 @@ export function Explorer({ feed, route }: { readonly feed: Feed; readonly route:
   const { viewpoint } = useStore(feed.state);
   const node = feed.site.nodes[viewpoint] ?? ".";
   const { page, name } = route;
+  const catalog = useCatalog(node);
   return (
     <>
       <Search node={node} />
-      {page === "block" && <BlockPage key={name} {...{ node, name }} />}
-      {page === "transaction" && <TransactionPage key={name} {...{ feed, node, hash: name }} />}
-      {page === "account" && <AccountPage key={name} {...{ node, account: name }} />}
-      {page === "blocks" && <LatestBlocks {...{ feed, node }} />}
+      {page === "blocks" && <LatestBlocks feed={feed} node={node} />}
+      {catalog && page === "block" && <BlockPage key={name} node={node} name={name} units={unitsOf(catalog)} />}
+      {catalog && page === "transaction" && <TransactionPage key={name} feed={feed} node={node} hash={name} units={unitsOf(catalog)} />}
+      {catalog && page === "account" && (
+        <AccountPage key={name} node={node} account={name} catalog={catalog} hasFaucet={feed.site.hasFaucet} />
+      )}
     </>
   );
 }
@@ -55,7 +60,7 @@ function Search({ node }: { readonly node: string }) {
           autocomplete="off"
           spellcheck={false}
         />
-        <button type="submit">Look up</button>
+        <button type="submit">Search</button>
         <span role="status" class="warn">
           {said}
         </span>

@@ -10,10 +10,13 @@ import type { Feed } from "../feed/feed.ts";
 import { useProof } from "../proof/prove.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
 import { useStore } from "../store.ts";
-import { amountText, clockText, countOf, msText, numberText, shortHash } from "../words.ts";
-import { assetsOf, type Details, detailsOf, type Operation, operationOf, STEPS } from "./answers.ts";
+import type { Units } from "../units.ts";
+import { clockText, countOf, msText, numberText, shortHash } from "../words.ts";
+import { type Details, detailsOf, type Operation, operationOf, STEPS } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
+import { reasonOf, resultText } from "./reasons.ts";
 import { useAnswer } from "./use_answer.ts";
+import { wordingOf } from "./wording.ts";
 
 const AGAIN_MS = 500;
 
@@ -23,7 +26,7 @@ interface TransactionProps {
   readonly hash: string;
 }
 
-export function TransactionPage({ feed, node, hash }: TransactionProps) {
+export function TransactionPage({ feed, node, hash, units }: TransactionProps & { readonly units: Units }) {
   const path = `/v1/transactions/${encodeURIComponent(hash)}`;
   const status = useAnswer(`${node}${path}`, statusOf, AGAIN_MS);
   const isFinal = status?.status === "final";
@@ -45,7 +48,7 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
             facts={[
               ["Result", <Result key="result" {...{ feed, node, hash, details }} />],
               [
-                "Place",
+                "Position",
                 <span key="place" class="place">
                   <a href={`#/block/${details.height}`}>Block {numberText(details.height)}</a>, {details.lane} lane, number{" "}
                   {details.index + 1}{" "}
@@ -55,10 +58,10 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
                   />
                 </span>,
               ],
-              ["Content", <Content key="content" {...{ feed, node, hash, details }} />],
+              ["Sender", <Content key="content" {...{ feed, node, hash, details }} />],
             ]}
           />
-          <Operations details={details} node={node} />
+          <Operations details={details} units={units} />
         </>
       )}
     </section>
@@ -68,12 +71,12 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
 const statusOf = select(transactionRoute.response, ["status", "height?", "expiryHeight?", { "dropped?": ["advice"] }]).read;
 
 function describe(response: NonNullable<ReturnType<typeof statusOf>>): string {
-  if ("height" in response) return `Its position in block ${response.height} is final; its block waits to be opened and executed.`;
+  if ("height" in response) return `Its position in block ${response.height} is final; the block is not decrypted and executed yet.`;
   if (response.status === "pending") {
     const { expiryHeight } = response;
     return `It is in the mempool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
   }
-  return response.dropped === undefined ? "This node does not know it." : `It was dropped: ${response.dropped.advice}.`;
+  return response.dropped === undefined ? "This node does not know this transaction." : `It was dropped: ${response.dropped.advice}.`;
 }
 
 const hasActiveModules = (json: unknown): boolean => (modulesRoute.response.read(json)?.modules.length ?? 0) > 0;
@@ -95,7 +98,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
   );
   return (
     <span class="result">
-      <b class={details.code === 0 ? "good" : "warn"}>{details.codeName}</b>{" "}
+      <b class={details.code === 0 ? "good" : "failed"}>{resultText(details)}</b>{" "}
       {isProvable ? (
         <Seal checked={checked} what="Its result" />
       ) : (
@@ -119,10 +122,10 @@ function Content({ node, hash, details: { sender, operations = [], operationCoun
       value.slotCount === operationCount &&
       textOfAll(value.operations.slice(0, operations.length).map(operationOf)) === textOfAll(operations),
   );
-  if (sender === undefined) return <>the sender is unknown</>;
+  if (sender === undefined) return <>unknown</>;
   return (
     <span class="content">
-      sent by <a href={`#/account/${sender}`}>{shortHash(sender)}</a> <Seal checked={checked} what="Its sender and operations" />
+      <a href={`#/account/${sender}`}>{shortHash(sender)}</a> <Seal checked={checked} what="Its sender and operations" />
     </span>
   );
 }
@@ -154,7 +157,7 @@ function Journey({ times, isSealed }: { readonly times: Details["times"]; readon
     proposed: "proposed",
     certified: "certified",
     final: isSealed ? "order final" : "final",
-    opened: "opened",
+    opened: "decrypted",
     executed: "executed",
   };
   const steps = STEPS.flatMap((step) => {
@@ -178,54 +181,60 @@ function Journey({ times, isSealed }: { readonly times: Details["times"]; readon
           );
         })}
       </ol>
-      <p class="soft">{msText(last.atMs - first.atMs)} in all</p>
+      <p class="soft">{msText(last.atMs - first.atMs)} in total</p>
     </>
   );
 }
 
-function Operations({ details: { operations, operationCount }, node }: { readonly details: Details; readonly node: string }) {
-  const assets = useAnswer(`${node}/v1/genesis`, assetsOf);
-  if (operations === undefined) return <p>Its content cannot be read.</p>;
+/** The first column says what was requested. Only the second says whether it happened. */
+function Operations({ details: { operations, operationCount }, units }: { readonly details: Details; readonly units: Units }) {
+  if (operations === undefined) return <p>This node cannot read its operations.</p>;
   return (
-    <div class="wide">
-      <table>
-        <caption>
-          {countOf(operationCount ?? operations.length, operations.some(({ kind }) => kind.includes(".")) ? "slot" : "operation")}
-        </caption>
-        <thead>
-          <tr>
-            <th scope="col">What</th>
-            <th scope="col">Amount</th>
-            <th scope="col">Asset</th>
-            <th scope="col">Account</th>
-            <th scope="col">Result</th>
-          </tr>
-        </thead>
-        <tbody>
-          {operations.map(({ kind, amount, asset, account, terms, codeName, advice }, index) => (
-            <tr key={`${index} ${kind}`}>
-              <th scope="row">{kind}</th>
-              {terms === undefined ? (
-                <>
-                  <td>{amountText(amount, assets?.decimals.get(asset) ?? 0)}</td>
-                  <td>{asset}</td>
-                  <td>
-                    <a href={`#/account/${account}`}>{shortHash(account)}</a>
-                  </td>
-                </>
-              ) : (
-                <td colSpan={3} class="terms">
-                  {terms}
-                </td>
-              )}
-              <td>
-                {codeName ?? "did not run"}
-                {advice !== undefined && <small class="soft"> {advice}</small>}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <table class="operations">
+      <caption>
+        {countOf(operationCount ?? operations.length, operations.some(({ kind }) => kind.includes(".")) ? "slot" : "operation")}
+      </caption>
+      <thead>
+        <tr>
+          <th scope="col">Operation</th>
+          <th scope="col">Result</th>
+        </tr>
+      </thead>
+      <tbody>
+        {operations.map((operation, index) => (
+          <OperationRow key={`${index} ${operation.kind}`} operation={operation} units={units} />
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function OperationRow({ operation, units }: { readonly operation: Operation; readonly units: Units }) {
+  const { code, codeName, advice } = operation;
+  const { request, party } = wordingOf(operation, units);
+  return (
+    <tr>
+      <th scope="row">
+        {request}
+        {party !== undefined && (
+          <>
+            {` ${party.role} `}
+            <a href={`#/account/${party.account}`}>{shortHash(party.account)}</a>
+          </>
+        )}
+      </th>
+      <td>
+        {code === undefined && "Not executed"}
+        {code === 0 && "Succeeded"}
+        {code !== undefined && code !== 0 && (
+          <>
+            <span class="failed">Failed: {reasonOf(code, codeName)}</span>{" "}
+            <small>
+              Code {code}. {advice}
+            </small>
+          </>
+        )}
+      </td>
+    </tr>
   );
 }

@@ -4,7 +4,7 @@
 import { listOf } from "../../json.ts";
 import { ask } from "../ask.ts";
 import { after, type Pace } from "../attention.ts";
-import type { Site } from "../site.ts";
+import { reloadIfReplaced, type Site } from "../site.ts";
 import { createStore, type Store } from "../store.ts";
 import { type Durations, type NodeStatus, nodeStatusOf, quantileMs } from "./node_status.ts";
 import { type Band, bandsAfter, createControl, type TestnetControl, type TestnetStatus } from "./testnet.ts";
@@ -127,6 +127,7 @@ export function startFeed(site: Site): Feed {
   }
 
   function takeStatus(index: number, status: NodeStatus | undefined): void {
+    const wasAnswering = answers[index];
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
@@ -135,6 +136,7 @@ export function startFeed(site: Site): Feed {
     hasMarkets ||= status.hasMarkets;
     // The node has restarted, so its counters were reset.
     if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
+    if (own.length === 0 || !wasAnswering) void reloadIfReplaced(site);
     own.push(status);
     while (own.length > 2 && status.uptimeMs - (own[0] ?? status).uptimeMs > LOOKS_MS) own.shift();
     // The age of the first height that the page sees is known only from the views.
@@ -173,7 +175,7 @@ export function startFeed(site: Site): Feed {
       bands,
       hasMarkets,
     },
-    ...{ verdict: { state: "unknown", word: "Looking", sentence: "" }, finality: { medianMs: undefined, slowMs: undefined } },
+    ...{ verdict: { state: "unknown", word: "Connecting", sentence: "" }, finality: { medianMs: undefined, slowMs: undefined } },
   });
   repeat(askStatuses, STATUS_PACE);
   repeat(askViews, VIEWS_PACE);

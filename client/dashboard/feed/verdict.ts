@@ -1,6 +1,7 @@
 /** Decides whether the chain is finalizing, and if not, why. It uses the statuses of all responding nodes and the testnet's knowledge of
  *  its faults. */
 
+import { capitalized } from "../words.ts";
 import type { SeenView } from "./views.ts";
 
 export interface Witness {
@@ -35,8 +36,8 @@ export function verdictOf(input: VerdictInput): Verdict {
   const { witnesses, lastFinalMs, nowMs, reportedWhy } = input;
   const answering = witnesses.filter(({ said }) => said !== undefined);
   if (answering.length === 0 && witnesses.length > 0) {
-    const who = witnesses.length === 1 ? "The node does" : `None of the ${witnesses.length} nodes does`;
-    return { state: "unknown", word: "No answer", sentence: reportedWhy ?? `${who} not answer. This page keeps trying.` };
+    const silence = witnesses.length === 1 ? "The node does not respond" : `None of the ${witnesses.length} nodes responds`;
+    return { state: "unknown", word: "No response", sentence: reportedWhy ?? `${silence}. This page keeps trying.` };
   }
   const height = Math.max(0, ...answering.map(({ said }) => said?.finalHeight ?? 0));
   if (height === 0 || witnesses.length === 0) {
@@ -72,8 +73,8 @@ function describeVoters({ views, weights }: VerdictInput): string {
   const present = weights.filter((_, index) => !silent.includes(index));
   const weight = present.reduce((sum, each) => sum + each, 0);
   const isNarrow = 3 * (weight - Math.max(...present)) <= 2 * total;
-  const whose = `${listNames(silent)} ${silent.length === 1 ? "does" : "do"} not vote; the others are enough`;
-  return isNarrow ? `${whose}, but none of them may fail.` : `${whose}.`;
+  const whose = `${listNames(silent)} ${silent.length === 1 ? "does" : "do"} not vote; the others have a quorum`;
+  return isNarrow ? `${whose}, but one more failure would stop the chain.` : `${whose}.`;
 }
 
 /** The validators that sent neither a vote nor a timeout in recent views. */
@@ -88,6 +89,6 @@ export function silentIn(views: readonly SeenView[], validators: number): readon
 const listNames = (validators: readonly number[]): string => validators.map((index) => `v${index}`).join(", ");
 
 function sentenceCase(text: string): string {
-  const whole = /^v\d/.test(text) ? text : `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
+  const whole = /^v\d/.test(text) ? text : capitalized(text);
   return /[.!?]$/.test(whole) ? whole : `${whole}.`;
 }

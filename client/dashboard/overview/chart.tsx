@@ -65,7 +65,7 @@ export function Chart({ title, time, lines, bands, format }: ChartProps) {
           ))}
         </p>
       </figcaption>
-      <div ref={frame} role="img" aria-label={`${title}, lately; now: ${said.join(", ")}`} />
+      <div ref={frame} role="img" aria-label={`${title} over time; now: ${said.join(", ")}`} />
     </figure>
   );
 }
@@ -120,5 +120,5 @@ function topOf(max: number | null): number {
 
 function timeAxisOf(plot: uPlot): TimeAxis {
   const [fromMs, toMs] = [1_000 * (plot.scales.x?.min ?? 0), 1_000 * (plot.scales.x?.max ?? 0)];
-  return { fromMs, toMs, xOf: (timeMs) => timeMs / 1_000 };
+  return { fromMs, toMs, xOf: (timeMs) => plot.valToPos(timeMs / 1_000, "x", true) };
 }

@@ -20,7 +20,7 @@ export function Charts({ feed }: { readonly feed: Feed }) {
   return (
     <div class="charts">
       <Chart
-        title="Time until a block is final"
+        title="Block finality"
         lines={[
           { name: "slowest", colour: "second", values: worstMs },
           { name: "median", colour: "accent", values: medianMs },

@@ -25,9 +25,9 @@ export function Headline({ feed }: { readonly feed: Feed }) {
       <dl class="figures">
         <Height feed={feed} />
         <Figure
-          name="Sent to final"
+          name="Time to finality"
           value={msText(finality.medianMs)}
-          more={finality.slowMs === undefined ? "no transactions" : `99 %: ${msText(finality.slowMs)}`}
+          more={finality.slowMs === undefined ? "no transactions" : `p99: ${msText(finality.slowMs)}`}
         />
         <Figure
           name="Throughput"

@@ -1,38 +1,42 @@
-/** Where transactions wait, and who builds blocks. */
+/** The two mempools, and the share of blocks that builders made. */
 
 import type { Feed } from "../feed/feed.ts";
 import { type Durations, quantileMs } from "../feed/node_status.ts";
 import { useStore } from "../store.ts";
+import { unitsOf } from "../units.ts";
+import { useCatalog } from "../use_catalog.ts";
 import { bytesText, countOf, msText, numberText, shortHash } from "../words.ts";
 
 export function Lanes({ feed }: { readonly feed: Feed }) {
   const { nodes, viewpoint } = useStore(feed.state);
   const status = nodes[viewpoint]?.status ?? nodes.find((node) => node.status !== undefined)?.status;
+  const catalog = useCatalog(status?.builders === undefined ? undefined : nodes[viewpoint]?.path);
   if (status === undefined) return null;
+  const paidText = (paid: bigint): string => (catalog === undefined ? "…" : unitsOf(catalog).amountText(catalog.feeAsset, paid));
   const { pool, sealing, builders } = status;
   return (
     <div class="cards">
       <section class="panel">
-        <h2>Open pool</h2>
+        <h2>Mempool</h2>
         <p class="large">{numberText(pool.transactions)}</p>
-        <p class="soft">{pool.transactions === 0 ? "nothing waits" : `waiting, ${bytesText(pool.bytes)}`}</p>
+        <p class="soft">{pool.transactions === 0 ? "empty" : `pending, ${bytesText(pool.bytes)}`}</p>
       </section>
       {sealing !== undefined && (
         <section class="panel">
-          <h2>Sealed lane</h2>
+          <h2>Encrypted mempool</h2>
           {sealing.isLive ? (
             <ol class="steps">
-              <Step name="waiting" count={sealing.pool.transactions} />
-              <Step name="ordered, closed" count={sealing.ordered} />
-              <Step name="opened" count={sealing.opening.count} />
+              <Step name="pending" count={sealing.pool.transactions} />
+              <Step name="ordered" count={sealing.ordered} />
+              <Step name="decrypted" count={sealing.opening.count} />
             </ol>
           ) : (
             <p>{sealing.detail}</p>
           )}
           <p class="soft">
             {sealing.opening.count === 0
-              ? "none was opened yet"
-              : `half of them opened ${msText(medianMs(sealing.opening))} after their order was final`}
+              ? "nothing decrypted yet"
+              : `median time from final order to decryption: ${msText(medianMs(sealing.opening))}`}
           </p>
         </section>
       )}
@@ -41,11 +45,11 @@ export function Lanes({ feed }: { readonly feed: Feed }) {
           <h2>Builders</h2>
           <Shares builders={builders.blocksByBuilders} proposers={builders.blocksBySelf} />
           <p class="soft">
-            {countOf(builders.links, "builder")} linked, {countOf(builders.bidsReceived, "bid")}, {numberText(builders.paid)} paid
+            {countOf(builders.links, "builder")} connected, {countOf(builders.bidsReceived, "bid")}, {paidText(builders.paid)} paid
             {builders.lastBlock?.builder !== undefined && (
               <>
                 ; last <a href={`#/account/${builders.lastBlock.builder}`}>{shortHash(builders.lastBlock.builder)}</a> for{" "}
-                {numberText(builders.lastBlock.paid)}
+                {paidText(builders.lastBlock.paid)}
               </>
             )}
           </p>

@@ -32,9 +32,9 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
         reported !== undefined && reported !== "up"
           ? reported
           : status === undefined
-            ? "no answer"
+            ? "no response"
             : status.hasStopped
-              ? "does not sign"
+              ? "not signing"
               : "up",
       own: status && { cpuShare, memoryBytes: status.memoryBytes, uptimeMs: status.uptimeMs, runtime: status.runtime },
     };
@@ -44,7 +44,7 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
     if (validator === witness?.validator) return [];
     const peer = peerOf(validator);
     const seen = { finalHeight: peer?.status?.finalHeight, roundTripMs: peer?.roundTripMs, own: undefined };
-    return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not linked" : "linked", ...seen }];
+    return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not connected" : "connected", ...seen }];
   });
   return [...asked, ...others];
 }
@@ -65,10 +65,10 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
               <th scope="col">State</th>
               <th scope="col">Height</th>
               <th scope="col">Round trip</th>
-              <th scope="col">Processor</th>
+              <th scope="col">CPU</th>
               <th scope="col">Memory</th>
-              <th scope="col">Up for</th>
-              <th scope="col">Runs on</th>
+              <th scope="col">Uptime</th>
+              <th scope="col">Runtime</th>
             </tr>
           </thead>
           <tbody>

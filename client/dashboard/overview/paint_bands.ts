@@ -1,20 +1,24 @@
-/** The faults of a testnet as shaded bands with their names, behind what a chart shows. */
+/** Draws the faults of a testnet as shaded, labelled bands behind a chart. */
 
-import type uPlot from "uplot";
 import type { Band } from "../feed/testnet.ts";
 import { colour } from "../look/scheme.ts";
+
+/** A chart's canvas and its plot area, in device pixels. */
+export interface PlotArea {
+  readonly ctx: CanvasRenderingContext2D;
+  readonly bbox: { readonly left: number; readonly top: number; readonly width: number; readonly height: number };
+}
 
 /** The time range of a chart and its position on the canvas. */
 export interface TimeAxis {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Maps a time to the chart's x coordinate. */
+  /** Maps a time to device pixels. */
   readonly xOf: (timeMs: number) => number;
 }
 
-export function paintBands(plot: uPlot, bands: readonly Band[], { fromMs, toMs, xOf }: TimeAxis): void {
-  const { ctx, bbox } = plot;
-  const pixelOf = (timeMs: number): number => plot.valToPos(xOf(Math.min(toMs, Math.max(fromMs, timeMs))), "x", true);
+export function paintBands({ ctx, bbox }: PlotArea, bands: readonly Band[], { fromMs, toMs, xOf }: TimeAxis): void {
+  const pixelOf = (timeMs: number): number => xOf(Math.min(toMs, Math.max(fromMs, timeMs)));
   const seen = bands.filter((band) => (band.toMs ?? toMs) > fromMs && band.fromMs < toMs);
   /** The right end of each row of labels. A label that would overlap another is left out. */
   const written = [0, 0, 0];

@@ -7,7 +7,7 @@ import { medianOf } from "../feed/seconds.ts";
 import { outcomesOf, type SeenView, voteDelayMs } from "../feed/views.ts";
 import { colour, useScheme, useWidth } from "../look/scheme.ts";
 import { useStore } from "../store.ts";
-import { msText, spanText } from "../words.ts";
+import { capitalized, msText, spanText } from "../words.ts";
 import { type Column, columnsIn, columnWidth, DELAYS_MS, type Palette, paintVotes, pictureHeight, scaleOf } from "./paint_votes.ts";
 import { countShown, eachFrame } from "./playout.ts";
 
@@ -43,7 +43,7 @@ export function Votes({ feed }: { readonly feed: Feed }) {
         <div class="score">
           <ol class="rows" style={{ "--row": `${rowHeight}px` }}>
             <li class="scale">
-              time to final<small>0 to {msText(scaleMs)}</small>
+              finality<small>0 to {msText(scaleMs)}</small>
             </li>
             {weights.map((_, validator) => (
               <Row key={validator} validator={validator} views={recent} isNarrow={rowHeight < 12} />
@@ -84,20 +84,20 @@ function Legend() {
   const words = DELAYS_MS.map((boundMs) => `< ${msText(boundMs).replace(".0", "")}`);
   return (
     <p class="legend">
-      votes after
+      vote latency
       {[...words, "longer"].map((word, index) => (
         <span key={word}>
           <i class={DELAY_COLOURS[index]} /> {word}
         </span>
       ))}
       <span>
-        <i class="none" /> none
+        <i class="none" /> no vote
       </span>
       <span>
-        <i class="lost" /> view lost
+        <i class="lost" /> failed view
       </span>
       <span>
-        <i class="leads" /> leads
+        <i class="leads" /> leader
       </span>
     </p>
   );
@@ -190,7 +190,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
         <canvas ref={canvas} style={{ width: `${width}px`, height: `${height}px` }} />
       </div>
       <p class="told">
-        {reported === undefined ? "Point at a view, or go there with the arrow keys, to see its outcome." : upper(reported.why)}
+        {reported === undefined ? "Hover over a view, or select it with the arrow keys, to see its outcome." : upper(reported.why)}
         {reported?.executed !== undefined && reported.height !== undefined && (
           <a href={`#/block/${reported.height}`}>Block {reported.height}</a>
         )}
@@ -199,7 +199,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
   );
 }
 
-const upper = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}. `;
+const upper = (text: string): string => `${capitalized(text)}. `;
 
 function readPalette(): Palette {
   return {
@@ -214,11 +214,11 @@ function LostViews({ state: { views, nowMs } }: { readonly state: FeedState }) {
   const outcomes = outcomesOf(views);
   const lost = views.filter((_, index) => outcomes[index] === "lost");
   const spanMs = nowMs - (views[0]?.startMs ?? nowMs);
-  if (lost.length === 0) return <p class="soft">No view was lost in the last {spanText(Math.max(1_000, spanMs))}.</p>;
+  if (lost.length === 0) return <p class="soft">No view failed in the last {spanText(Math.max(1_000, spanMs))}.</p>;
   return (
     <>
       <h3>
-        {lost.length === 1 ? "One view was" : `${lost.length} views were`} lost in the last {spanText(spanMs)}
+        {lost.length === 1 ? "One view" : `${lost.length} views`} failed in the last {spanText(spanMs)}
       </h3>
       <ul class="lost-views">
         {lost

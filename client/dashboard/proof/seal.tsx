@@ -8,9 +8,10 @@ type Reason = Extract<Verdict<unknown>, { readonly ok: false }>["reason"];
 
 /** Results that an honest node can cause too. */
 const NOT_YET = {
-  unanswered: "not checked: the node does not answer",
+  unanswered: "not checked: the node does not respond",
   notCertified: "not proven yet: the next blocks bring the proof",
   notFinal: "not final yet",
+  behind: "not proven yet: the node is behind",
   stale: "not proven: the node's data is stale",
   checkpointNeeded: "not proven: the validators have changed since",
   noProof: "unverified: it has no proof",

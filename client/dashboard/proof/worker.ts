@@ -56,7 +56,7 @@ async function run({ path, task }: WorkerRequest, tasks: ReadonlyMap<string, Tas
   const node = await opening;
   if (node !== undefined) return (tasks.get(task.type) ?? check)(task as never, node);
   nodes.delete(path);
-  return unanswered("the node does not answer");
+  return unanswered("the node does not respond");
 }
 
 async function check(question: Question, { light, call }: Node): Promise<Checked<Question["type"]>> {

@@ -1,6 +1,7 @@
-/** The order book: a depth chart, then asks above bids, with bars for the cumulative size. */
+/** The order book: a depth chart, then asks above bids, with bars for the cumulative size. Each price is a button that fills the order form. */
 
-import { countOf, numberText } from "../../../client/dashboard/words.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import type { Level, ShownBook } from "./answers.ts";
 
 interface Depth extends Level {
@@ -8,15 +9,22 @@ interface Depth extends Level {
   readonly total: number;
 }
 
+interface BookProps {
+  readonly market: MarketInfo;
+  readonly choosePrice: (ticks: number) => void;
+}
+
+const LEVELS_SHOWN = 8;
+
 function depthOf(levels: readonly Level[]): readonly Depth[] {
   let total = 0;
-  return levels.map((level) => {
+  return levels.slice(0, LEVELS_SHOWN).map((level) => {
     total += level.size;
     return { ...level, total };
   });
 }
 
-export function Book({ book }: { readonly book: ShownBook | undefined }) {
+export function Book({ market, book, choosePrice }: BookProps & { readonly book: ShownBook | undefined }) {
   const [asks, bids] = [depthOf(book?.asks ?? []), depthOf(book?.bids ?? [])];
   const most = Math.max(1, asks.at(-1)?.total ?? 0, bids.at(-1)?.total ?? 0);
   const [ask, bid] = [asks[0], bids[0]];
@@ -27,20 +35,22 @@ export function Book({ book }: { readonly book: ShownBook | undefined }) {
       <table>
         <thead>
           <tr>
-            <th scope="col">Price</th>
-            <th scope="col">Size</th>
+            <th scope="col">Price ({market.quote.symbol})</th>
+            <th scope="col">Size ({market.base.symbol})</th>
             <th scope="col">Total</th>
           </tr>
         </thead>
-        <Side name="asks" levels={asks.toReversed()} most={most} />
+        <Side name="asks" levels={asks} most={most} market={market} choosePrice={choosePrice} />
         <tbody>
           <tr>
             <td colSpan={3} class="soft">
-              {ask === undefined || bid === undefined ? "one side is empty" : `${countOf(ask.price - bid.price, "tick")} between them`}
+              {ask === undefined || bid === undefined
+                ? `No ${ask === undefined ? (bid === undefined ? "orders" : "asks") : "bids"}`
+                : `Spread ${priceText(market, ask.price - bid.price)}`}
             </td>
           </tr>
         </tbody>
-        <Side name="bids" levels={bids} most={most} />
+        <Side name="bids" levels={bids} most={most} market={market} choosePrice={choosePrice} />
       </table>
     </section>
   );
@@ -65,16 +75,37 @@ function DepthChart({ asks, bids, most }: { readonly asks: readonly Depth[]; rea
   );
 }
 
-function Side({ name, levels, most }: { readonly name: "asks" | "bids"; readonly levels: readonly Depth[]; readonly most: number }) {
+interface SideProps extends BookProps {
+  readonly name: "asks" | "bids";
+  readonly levels: readonly Depth[];
+  readonly most: number;
+}
+
+/** A row belongs to a rank and not to a price, so that it keeps its position and the keyboard's focus while the book changes. */
+function Side({ name, levels, most, market, choosePrice }: SideProps) {
+  const rows = Array.from({ length: LEVELS_SHOWN }, (_, rank) => {
+    const level = levels[rank];
+    if (level === undefined)
+      return (
+        <tr key={rank}>
+          <td colSpan={3} />
+        </tr>
+      );
+    return (
+      <tr key={rank} style={{ "--share": `${(100 * level.total) / most}%` }}>
+        <th scope="row">
+          <button type="button" title="Use this price" onClick={() => choosePrice(level.price)}>
+            {priceText(market, level.price)}
+          </button>
+        </th>
+        <td>{sizeText(market, level.size)}</td>
+        <td>{sizeText(market, level.total)}</td>
+      </tr>
+    );
+  });
   return (
     <tbody class={name} aria-label={name}>
-      {levels.map(({ price, size, total }) => (
-        <tr key={price} style={{ "--share": `${(100 * total) / most}%` }}>
-          <th scope="row">{numberText(price)}</th>
-          <td>{numberText(size)}</td>
-          <td>{numberText(total)}</td>
-        </tr>
-      ))}
+      {name === "asks" ? rows.toReversed() : rows}
     </tbody>
   );
 }

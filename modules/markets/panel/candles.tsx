@@ -1,136 +1,120 @@
-/** Prices over time, as candles, with what was traded below them. */
+/** The candle chart of a market, with the values of the candle under the pointer. The wheel, a pinch and two buttons zoom it. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import uPlot from "uplot";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { ask } from "../../../client/dashboard/ask.ts";
+import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import type { Band } from "../../../client/dashboard/feed/testnet.ts";
-import { colour, useScheme, useWidth } from "../../../client/dashboard/look/scheme.ts";
-import { paintBands, type TimeAxis } from "../../../client/dashboard/overview/paint_bands.ts";
-import { numberText } from "../../../client/dashboard/words.ts";
+import { useScheme } from "../../../client/dashboard/look/scheme.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { type Candle, candlesOf } from "./answers.ts";
+import { type CandleChart, createCandleChart } from "./candle_chart.ts";
+import { countToAsk, mergeCandles, type Span } from "./candle_window.ts";
 
-const SPANS = ["1s", "1m", "1h", "1d"] as const;
-const COUNT = 90;
 const EVERY_MS = 1_000;
-const HEIGHT = 330;
-const FONT = "12px system-ui, sans-serif";
-/** The lower part of the picture, for sizes. */
-const SIZES_SHARE = 0.18;
-
+const ZOOM = 1.5;
 const NONE: readonly Candle[] = [];
 
-interface Shown {
-  readonly candles: readonly Candle[];
-  readonly bands: readonly Band[];
-}
+/** Times are local. A daily candle starts at midnight UTC, so its date is in UTC. */
+const TIME_FORMATS: Readonly<Record<Span, Intl.DateTimeFormatOptions>> = {
+  "1s": { timeStyle: "medium" },
+  "1m": { timeStyle: "short" },
+  "1h": { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" },
+  "1d": { dateStyle: "medium", timeZone: "UTC" },
+};
 
-export function Candles({ node, market, bands }: { readonly node: string; readonly market: number; readonly bands: readonly Band[] }) {
-  const [span, setSpan] = useState<(typeof SPANS)[number]>("1s");
+export function Candles({ node, market, bands }: { readonly node: string; readonly market: MarketInfo; readonly bands: readonly Band[] }) {
+  const [span, setSpan] = useState<Span>("1s");
+  const [hoveredMs, setHoveredMs] = useState<number | undefined>(undefined);
+  const candles = useCandles(node, market.market, span);
   const frame = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot | undefined>(undefined);
-  const shown = useRef<Shown>({ candles: NONE, bands });
-  const width = useWidth(frame);
+  const chart = useRef<CandleChart | undefined>(undefined);
+  const latest = useRef({ bands, market });
+  latest.current = { bands, market };
   const scheme = useScheme();
-  const candles = useAnswer(`${node}/v1/markets/${market}/candles?span=${span}&count=${COUNT}`, candlesOf, EVERY_MS) ?? NONE;
-  shown.current = { candles, bands };
 
   useEffect(() => {
-    if (frame.current === null || width === 0) return undefined;
-    const made = new uPlot(
-      optionsOf(width, () => shown.current),
-      dataOf(shown.current.candles),
-      frame.current,
-    );
-    plot.current = made;
-    return () => made.destroy();
-  }, [width, scheme]);
-  useEffect(() => plot.current?.setData(dataOf(candles)), [candles]);
+    if (frame.current === null) return undefined;
+    const format = new Intl.DateTimeFormat("en-GB", TIME_FORMATS[span]);
+    const made = createCandleChart(frame.current, {
+      priceText: (ticks) => priceText(latest.current.market, ticks),
+      timeText: (timeMs) => format.format(timeMs),
+      bands: () => latest.current.bands,
+      onHover: setHoveredMs,
+    });
+    chart.current = made;
+    return () => made.remove();
+  }, [span, scheme]);
+  useEffect(() => chart.current?.show(candles), [candles, bands, span, scheme]);
 
-  const last = candles.at(-1);
-  const [high, low] = [Math.max(...candles.map((each) => each.high)), Math.min(...candles.map((each) => each.low))];
-  const said =
-    last === undefined ? "no trades yet" : `last ${numberText(last.close)}, highest ${numberText(high)}, lowest ${numberText(low)}`;
+  const shown = candles.find(({ startMs }) => startMs === hoveredMs) ?? candles.at(-1);
   return (
-    <section class="panel candles" aria-label="Prices over time">
+    <section class="panel candles" aria-label="Candles">
       <div class="spans">
-        {SPANS.map((each) => (
+        {(Object.keys(TIME_FORMATS) as Span[]).map((each) => (
           <button key={each} type="button" aria-pressed={each === span} onClick={() => setSpan(each)}>
             {each}
           </button>
         ))}
-        <span class="soft">{said}</span>
+        <button type="button" class="zoom" aria-label="Zoom out" onClick={() => chart.current?.zoom(1 / ZOOM)}>
+          −
+        </button>
+        <button type="button" aria-label="Zoom in" onClick={() => chart.current?.zoom(ZOOM)}>
+          +
+        </button>
       </div>
-      <div ref={frame} role="img" aria-label={`Candles of ${span}; ${said}`} />
+      <p class="ohlc soft">{shown === undefined ? "No trades yet." : <Values market={market} candle={shown} />}</p>
+      <div class="plot" ref={frame} role="img" aria-label={`Candles of ${span} in ${market.symbol}`} />
+      {/* The library's licence requires this notice and this link. */}
+      <small class="credit">
+        TradingView Lightweight Charts™ Copyright (c) 2025{" "}
+        <a href="https://www.tradingview.com/" target="_blank" rel="noreferrer">
+          TradingView, Inc.
+        </a>
+      </small>
     </section>
   );
 }
 
-/** Candles are placed by their index, so a span without a trade leaves no gap. */
-const dataOf = (candles: readonly Candle[]): uPlot.AlignedData => [
-  candles.map((_, index) => index),
-  candles.map(({ low }) => low),
-  candles.map(({ high }) => high),
-];
-
-function optionsOf(width: number, shown: () => Shown): uPlot.Options {
-  const candles = (): readonly Candle[] => shown().candles;
-  const axis = { stroke: colour("soft"), font: FONT, grid: { stroke: colour("line"), width: 1 }, ticks: { show: false } };
-  const hidden = { points: { show: false }, paths: () => null };
-  const timeText = (at: number): string => {
-    const startMs = candles()[Math.round(at)]?.startMs;
-    return startMs === undefined || at < 1 ? "" : new Date(startMs).toLocaleTimeString("en-GB");
-  };
-  return {
-    width,
-    height: HEIGHT,
-    legend: { show: false },
-    padding: [8, 0, 0, 0],
-    cursor: { drag: { x: false, y: false }, points: { show: false } },
-    scales: {
-      x: { time: false, range: (_, min, max) => [min - 1, Math.max(max, 20) + 1] },
-      y: { range: (_, min, max) => roomFor(min, max) },
-    },
-    axes: [
-      { ...axis, grid: { show: false }, size: 26, space: 90, values: (_, places) => places.map(timeText) },
-      { ...axis, side: 1, size: 64, values: (_, prices) => prices.map(numberText) },
-    ],
-    series: [{}, hidden, hidden],
-    hooks: {
-      drawClear: [(plot) => paintBands(plot, shown().bands, timeAxisOf(candles()))],
-      draw: [(plot) => paintCandles(plot, candles())],
-    },
-  };
+function Values({ market, candle }: { readonly market: MarketInfo; readonly candle: Candle }) {
+  const tone = candle.close < candle.open ? "sell" : "buy";
+  return (
+    <>
+      {(["open", "high", "low", "close"] as const).map((name) => (
+        <span key={name} title={name}>
+          {name.charAt(0).toUpperCase()} <b class={tone}>{priceText(market, candle[name])}</b>{" "}
+        </span>
+      ))}
+      <span>
+        Volume <b class={tone}>{sizeText(market, candle.size)}</b> {market.base.symbol}
+      </span>
+    </>
+  );
 }
 
-/** Maps a time to the right edge of the last candle that had started by then. Ongoing faults are drawn after the last candle. */
-function timeAxisOf(candles: readonly Candle[]): TimeAxis {
-  const toMs = Date.now();
-  const xOf = (timeMs: number): number =>
-    timeMs === toMs ? candles.length : candles.findLastIndex(({ startMs }) => startMs <= timeMs) + 0.5;
-  return { fromMs: candles[0]?.startMs ?? toMs, toMs, xOf };
-}
-
-function roomFor(min: number | null, max: number | null): [number, number] {
-  const [low, high] = [min ?? 0, max ?? 1];
-  const span = Math.max(4, high - low);
-  return [low - span * (SIZES_SHARE + 0.1), high + span * 0.06];
-}
-
-function paintCandles({ ctx, bbox, valToPos }: uPlot, candles: readonly Candle[]): void {
-  const width = Math.max(2, 0.7 * (valToPos(1, "x", true) - valToPos(0, "x", true)));
-  const most = Math.max(1, ...candles.map(({ size }) => size));
-  const [up, down, soft] = [colour("accent"), colour("bad"), colour("line")];
-  ctx.save();
-  for (const [index, { open, high, low, close, size }] of candles.entries()) {
-    const middle = valToPos(index, "x", true);
-    const bar = (size / most) * SIZES_SHARE * bbox.height;
-    ctx.fillStyle = soft;
-    ctx.fillRect(middle - width / 2, bbox.top + bbox.height - bar, width, bar);
-    ctx.fillStyle = close >= open ? up : down;
-    const [top, bottom] = [valToPos(high, "y", true), valToPos(low, "y", true)];
-    ctx.fillRect(middle - devicePixelRatio / 2, top, devicePixelRatio, Math.max(1, bottom - top));
-    const [first, second] = [valToPos(Math.max(open, close), "y", true), valToPos(Math.min(open, close), "y", true)];
-    ctx.fillRect(middle - width / 2, first, width, Math.max(devicePixelRatio, second - first));
-  }
-  ctx.restore();
+function useCandles(node: string, market: number, span: Span): readonly Candle[] {
+  const [known, setKnown] = useState<{ readonly span: Span; readonly candles: readonly Candle[] } | undefined>(undefined);
+  useEffect(() => {
+    const ending = new AbortController();
+    let callOff: (() => void) | undefined;
+    let [candles, answeredMs] = [NONE, undefined as number | undefined];
+    const poll = async (): Promise<void> => {
+      const count = countToAsk(span, answeredMs === undefined ? undefined : Date.now() - answeredMs);
+      const newest = candlesOf(await ask(`${node}/v1/markets/${market}/candles?span=${span}&count=${count}`, ending.signal));
+      if (ending.signal.aborted) return;
+      if (newest !== undefined) {
+        // A node that has caught up may have more new candles than were asked for. The next poll then loads all of them.
+        const hasGap = (newest[0]?.startMs ?? 0) > (candles.at(-1)?.startMs ?? Number.POSITIVE_INFINITY);
+        [candles, answeredMs] = [mergeCandles(candles, newest), hasGap ? undefined : Date.now()];
+        setKnown({ span, candles });
+      }
+      callOff = after(whileSeen(EVERY_MS), () => void poll());
+    };
+    void poll();
+    return () => {
+      callOff?.();
+      ending.abort();
+    };
+  }, [node, market, span]);
+  return known?.span === span ? known.candles : NONE;
 }

@@ -1,76 +1,123 @@
-/** A market: its prices over time, its order book, its latest trades, and a place to trade. Prices are in ticks and sizes in lots, as in all commands. */
+/** The page of a market: its 24-hour figures, candles, order book and trades, and the order form. */
 
+import { useState } from "preact/hooks";
+import { type Catalog, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
+import { MARKET_STATE_WORDS } from "../../../client/dashboard/explorer/market_wording.ts";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { Feed } from "../../../client/dashboard/feed/feed.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
-import { countOf, numberText } from "../../../client/dashboard/words.ts";
-import { bookOf, marketsOf } from "./answers.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
+import { numberText } from "../../../client/dashboard/words.ts";
+import { bookOf, type Ticker, tickerOf } from "./answers.ts";
 import { Book } from "./book.tsx";
 import { Candles } from "./candles.tsx";
+import type { Draft } from "./order_words.ts";
 import { Tape } from "./tape.tsx";
 import { Trade } from "./trade.tsx";
 
-const LIST_EVERY_MS = 2_000;
+const TICKER_EVERY_MS = 1_000;
 const BOOK_EVERY_MS = 500;
-const DEPTH = 12;
+/** More levels than the table shows, for the cost of a large order. */
+const DEPTH = 100;
 
 export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name: string }) {
-  const { viewpoint, bands, verdict } = useStore(feed.state);
-  const node = feed.site.nodes[viewpoint] ?? ".";
-  const list = useAnswer(`${node}/v1/markets`, marketsOf, LIST_EVERY_MS);
-  const market = list?.find((each) => String(each.market) === name) ?? list?.[0];
-  const book = useAnswer(market && `${node}/v1/markets/${market.market}/book?depth=${DEPTH}`, bookOf, BOOK_EVERY_MS);
-  if (!list) return <Nothing answer={list} what="markets" />;
-  if (market === undefined)
-    return (
-      <p role="status" class="panel">
-        The venue has opened no market yet.
-        {feed.site.testnet !== undefined && (
-          <>
-            {" "}
-            A testnet opens some, with traders, when it is started with <code>--markets 2</code>.
-          </>
-        )}
-      </p>
-    );
-  const [bid, ask] = book ? [book.bids[0]?.price, book.asks[0]?.price] : [market.bid, market.ask];
-  const last = bid !== undefined && ask !== undefined ? (bid + ask) / 2 : (bid ?? ask);
+  const node = feed.site.nodes[useStore(feed.state).viewpoint] ?? ".";
+  const catalog = useCatalog(node);
+  if (catalog === undefined) return <Nothing answer={undefined} what="markets" />;
+  const market = name === "" ? catalog.markets[0] : catalog.markets.find((each) => String(each.market) === name);
+  if (market !== undefined) return <Market key={market.market} feed={feed} node={node} catalog={catalog} market={market} />;
+  if (catalog.markets.length > 0) return <Nothing answer={null} what="such market" />;
+  return (
+    <p role="status" class="panel">
+      No market is open yet. The venue opens one with <code>npx sealstone market open</code>.
+      {feed.site.testnet !== undefined && (
+        <>
+          {" "}
+          A testnet that is started with <code>--markets 2</code> has two, with simulated traders.
+        </>
+      )}
+    </p>
+  );
+}
+
+interface MarketProps {
+  readonly node: string;
+  readonly catalog: Catalog;
+  readonly market: MarketInfo;
+}
+
+function Market({ feed, node, catalog, market }: MarketProps & { readonly feed: Feed }) {
+  const { bands, verdict, nodes } = useStore(feed.state);
+  const book = useAnswer(`${node}/v1/markets/${market.market}/book?depth=${DEPTH}`, bookOf, BOOK_EVERY_MS) ?? undefined;
+  const [draft, setDraft] = useState<Draft>({ side: "buy", mode: "market", size: "", price: "" });
+  const edit = (change: Partial<Draft>): void => setDraft((known) => ({ ...known, ...change }));
+  const choosePrice = (ticks: number): void => {
+    edit({ price: formatPrice(market, ticks), mode: draft.mode === "market" ? "limit" : draft.mode });
+    document.querySelector<HTMLElement>("#order-size")?.focus();
+  };
+  const chainId = nodes.find(({ status }) => status !== undefined)?.status?.chainId;
+  const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
   return (
     <>
-      <header class="market-head">
-        <h1>Market {market.market}</h1>
-        <p class="large">{last === undefined ? "–" : numberText(last)}</p>
-        <p class="soft">
-          ticks for a lot. A lot is {countOf(market.lot, "grain")} of asset {market.base}, a tick {countOf(market.tickValue, "grain")} of
-          asset {market.quote}.
-          {market.state !== "open" && (
-            <b class="warn"> {market.state === "noTakers" ? "nobody may take yet" : "orders can only be cancelled"}</b>
-          )}
-        </p>
-        {list.length > 1 && (
-          <nav aria-label="Markets">
-            {list.map((each) => (
-              <a key={each.market} href={`#/markets/${each.market}`} aria-current={each === market ? "page" : undefined}>
-                {each.market}
-              </a>
-            ))}
-          </nav>
-        )}
-      </header>
-      <p role="status" class="warn">
+      <Head node={node} catalog={catalog} market={market} />
+      <p role="status" class="stalled">
         {verdict.state !== "final" && `${verdict.word}. ${verdict.sentence}`}
       </p>
       <div class="venue">
-        <div>
-          <Candles key={market.market} node={node} market={market.market} bands={bands} />
-          <Trade key={`trade ${market.market}`} node={node} market={market} isTestnet={feed.site.testnet !== undefined} />
-        </div>
-        <div>
-          <Book book={book ?? undefined} />
-          <Tape key={`tape ${node} ${market.market}`} node={node} market={market.market} />
-        </div>
+        <Candles node={node} market={market} bands={bands} />
+        <Book market={market} book={book} choosePrice={choosePrice} />
+        <Trade node={node} catalog={catalog} market={market} book={book} draft={draft} edit={edit} testnetId={testnetId} />
+        <Tape key={node} node={node} market={market} />
       </div>
     </>
   );
+}
+
+function Head({ node, catalog: { markets }, market }: MarketProps) {
+  const ticker = useAnswer(`${node}/v1/markets/${market.market}/ticker`, tickerOf, TICKER_EVERY_MS);
+  const price = (ticks: number | null | undefined): string => (typeof ticks === "number" ? priceText(market, ticks) : "–");
+  const figures = [
+    ["24h change", changeText(market, ticker), ["sell", "", "buy"][Math.sign(ticker?.change ?? 0) + 1]],
+    ["24h high", price(ticker?.high)],
+    ["24h low", price(ticker?.low)],
+    ["24h volume", ticker ? `${sizeText(market, ticker.volume)} ${market.base.symbol}` : "–"],
+    ["24h trades", ticker ? numberText(ticker.trades) : "–"],
+  ];
+  return (
+    <header class="market-head">
+      <h1>
+        {market.symbol}{" "}
+        <span class="last-price" title="Last price">
+          {price(ticker?.last)}
+        </span>
+      </h1>
+      {market.state !== "open" && <b class="warn">{MARKET_STATE_WORDS[market.state]}</b>}
+      <dl>
+        {figures.map(([name, value, tone]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd class={tone}>{value}</dd>
+          </div>
+        ))}
+      </dl>
+      {markets.length > 1 && (
+        <nav class="market-list" aria-label="Markets">
+          {markets.map((each) => (
+            <a key={each.market} href={`#/markets/${each.market}`} aria-current={each === market ? "page" : undefined}>
+              {each.symbol}
+            </a>
+          ))}
+        </nav>
+      )}
+    </header>
+  );
+}
+
+function changeText(market: MarketInfo, ticker: Ticker | null | undefined): string {
+  const { change, open } = ticker ?? {};
+  if (typeof change !== "number" || !open) return "–";
+  const sign = change < 0 ? "−" : "+";
+  return `${sign}${priceText(market, Math.abs(change))} (${sign}${Math.abs((100 * change) / open).toFixed(2)} %)`;
 }

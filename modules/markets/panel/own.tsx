@@ -2,56 +2,66 @@
 
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import { asShown, Seal } from "../../../client/dashboard/proof/seal.tsx";
-import { numberText } from "../../../client/dashboard/words.ts";
+import type { Units } from "../../../client/dashboard/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { type Fill, fillsOf, heldOf } from "./answers.ts";
+import { type Fill, fillsOf, type Held } from "./answers.ts";
 import { useFillProof, useHoldingsProof } from "./tasks.ts";
 
 const EVERY_MS = 1_000;
-const FILLS_SHOWN = 6;
+const FILLS_SHOWN = 5;
+
+type Order = Held["orders"][number];
 
 interface OwnProps {
   readonly node: string;
   readonly owner: AccountId;
+  readonly units: Units;
 }
 
-export function Own({ node, owner, market, cancel }: OwnProps & { readonly market: number; readonly cancel: (id: number) => void }) {
-  const held = useAnswer(`${node}/v1/accounts/${owner}/subaccounts/0`, heldOf, EVERY_MS);
+/** `held` is null if the account has no subaccount. */
+export function Own({
+  node,
+  owner,
+  units,
+  held,
+  cancel,
+}: OwnProps & { readonly held: Held | null | undefined; readonly cancel: (order: Order) => void }) {
   const holdings = useHoldingsProof(node, owner);
   const page = useAnswer(`${node}/v1/accounts/${owner}/fills?count=${FILLS_SHOWN}`, fillsOf, EVERY_MS);
+  const orderText = ({ market, side, size, price }: Order): string =>
+    `${side === "buy" ? "Buy" : "Sell"} ${units.marketOf(market).sizeText(size)} at ${units.marketOf(market).priceText(price)}`;
   return (
     <div class="own">
       <div class="holdings">
-        <h3>Yours, in grains</h3>
+        <h3>Trading balances</h3>
         <ul>
           {(holdings?.ok === true ? holdings.value : []).map(({ asset, free, reserved }) => (
             <li key={asset}>
-              asset {asset}: {numberText(free)} {reserved > 0 && <small>and {numberText(reserved)} in orders</small>}
+              {units.grainsText(asset, free)} {reserved > 0 && <small>+ {units.grainsText(asset, reserved)} in orders</small>}
             </li>
           ))}
         </ul>
-        {held && <Seal checked={holdings} what="All that you hold in the markets" />}
+        {held && <Seal checked={holdings} what="Your trading balances" />}
+        {held === null && <p class="soft">Deposit to start trading.</p>}
       </div>
       <div>
-        <h3>Your orders</h3>
+        <h3>Open orders</h3>
         <ul class="orders">
-          {held?.orders
-            .filter((order) => order.market === market)
-            .map(({ id, side, price, size }) => (
-              <li key={id}>
-                {side} {numberText(size)} at {numberText(price)}{" "}
-                <button type="button" aria-label={`Cancel ${size} at ${price}`} onClick={() => cancel(id)}>
-                  Cancel
-                </button>
-              </li>
-            ))}
+          {held?.orders.map((order) => (
+            <li key={order.id}>
+              {orderText(order)}{" "}
+              <button type="button" aria-label={`Cancel: ${orderText(order)}`} onClick={() => cancel(order)}>
+                Cancel
+              </button>
+            </li>
+          ))}
         </ul>
       </div>
-      <div>
+      <div class="history-of-fills">
         <h3>Your trades</h3>
         <ul class="fills">
           {page?.fills.map((fill) => (
-            <OwnFill key={`${fill.height}.${fill.index}`} node={node} owner={owner} fill={fill} />
+            <OwnFill key={`${fill.height}.${fill.index}`} node={node} owner={owner} units={units} fill={fill} />
           ))}
         </ul>
       </div>
@@ -59,7 +69,7 @@ export function Own({ node, owner, market, cancel }: OwnProps & { readonly marke
   );
 }
 
-function OwnFill({ node, owner, fill }: OwnProps & { readonly fill: Fill }) {
+function OwnFill({ node, owner, units, fill }: OwnProps & { readonly fill: Fill }) {
   const { height, index, market, price, size } = fill;
   const party = fill.buyer.owner === owner ? "buyer" : "seller";
   const proof = useFillProof(node, { type: "fill", height, index, party, owner, number: fill[party].subaccount ?? 0 });
@@ -69,7 +79,7 @@ function OwnFill({ node, owner, fill }: OwnProps & { readonly fill: Fill }) {
   );
   return (
     <li>
-      <small>market {market}</small> {party === "buyer" ? "bought" : "sold"} {numberText(size)} at {numberText(price)}{" "}
+      {party === "buyer" ? "Bought" : "Sold"} {units.marketOf(market).sizeText(size)} at {units.marketOf(market).priceText(price)}{" "}
       <Seal checked={checked} what="This trade, and that it is yours" />
     </li>
   );

@@ -25,8 +25,7 @@ export interface FillQuestion {
 export type Act = { readonly seed: string } & (
   | { readonly type: "identify" }
   | { readonly type: "deposit" | "withdraw"; readonly asset: number; readonly grains: number }
-  /** Without a price, the order takes what the book has. */
-  | { readonly type: "place"; readonly order: Omit<NewOrder, "price"> & { readonly price: number | undefined } }
+  | { readonly type: "place"; readonly order: NewOrder }
   | { readonly type: "cancel"; readonly market: number; readonly id: number }
 );
 
@@ -39,8 +38,8 @@ export interface Done {
   readonly isDone: boolean;
   /** Shown to the user. */
   readonly text: string;
-  /** The block that executed the action. */
-  readonly height?: number;
+  /** Of an order that was accepted. */
+  readonly orderId?: number;
 }
 
 const HOLDINGS_EVERY_MS = 2_000;
@@ -55,5 +54,5 @@ export const useFillProof = (path: string, question: FillQuestion) => useVerdict
 export async function act(path: string, action: Act): Promise<Done> {
   const task: TradeTask = { type: "trade", act: action };
   const result = await runTask<Done>(path, task);
-  return "isDone" in result ? result : { isDone: false, text: result.text };
+  return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
 }

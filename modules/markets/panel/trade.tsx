@@ -1,230 +1,224 @@
-/** The trading form. It places and cancels orders for an account whose seed the user enters, and seals orders that could be front-run. The seed is kept
- *  only in memory and is gone when the page closes. */
+/** The trader's two panels: the order form, and the account with its balances, orders and trades. */
 
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
+import { type Catalog, type MarketInfo, parseGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
-import { createStore, useStore } from "../../../client/dashboard/store.ts";
-import { shortHash } from "../../../client/dashboard/words.ts";
-import { objectOf, textOf } from "../../../client/json.ts";
+import { useStore } from "../../../client/dashboard/store.ts";
+import { unitsOf } from "../../../client/dashboard/units.ts";
+import { capitalized, shortHash } from "../../../client/dashboard/words.ts";
+import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { OrderMode } from "../../../types/markets/market_operation.ts";
-import { outcomeOf, type ShownMarket } from "./answers.ts";
+import { heldOf, outcomeOf, type ShownBook } from "./answers.ts";
+import { OrderForm } from "./order_form.tsx";
+import { type Draft, estimateOf, outcomeText } from "./order_words.ts";
 import { Own } from "./own.tsx";
 import { type Act, act, type Done } from "./tasks.ts";
+import { borrowTrader, forgetTrader, restoreTrader, type Trader, trader } from "./trader.ts";
 
-interface Trader {
-  readonly account: string;
-  readonly seed: string;
-}
-
-const trader = createStore<Trader | undefined>(undefined);
 const EVERY_MS = 1_000;
-/** The first deposit, in the quote asset. */
-const GRAINS = 10_000_000_000;
+/** What a borrowed account deposits first, so that it can buy and sell. */
+const FIRST_DEPOSIT = { quote: "10000", base: "100" } as const;
 
 interface TradeProps {
   readonly node: string;
-  readonly market: ShownMarket;
-  readonly isTestnet: boolean;
+  readonly catalog: Catalog;
+  readonly market: MarketInfo;
+  readonly book: ShownBook | undefined;
+  readonly draft: Draft;
+  readonly edit: (change: Partial<Draft>) => void;
+  /** Identifies this run of a testnet. Undefined on other chains, which lend no accounts. */
+  readonly testnetId: string | undefined;
 }
 
-export function Trade({ node, market, isTestnet }: TradeProps) {
-  const who = useStore(trader);
+/** The latest action of a panel. */
+interface Activity {
+  readonly isBusy: boolean;
+  readonly done: Done | undefined;
+  /** Shows `doing` until the work ends. Does nothing while other work runs. */
+  run(doing: string, work: () => Promise<Done>): void;
+}
+
+function useActivity(): Activity {
+  const [state, setState] = useState<Omit<Activity, "run">>({ isBusy: false, done: undefined });
+  return {
+    ...state,
+    run(doing, work) {
+      // Buttons are not disabled meanwhile, because that would take the keyboard's focus away.
+      if (state.isBusy) return;
+      setState({ isBusy: true, done: { isDone: true, text: doing } });
+      void work().then((done) => setState({ isBusy: false, done }));
+    },
+  };
+}
+
+function Status({ done, more }: { readonly done: Done | undefined; readonly more?: string | undefined }) {
   return (
-    <section class="panel trade" aria-labelledby="trade-title">
-      <header class="title">
-        <h2 id="trade-title">Trade</h2>
-        {who !== undefined && (
-          <>
-            <a href={`#/account/${who.account}`}>{shortHash(who.account)}</a>
-            <button type="button" class="forget" onClick={() => trader.set(undefined)}>
-              Forget the key
-            </button>
-          </>
-        )}
-      </header>
-      {who === undefined ? <Begin node={node} market={market} isTestnet={isTestnet} /> : <Desk node={node} market={market} who={who} />}
-    </section>
+    <p role="status" class={done?.isDone === false ? "failed" : ""}>
+      {done?.text} {more}
+    </p>
   );
 }
 
-/** A testnet lends an account. */
-async function borrow(): Promise<Trader | string> {
-  const response = await fetch("account", { method: "POST" }).catch(() => undefined);
-  const json = objectOf(await response?.json().catch(() => undefined));
-  const [account, seed] = [textOf(json?.account), textOf(json?.seed)];
-  return account === undefined || seed === undefined ? (textOf(objectOf(json?.error)?.message) ?? "no answer") : { account, seed };
+export function Trade({ node, catalog, market, book, draft, edit, testnetId }: TradeProps) {
+  const who = useStore(trader);
+  useEffect(() => (testnetId === undefined ? undefined : restoreTrader(testnetId)), [testnetId]);
+  const subaccount = who && `${node}/v1/accounts/${who.account}/subaccounts/0`;
+  const held = useAnswer(subaccount, heldOf, EVERY_MS);
+  const [ordering, funding] = [useActivity(), useActivity()];
+  const orderId = ordering.done?.orderId;
+  const outcome = useAnswer(subaccount && orderId !== undefined ? `${subaccount}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
+  const estimate = estimateOf(market, draft, { book, holding: held?.holdings.find(({ asset }) => asset === market.quote.asset) });
+  const place = (): void => {
+    if (who === undefined || estimate.order === undefined) return;
+    const order = { ...estimate.order, market: market.market, id: Date.now() };
+    ordering.run("Sending the order…", () => act(node, { type: "place", seed: who.seed, order }));
+  };
+  const send = (doing: string, action: Act): void => funding.run(doing, () => act(node, action));
+  const borrow = (id: string): void => ordering.run("Funding a test account…", () => startWithTestAccount(node, market, id));
+  return (
+    <>
+      <section class="panel trade" aria-label="Trade">
+        <OrderForm market={market} draft={draft} edit={edit} estimate={estimate} onSubmit={place}>
+          {who === undefined && testnetId !== undefined ? (
+            <button type="button" class="main" aria-disabled={ordering.isBusy} onClick={() => borrow(testnetId)}>
+              Use a test account
+            </button>
+          ) : (
+            <button type="submit" class={`main ${draft.side}`} aria-disabled={!who || !estimate.order || ordering.isBusy}>
+              {who === undefined ? "Enter a seed to trade" : `${capitalized(draft.side)} ${market.base.symbol}`}
+            </button>
+          )}
+        </OrderForm>
+        <Status done={ordering.done} more={outcome ? outcomeText(market, outcome) : undefined} />
+      </section>
+      <section class="panel account" aria-labelledby="account-title">
+        <AccountTitle who={who} />
+        {who === undefined ? (
+          <SeedForm node={node} activity={funding} />
+        ) : (
+          <>
+            <Own
+              node={node}
+              owner={who.account}
+              units={unitsOf(catalog)}
+              held={held}
+              cancel={({ market, id }) => send("Cancelling…", { type: "cancel", seed: who.seed, market, id })}
+            />
+            <FundsForm node={node} market={market} who={who} activity={funding} />
+          </>
+        )}
+        <Status done={funding.done} />
+      </section>
+    </>
+  );
 }
 
-function Begin({ node, market, isTestnet }: TradeProps) {
-  const [said, say] = useState("");
-  const begin = async (): Promise<void> => {
-    say("opening a place in the markets…");
-    const lent = await borrow();
-    if (typeof lent === "string") return say(lent);
-    const joined = await act(node, { type: "deposit", seed: lent.seed, asset: market.quote, grains: GRAINS });
-    say(joined.text);
-    if (joined.isDone) trader.set(lent);
+function AccountTitle({ who }: { readonly who: Trader | undefined }) {
+  return (
+    <header class="title">
+      <h2 id="account-title">Your account</h2>
+      {who !== undefined && (
+        <>
+          <a href={`#/account/${who.account}`}>{shortHash(who.account)}</a>
+          <button type="button" class="forget" onClick={forgetTrader}>
+            Forget the key
+          </button>
+        </>
+      )}
+    </header>
+  );
+}
+
+async function startWithTestAccount(node: string, { base, quote }: MarketInfo, testnetId: string): Promise<Done> {
+  const lent = await borrowTrader(testnetId);
+  if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
+  const failures: string[] = [];
+  for (const [asset, amount] of [[quote, FIRST_DEPOSIT.quote] as const, [base, FIRST_DEPOSIT.base] as const]) {
+    const { isDone, text } = await moveFunds(node, { type: "deposit", seed: lent.seed, asset, amount });
+    if (!isDone) failures.push(`No ${asset.symbol} was deposited. ${text}`);
+  }
+  trader.set(lent);
+  return { isDone: failures.length === 0, text: failures.join(" ") };
+}
+
+async function moveFunds(
+  node: string,
+  move: { readonly type: "deposit" | "withdraw"; readonly seed: string; readonly asset: TradedAsset; readonly amount: string },
+): Promise<Done> {
+  const { type, seed, asset, amount } = move;
+  try {
+    return await act(node, { type, seed, asset: asset.asset, grains: parseGrains(asset, amount) });
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { isDone: false, text: `${capitalized(error.message)}.` };
+  }
+}
+
+function fieldsOf(event: SubmitEvent): (name: string) => string {
+  event.preventDefault();
+  const form = new FormData(event.currentTarget as HTMLFormElement, event.submitter);
+  return (name) => String(form.get(name)).trim();
+}
+
+function SeedForm({ node, activity }: { readonly node: string; readonly activity: Activity }) {
+  const identify = async (seed: string): Promise<Done> => {
+    const done = await act(node, { type: "identify", seed });
+    if (!done.isDone) return done;
+    trader.set({ account: done.text as AccountId, seed });
+    return { isDone: true, text: "" };
   };
-  const beginWith = async ({ form }: Submitted): Promise<void> => {
-    const seed = String(form.get("seed")).trim().toLowerCase();
-    const { isDone, text } = await act(node, { type: "identify", seed });
-    if (isDone) trader.set({ account: text, seed });
-    else say(text);
+  const onSubmit = (event: SubmitEvent): void => {
+    const seed = fieldsOf(event)("seed").toLowerCase();
+    activity.run("", () => identify(seed));
   };
   return (
     <>
-      {isTestnet && (
-        <p>
-          <button type="button" class="main" disabled={said.endsWith("…")} onClick={() => void begin()}>
-            Trade along
-          </button>{" "}
-          <span class="soft">with an account of the testnet and its play money</span>
-        </p>
-      )}
-      <form onSubmit={(event) => void beginWith(submitted(event))}>
+      <form class="fields" onSubmit={onSubmit}>
         <label>
           Seed of your account <input name="seed" type="password" required autocomplete="off" placeholder="64 hex digits" />
         </label>
-        <button type="submit">Use it</button>
+        <button type="submit">Use this seed</button>
       </form>
-      <p class="soft">The seed stays in this tab. But whoever serves a page can change it: enter a seed only at a node that you run.</p>
-      <p role="status">{said}</p>
-    </>
-  );
-}
-
-interface Submitted {
-  readonly form: FormData;
-  /** Value of the button. */
-  readonly chosen: string | undefined;
-}
-
-function submitted(event: SubmitEvent): Submitted {
-  event.preventDefault();
-  return { form: new FormData(event.currentTarget as HTMLFormElement), chosen: (event.submitter as HTMLButtonElement | null)?.value };
-}
-
-const MODES: Readonly<Record<OrderMode | "market", string>> = {
-  market: "market, sealed",
-  limit: "limit, sealed",
-  immediateOrCancel: "immediate or cancel, sealed",
-  fillOrKill: "fill or kill, sealed",
-  postOnly: "post only, open",
-};
-
-function Desk({ node, market, who: { account, seed } }: { readonly node: string; readonly market: ShownMarket; readonly who: Trader }) {
-  const [said, say] = useState<(Done & { readonly isBusy?: true; readonly id?: number | undefined }) | undefined>(undefined);
-  const [mode, setMode] = useState<keyof typeof MODES>("market");
-  const orderUrl = said?.id === undefined ? undefined : `${node}/v1/accounts/${account}/subaccounts/0/orders/${said.id}`;
-  const outcome = useAnswer(orderUrl, outcomeOf, EVERY_MS);
-  const run = async (what: Act, doing: string): Promise<void> => {
-    say({ isDone: true, isBusy: true, text: doing });
-    const done = await act(node, what);
-    say({ ...done, id: done.isDone && what.type === "place" ? what.order.id : undefined });
-  };
-  const place = ({ form, chosen }: Submitted): void => {
-    // The buttons are not disabled meanwhile: that would take the keyboard's focus away.
-    if (said?.isBusy) return;
-    const terms = mode === "market" ? { price: undefined } : { price: Number(form.get("price")), mode };
-    const order = {
-      market: market.market,
-      side: chosen === "sell" ? "sell" : "buy",
-      size: Number(form.get("size")),
-      id: Date.now(),
-      ...terms,
-    } as const;
-    void run(
-      { type: "place", seed, order },
-      mode === "postOnly" ? "on its way into the book…" : "sealed: nobody can read it before its place is final…",
-    );
-  };
-  const move = ({ form, chosen }: Submitted): void => {
-    const type = chosen === "withdraw" ? "withdraw" : "deposit";
-    if (!said?.isBusy) void run({ type, seed, asset: Number(form.get("asset")), grains: Number(form.get("grains")) }, "on its way…");
-  };
-  return (
-    <>
-      <OrderForm mode={mode} setMode={setMode} place={place} isBusy={said?.isBusy === true} />
-      <p role="status" class={said?.isDone === false ? "warn" : "soft"}>
-        {said?.text}
-        {outcome && `: ${outcome}`}
+      <p class="soft">
+        The seed stays in this tab's memory. The node serves this page and could change it, so enter a seed only at a node that you run.
       </p>
-      <Own
-        node={node}
-        owner={account as AccountId}
-        market={market.market}
-        cancel={(id) => void run({ type: "cancel", seed, market: market.market, id }, "cancelling…")}
-      />
-      <details>
-        <summary>Deposit or withdraw</summary>
-        <form onSubmit={(event) => move(submitted(event))}>
-          <label>
-            Asset{" "}
-            <select name="asset">
-              <option>{market.quote}</option>
-              <option>{market.base}</option>
-            </select>
-          </label>
-          <label>
-            Grains <input name="grains" required type="number" min="1" />
-          </label>
-          <button type="submit">Deposit</button>
-          <button type="submit" value="withdraw">
-            Withdraw
-          </button>
-        </form>
-      </details>
     </>
   );
 }
 
-interface OrderFormProps {
-  readonly mode: keyof typeof MODES;
-  readonly setMode: (mode: keyof typeof MODES) => void;
-  readonly place: (order: Submitted) => void;
-  readonly isBusy: boolean;
+interface FundsFormProps {
+  readonly node: string;
+  readonly market: MarketInfo;
+  readonly who: Trader;
+  readonly activity: Activity;
 }
 
-function OrderForm({ mode, setMode, place, isBusy }: OrderFormProps) {
-  const isMarket = mode === "market";
+function FundsForm({ node, market: { base, quote }, who: { seed }, activity }: FundsFormProps) {
+  const onSubmit = (event: SubmitEvent): void => {
+    const field = fieldsOf(event);
+    const type = field("type") === "withdraw" ? "withdraw" : "deposit";
+    const move = { type, seed, asset: field("asset") === "base" ? base : quote, amount: field("amount") } as const;
+    activity.run("Sending…", () => moveFunds(node, move));
+  };
   return (
-    <form onSubmit={(event) => place(submitted(event))}>
-      {/* Enter in a field presses the first button, and must not buy for somebody who meant to sell. */}
-      <button type="submit" disabled hidden />
-      <label>
-        Kind
-        <select value={mode} onChange={(event) => setMode(event.currentTarget.value as typeof mode)}>
-          {Object.entries(MODES).map(([value, words]) => (
-            <option key={value} value={value}>
-              {words}
-            </option>
-          ))}
-        </select>
-      </label>
-      <label>
-        Size, in lots <input name="size" required type="number" min="1" defaultValue="2000" />
-      </label>
-      <label>
-        Price, in ticks{" "}
-        <input
-          key={String(isMarket)}
-          name="price"
-          required
-          type="number"
-          min="1"
-          disabled={isMarket}
-          placeholder={isMarket ? "the best, within 1 %" : ""}
-        />
-      </label>
-      <div class="sides">
-        <button type="submit" class="buy" value="buy" aria-disabled={isBusy}>
-          Buy
+    <details>
+      <summary>Deposit or withdraw</summary>
+      <form class="fields" onSubmit={onSubmit}>
+        <label>
+          Amount <input name="amount" required inputMode="decimal" autocomplete="off" />
+        </label>
+        <label>
+          Asset
+          <select name="asset">
+            <option value="quote">{quote.symbol}</option>
+            <option value="base">{base.symbol}</option>
+          </select>
+        </label>
+        <button type="submit">Deposit</button>
+        <button type="submit" name="type" value="withdraw">
+          Withdraw
         </button>
-        <button type="submit" class="sell" value="sell" aria-disabled={isBusy}>
-          Sell
-        </button>
-      </div>
-    </form>
+      </form>
+    </details>
   );
 }

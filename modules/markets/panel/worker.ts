@@ -9,7 +9,6 @@ import { type ProvenEvent, type ProvenMarket, verifyHoldings, verifyMarketEvent,
 import type { Rpc } from "../../../client/rpc.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { FillQuestion, HoldingsQuestion, TradeTask } from "./tasks.ts";
-import { perform } from "./trading.ts";
 
 export const tasks: Tasks = {
   async holdings({ owner }: HoldingsQuestion, node) {
@@ -17,7 +16,8 @@ export const tasks: Tasks = {
     return verified(node, await subaccountProof(node.rpc, id), (certified, trust) => verifyHoldings({ ...id, certified }, trust));
   },
   fill: checkFill,
-  trade: ({ act }: TradeTask, node) => perform(act, node),
+  // Signing and sealing are loaded with the first order.
+  trade: async ({ act }: TradeTask, node) => (await import("./trading.ts")).perform(act, node),
 };
 
 async function checkFill(question: FillQuestion, node: Node): Promise<Verdict<ProvenEvent>> {

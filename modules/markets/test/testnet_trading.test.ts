@@ -11,10 +11,10 @@ import { pathToFileURL } from "node:url";
 import t, { type Test } from "tap";
 import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
-import { checkTrading } from "../../../test/testnet/dashboard_journeys.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { perform } from "../panel/trading.ts";
+import { checkTrading } from "./market_page_journey.ts";
 
 t.setTimeout(240_000);
 
@@ -102,7 +102,7 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
   if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
   const deposit = (grains: number) => perform({ type: "deposit", seed, asset: 1, grains }, { rpc, chainId: genesis.value.chainId });
   const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });
-  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: "refused: the account has less than this" });
+  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: "Failed: insufficient funds." });
   t.match(await subaccount(), { ok: false, failure: { code: "notFound" } }, "no subaccount is paid for");
   t.match(await deposit(5), { isDone: true });
   t.match(await subaccount(), { ok: true }, "the next deposit opens it");

@@ -65,7 +65,7 @@ t.test("verdictOf: the answer, and why", async (t) => {
   t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
   t.match(verdictOf({ ...input, views: viewsOf(RANGE, { silent: [3] }) }), {
     state: "final",
-    sentence: "v3 does not vote; the others are enough, but none of them may fail.",
+    sentence: "v3 does not vote; the others have a quorum, but one more failure would stop the chain.",
   });
   const waiting = [node("v0", 90, "view 9: waiting for this node to propose"), node("v1", 90, "view 9: waiting for v0 to propose")];
   t.match(verdictOf({ ...input, witnesses: waiting, lastFinalMs: NOW - 9_000 }), {

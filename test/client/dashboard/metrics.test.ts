@@ -26,6 +26,7 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
   const metric = (name: string): number => samples.get(name) ?? Number.NaN;
   const grown = (name: string): number => metric(name) - (first.get(name) ?? Number.NaN);
   const ms = (name: string): string => `${Math.round(1_000 * metric(name))} ms`;
+  const money = (name: string): string => `${metric(name) / 100} of asset 1`;
   const percent = (share: number): string => `${Math.round(100 * share)} %`;
   const quantile = (name: string, share: number): string => {
     const [bucket] =
@@ -43,21 +44,21 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
   // Each view that is over has brought a block, or was lost.
   const lost = metric("view") - 1 - SINCE_START.view - executed;
   const reported = metric(of("peer_final_height", 1));
-  const bids = `${metric('peers{role="builder"}')} builders linked, ${metric("bids_total")} bids, ${metric("builders_paid_total")} paid`;
+  const bids = `${metric('peers{role="builder"}')} builders connected, ${metric("bids_total")} bids, ${money("builders_paid_total")} paid`;
   const own = "tbody tr:nth-child(1) td";
   return new Map([
     [".height dd", `${height} ${Math.round(metric("last_block_age_seconds") / 60)} min ago`],
-    [".figures div:nth-child(2) dd", `${quantile("finality_seconds", 0.5)} 99 %: ${quantile("finality_seconds", 0.99)}`],
+    [".figures div:nth-child(2) dd", `${quantile("finality_seconds", 0.5)} p99: ${quantile("finality_seconds", 0.99)}`],
     [".figures div:nth-child(3) dd", `${metric("transactions_total") / SECONDS} tx/s ${executed / SECONDS} blocks/s`],
     [".rows li:not(.scale)", [0, 1, 2, 3].map(voter).join("|")],
-    [".votes h3", `${lost} views were lost in the last …`],
+    [".votes h3", `${lost} views failed in the last …`],
     [".chart:nth-child(1) p span", ` slowest ${ms("block_finality_max_seconds")}| median ${ms("block_finality_median_seconds")}`],
     [".chart:nth-child(2) p span", ` all ${metric("transactions_total")}| sealed ${metric("sealed_transactions_total")}`],
-    [".cards section:nth-child(1) p", `${metric("pool_transactions")}|waiting, ${metric("pool_bytes")} B`],
+    [".cards section:nth-child(1) p", `${metric("pool_transactions")}|pending, ${metric("pool_bytes")} B`],
     [".steps b", ["sealed_pool_transactions", "unopened_transactions", "opening_seconds_count"].map(metric).join("|")],
-    [".steps + p", `half of them opened ${quantile("opening_seconds", 0.5)} after their order was final`],
+    [".steps + p", `median time from final order to decryption: ${quantile("opening_seconds", 0.5)}`],
     [".cards section:nth-child(3) p:not(:last-child)", `${percent(built / blocks)}|of blocks built by builders (${built} of ${blocks})`],
-    [".cards section:nth-child(3) p:last-child", `${bids}; last abababab…ababab for ${metric("last_block_paid")}`],
+    [".cards section:nth-child(3) p:last-child", `${bids}; last abababab…ababab for ${money("last_block_paid")}`],
     [`${own}:nth-child(3)`, `${height}`],
     [`${own}:nth-child(5)`, percent(grown("process_cpu_seconds_total") / grown("uptime_seconds"))],
     [`${own}:nth-child(6)`, `${Math.round(metric("process_resident_memory_bytes") / 1e6)} MB`],

@@ -2,7 +2,9 @@
 
 import { Hono } from "hono";
 import t from "tap";
+import { BUILT, loadPage } from "../../../node/dashboard/files.ts";
 import { addDashboard } from "../../../node/dashboard/routes.ts";
+import { requireSmallPage } from "../../../scripts/package/page_size.ts";
 
 t.test("addDashboard: a page that runs its own scripts only and asks its own address only", async (t) => {
   const app = new Hono();
@@ -22,4 +24,11 @@ t.test("addDashboard: a page that runs its own scripts only and asks its own add
   t.equal(again.status, 304);
   t.same(await (await app.request("/site.json")).json(), { nodes: ["."], testnet: null });
   t.equal((await app.request("/assets/other.js")).status, 404);
+});
+
+t.test("the built page: within its size limits, with the chart library in a lazy file", async (t) => {
+  const files = [...(await loadPage())];
+  t.doesNotThrow(() => requireSmallPage(BUILT));
+  const withLibrary = files.filter(([, { bytes }]) => new TextDecoder().decode(bytes).includes("tv-lightweight-charts"));
+  t.match(withLibrary.map(([name]) => name).join(), /^assets\/lazy-market-[\w-]+\.js$/);
 });

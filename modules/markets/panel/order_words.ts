@@ -1,0 +1,81 @@
+/** Describes an order for the trader: what it will cost before it is sent, and what became of it afterwards. */
+
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
+import { capitalized, grouped } from "../../../client/dashboard/words.ts";
+import { type OrderPreview, type PreviewedOrder, previewOrder } from "../../../client/market_preview.ts";
+import { InputError } from "../../../client/units.ts";
+import type { OrderMode } from "../../../types/markets/market_operation.ts";
+import type { Side } from "../../../types/markets/markets.ts";
+import type { Outcome } from "./answers.ts";
+
+/** What the user has entered in the form. A market order ignores `price`. */
+export interface Draft {
+  readonly side: Side;
+  readonly mode: OrderMode | "market";
+  readonly size: string;
+  readonly price: string;
+}
+
+export interface Estimate {
+  /** Undefined if the draft cannot be sent. */
+  readonly order: { readonly side: Side; readonly mode: OrderMode; readonly price: number; readonly size: number } | undefined;
+  readonly rows: readonly (readonly [name: string, value: string])[];
+  /** Why the order cannot be sent, or why it would not do what the user may expect. */
+  readonly warning: string | undefined;
+}
+
+/** The order is signed with exactly the limit that the rows show. */
+export function estimateOf(market: MarketInfo, draft: Draft, known: Pick<PreviewedOrder, "book" | "holding">): Estimate {
+  const { side, mode, size, price } = draft;
+  if (size.trim() === "" || (mode !== "market" && price.trim() === "")) return { order: undefined, rows: [], warning: undefined };
+  try {
+    const preview = previewOrder(market, { side, size, price: mode === "market" ? undefined : price, ...known });
+    const order = { side, mode: mode === "market" ? "immediateOrCancel" : mode, price: preview.ticks, size: preview.lots } as const;
+    return { order, rows: rowsOf(market, draft, preview), warning: warningOf(market, draft, preview) };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { order: undefined, rows: [], warning: `${capitalized(error.message)}.` };
+  }
+}
+
+function rowsOf({ base, quote }: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
+  const { immediate, reserve, makerFee } = preview;
+  const money = (amount: string): string => `${grouped(amount)} ${quote.symbol}`;
+  const isWhole = immediate?.size === preview.size;
+  const trades = immediate !== undefined && mode !== "postOnly" && (isWhole || mode !== "fillOrKill");
+  const rests = mode === "postOnly" ? immediate === undefined : mode === "limit" && !isWhole;
+  const rows: [string, string][] = mode === "market" ? [["Worst price", money(preview.price)]] : [];
+  if (trades) {
+    if (!isWhole) rows.push(["Fills now", `${grouped(immediate.size)} ${base.symbol}`]);
+    rows.push(["Average price", money(immediate.averagePrice)], ["Value", money(immediate.value)], ["Taker fee", money(immediate.fee)]);
+    rows.push([side === "buy" ? "You pay" : "You receive", money(immediate.total)]);
+  } else if (rests) {
+    const isRebate = makerFee.startsWith("-");
+    rows.push(["Value", money(preview.value)], [isRebate ? "Maker rebate" : "Maker fee", money(makerFee.replace("-", ""))]);
+  }
+  if (rests) rows.push(["Reserved", `${grouped(reserve.amount)} ${reserve.asset.symbol}`]);
+  return rows;
+}
+
+function warningOf({ state }: MarketInfo, { mode }: Draft, { immediate, size }: OrderPreview): string | undefined {
+  if (state === "cancelsOnly") return "The market accepts only cancels now.";
+  if (mode === "postOnly") return immediate && "This price would trade at once, so a post-only order would be cancelled.";
+  if (state === "noTakers") return "The market accepts only post-only orders now.";
+  if (mode === "limit" || immediate?.size === size) return undefined;
+  if (mode === "fillOrKill" || immediate === undefined) return "The book cannot fill this order at its price, so it would be cancelled.";
+  return "The book can fill only a part of this order. The rest would be cancelled.";
+}
+
+const ENDS: Readonly<Record<string, string>> = {
+  unfilled: "found no match at its price and was cancelled",
+  wouldTake: "would have traded at once, so it was cancelled",
+  cancelled: "was cancelled",
+};
+
+export function outcomeText(market: MarketInfo, { filledSize, openSize, averagePrice, why }: Outcome): string {
+  const filled = `Filled ${sizeText(market, filledSize)} ${market.base.symbol} at ${priceText(market, averagePrice ?? 0)} ${market.quote.symbol}`;
+  if (openSize === 0) return `${filled}.`;
+  const rest = why === undefined ? "is open in the book" : (ENDS[why] ?? `has ended (${why})`);
+  return filledSize === 0 ? `The order ${rest}.` : `${filled}. The remainder ${rest}.`;
+}
