@@ -8,7 +8,7 @@ import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
-import { chainName } from "../../node/config/genesis_file.ts";
+import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { keyFileCostOf } from "../../node/operator/command_line.ts";
@@ -60,7 +60,8 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const modules = await withApplication(MODULES, applicationFile);
   const written = await writeDeployment(target, {
     cost: keyFileCostOf(options.cost),
-    genesisOf: (validators) => createGenesis({ name, template, validators, modules, applicationFile }),
+    genesisOf: (validators) =>
+      createGenesis({ name, template: isFunded ? withOwnerFunds(template, validators) : template, validators, modules, applicationFile }),
     accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
       path: seedFile,
       text: `${seed}\n`,
@@ -125,4 +126,16 @@ function withFunds(template: GenesisTemplate, account: AccountId): GenesisTempla
   if (feeAsset === undefined || template.balances.length > 0) return template;
   const amount = FUNDED_UNITS * 10n ** BigInt(feeAsset.decimals);
   return { ...template, balances: [{ account, asset: feeAsset.asset, amount: amount < FUNDED_AMOUNT_MAX ? amount : FUNDED_AMOUNT_MAX }] };
+}
+
+/** Where the set can change, a validator's own account pays for its votes and key rotations. Each gets a thousandth of the funds. */
+function withOwnerFunds(template: GenesisTemplate, validators: readonly ValidatorJson[]): GenesisTemplate {
+  const [funds] = template.balances;
+  if (template.members === undefined || funds === undefined) return template;
+  const owners = validators.map(({ ed25519PublicKey }) => ({
+    ...funds,
+    account: ed25519PublicKey as AccountId,
+    amount: funds.amount / 1_000n,
+  }));
+  return { ...template, balances: [funds, ...owners] };
 }

@@ -83,6 +83,7 @@ t.test("network init: a template gets only what it leaves open", async (t) => {
       [],
       { parameters: { sealingSuite: 0 }, balances: { length: 1, 0: { amount: 5n } } },
     ],
+    [{ members: {} }, ["account.seed", "issuer.seed"], { balances: [{ amount: 10n ** 12n }, { amount: 10n ** 9n }] }],
     [{ application: "null" }, [], { application: "null", parameters: { sealingSuite: 0 } }],
   ];
   for (const [template, files, genesis] of cases) {
