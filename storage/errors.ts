@@ -39,7 +39,7 @@ export function storeFormatError(format: { readonly found: number; readonly read
   const isLater = found > Math.max(...format.read);
   const message =
     `The store is of format ${found}, made by ${isLater ? "a later" : "an earlier"} release, and this release reads formats ${format.read.slice(0, -1).join(", ")} and ${format.read.at(-1)}. Nothing was changed. ` +
-    `It is the operator's move: start the release that made it${isLater ? "" : ", or run the migration that docs/operate/releases.md names"}.`;
+    `It is the operator's move: start the release that made it${isLater ? "" : ', or migrate it as "Upgrading to a new release" in the manual says'}.`;
   return new StoreError({ code: "unknownVersion", message });
 }
 
@@ -63,7 +63,7 @@ export function writeError(what: string, cause: unknown): StoreError {
 export const BEGIN_AGAIN =
   "move the data directory away, and restore a backup in its place (`sealstone store restore`) or leave it empty: the node loads the rest from its peers. " +
   "A validator then starts once with --resume-signing, when no other process has its key; on a chain with members it also needs `sealstone validator rotate`. " +
-  "docs/operate/restore.md has the steps.";
+  '"Restoring a node" in the manual has the steps.';
 
 /** Damage that is more than a torn tail. `what` is one sentence naming the file and the fault. */
 export function corruptError(what: string, cause?: unknown): StoreError {

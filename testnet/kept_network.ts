@@ -37,7 +37,7 @@ export async function requireKeptApplication(directory: string, { api, versions,
   const { plan } = await readGenesis(join(directory, "genesis.json"));
   const modules = plan?.modules.filter(({ id }) => id === api.id) ?? [];
   if (missingModulesOf(versions, { height: 0, modules }) === undefined) return;
-  const advice = 'undo the change, make it a new version with "previous" (docs/build/applications.md), or name another directory';
+  const advice = 'undo the change, make it a new version with "previous", or name another directory';
   throw new CommandFailure("usage", `the network in ${directory} began with another declaration than ${file} has; ${advice}`);
 }
 

@@ -95,7 +95,7 @@ const RUN_OPTIONS = {
   application: {
     type: "string",
     value: "ledger|null|FILE",
-    about: "what executes; null only orders opaque bytes, and FILE is your own application, as in docs/build/applications.md (ledger)",
+    about: "the ledger, an application that only orders bytes, or the file of your own (default: ledger)",
   },
   ...MODULE_OPTION,
   "payload-bytes": {
@@ -138,16 +138,16 @@ export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
 
 export const usageOf = (modules: readonly TestnetModule[]): string =>
   helpOf(testnetOptionsOf(modules), {
-    usage: "npm run testnet -- [options]        (with Deno: deno task testnet [options])",
+    usage: "sealstone testnet [options]",
     about:
       "Starts real validator processes on this machine, submits signed transactions, checks that all agree, cleans up.\n" +
-      "To keep a testnet running and cut links, kill or delay validators from any terminal: npm run testnet -- up --help\n" +
-      "To run one on several machines: npm run testnet -- export --help",
+      "To keep a testnet running and cut links, kill or delay validators from any terminal: sealstone testnet up --help\n" +
+      "To run one on several machines: sealstone testnet export --help",
     examples: [
-      "npm run testnet -- --load 200 --duration 20",
-      "npm run testnet -- --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
+      "sealstone testnet --load 200 --duration 20",
+      "sealstone testnet --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
       ...modules.flatMap(({ help }) => help?.example ?? []),
-      "npm run testnet -- --keep --data venue                       # later, --data venue goes on with it",
+      "sealstone testnet --keep --data venue                       # later, --data venue goes on with it",
     ],
     notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
   });

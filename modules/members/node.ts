@@ -40,7 +40,7 @@ function logConfiguration({ genesis, log, ...context }: ServiceContext): undefin
   if (parameters === undefined) return;
   const fromHeight = parameters.epochRules2FromHeight;
   if (fromHeight !== undefined) log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
-  else log.warn('this chain follows epoch rules 1; see "Epoch rules" in docs/operate/validators.md for why and how to switch');
+  else log.warn('this chain follows epoch rules 1; "Changing the validators" in the manual says why and how to switch');
 }
 
 function boundariesOf(epochs: EpochsCore, from: number): ResponseOf<typeof boundariesRoute> {

@@ -22,6 +22,5 @@ export function addNetwork(program: Command): void {
     .option("--template <FILE>", "a genesis template, as for `sealstone genesis` (default: the asset USD, markets and one funded account)")
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
-    .option("--cost <N>", "the scrypt cost of the key files, as for `sealstone keygen`")
     .action(async (directory: string, options: InitOptions) => (await import("./network_init.ts")).runNetworkInit(directory, options));
 }

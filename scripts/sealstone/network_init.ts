@@ -11,7 +11,6 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
-import { keyFileCostOf } from "../../node/operator/command_line.ts";
 import { createGenesis, type GenesisTemplate } from "../../node/operator/new_genesis.ts";
 import { writeDeployment } from "../../testnet/export/deployment.ts";
 import {
@@ -35,7 +34,6 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly template?: string;
   readonly application?: string;
   readonly deploy?: EngineName;
-  readonly cost?: string;
 }
 
 const FUNDED_UNITS = 1_000_000n;
@@ -59,7 +57,6 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const isFunded = template.balances.some(({ account }) => account === funded.id);
   const modules = await withApplication(MODULES, applicationFile);
   const written = await writeDeployment(target, {
-    cost: keyFileCostOf(options.cost),
     genesisOf: (validators) =>
       createGenesis({ name, template: isFunded ? withOwnerFunds(template, validators) : template, validators, modules, applicationFile }),
     accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({

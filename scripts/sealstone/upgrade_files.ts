@@ -132,7 +132,7 @@ function plannedModuleFrom(
   const module = named.find(({ api }) => api.version === version);
   if (module === undefined)
     return [{ path: ["version"], message: `this release has version ${named.map(({ api }) => api.version).join(", ")} of "${name}"` }];
-  if (!canBePlanned(module)) return [{ path: ["name"], message: `no plan can activate "${name}"; see docs/operate/upgrades.md` }];
+  if (!canBePlanned(module)) return [{ path: ["name"], message: `no plan can activate "${name}"; see "Upgrading modules" in the manual` }];
   const { api, planParameters = (json) => encodeParameters(api.parameters, json) } = module;
   const parameters = planParameters(given.parameters === undefined ? {} : given.parameters);
   if (parameters instanceof Uint8Array) return { id: api.id, version, declaration: declarationHashOf(api), parameters };

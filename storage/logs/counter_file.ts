@@ -100,7 +100,7 @@ export function counterMissingError(path: string, counter: number): StoreError {
   const message =
     `The counter file ${path} is missing, so nothing proves that the journal (at save ${counter}) is the newest one. ` +
     "It is the operator's move: put the counter file back. After `sealstone store restore`, start once with --resume-signing instead " +
-    "(docs/operate/restore.md). Only if you know that this directory was never restored from a copy, " +
+    '(see "Restoring a node" in the manual). Only if you know that this directory was never restored from a copy, ' +
     "start once with --accept-missing-counter, which writes a new counter file.";
   return new StoreError({ code: "counterMissing", message });
 }

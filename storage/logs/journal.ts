@@ -313,6 +313,6 @@ export function rolledBackError(what: string): StoreError {
   const message =
     `${what} The store is an old copy: what this key signed since then is forgotten, and signing again could contradict it. ` +
     "It is the operator's move: put the newest data directory back. If it is gone, start once with --resume-signing, when no other process has the key; " +
-    "on a chain with members the validator also needs `sealstone validator rotate`. docs/operate/restore.md has the steps.";
+    'on a chain with members the validator also needs `sealstone validator rotate`. "Restoring a node" in the manual has the steps.';
   return new StoreError({ code: "rolledBack", message });
 }

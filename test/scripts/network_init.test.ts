@@ -28,7 +28,7 @@ function templateFile(template: unknown): string {
 
 async function init(options: InitOptions, template?: unknown) {
   const more = template === undefined ? {} : { template: templateFile(template) };
-  const network = await initNetwork(join(base, `network${++count}`), { cost: "10", ...options, ...more });
+  const network = await initNetwork(join(base, `network${++count}`), { ...options, ...more });
   return { ...network, path: (...names: string[]) => join(network.directory, ...names) };
 }
 
@@ -117,7 +117,7 @@ t.test("network init: a mistake is explained, and nothing is written", async (t)
 t.test("PX1: validators 0 and 2 list only validator 1, --check warns, and the chain finalizes a sealed payment", async (t) => {
   const directory = join(base, "venue");
   const template = templateFile({ parameters: { keygenWindowMs: 1_000 } });
-  const written = await sealstone("network", "init", directory, "--cost", "10", "--template", template);
+  const written = await sealstone("network", "init", directory, "--template", template);
   t.match(written, {
     code: 0,
     text: /once 3 of 4 run.*validator --config \S+v3\/config\.json.*pay 5 .*--sealed --seed-file \S+account\.seed/s,

@@ -1,10 +1,15 @@
 /** What all small commands of `sealstone` have in common. Lines are read by the real program, whose actions are replaced. */
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Command } from "commander";
 import t from "tap";
 import { loadCommands } from "../../node/cli/commands.ts";
+import { HELP_GROUPS } from "../../node/command/help_groups.ts";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { LARGE_COMMANDS } from "../../scripts/sealstone/large_commands.ts";
 import { createProgram } from "../../scripts/sealstone/program.ts";
+import { loadedFrom } from "../support/loaded_files.ts";
 import { MODULES } from "../support/modules.ts";
 
 const OF_MODULES = await loadCommands(MODULES);
@@ -35,4 +40,35 @@ t.test("sealstone: each command has examples, which it takes as they are and wit
     const lines = examplesOf(leaf).flatMap((line) => [line, `${line} --json`]);
     t.same(new Set(lines.map(read)), new Set([leaf.name()]), leaf.name());
   }
+});
+
+t.test("sealstone --help: every command is in a group, and the groups are in their order", async (t) => {
+  const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
+  t.same(program.helpInformation().match(/^\S.*:$/gm), ["Options:", ...Object.values(HELP_GROUPS)]);
+  const others = program.commands.filter((command) => command.helpGroup() === HELP_GROUPS.other);
+  t.same(
+    others.map((command) => command.name()),
+    ["complete"],
+  );
+});
+
+t.test("sealstone: help and messages cite no page that the package lacks", async (t) => {
+  const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as { readonly files: readonly string[] };
+  const sources = [...loadedFrom("scripts/sealstone.ts")];
+  t.ok(sources.includes("storage/errors.ts") && sources.includes("testnet/options.ts"), "imports are followed");
+  const cited = sources.flatMap((source) => {
+    const code = readFileSync(join(PROJECT_ROOT, source), "utf8").replace(/^\s*(\/\*\*|\*|\/\/).*$/gm, "");
+    return (code.match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => ({ source, page }));
+  });
+  t.same(
+    cited.filter(({ page }) => !files.some((file) => page === `node_modules/sealstone/${file}`)),
+    [],
+  );
+});
+
+t.test("sealstone --version: all manifests agree, and it is not the 0.1.0 that both earlier releases print", async (t) => {
+  const version = createProgram({ exitCode: 0 }, [], OF_MODULES).version();
+  t.not(version, "0.1.0");
+  for (const file of ["package.json", "package-lock.json", "deno.json"])
+    t.match(JSON.parse(readFileSync(join(PROJECT_ROOT, file), "utf8")), { version }, file);
 });

@@ -264,7 +264,7 @@ for (const format of [1, 2, STORE_FORMAT + 1]) {
       "unknownVersion",
       format > STORE_FORMAT
         ? /of format 6, made by a later release, and this release reads formats 3, 4 and 5\..*start the release that made it\.$/
-        : /of format [12], made by an earlier release, and this release reads formats 3, 4 and 5\..*or run the migration that docs\/upgrading\.md names/,
+        : /of format [12], made by an earlier release, and this release reads formats 3, 4 and 5\..*or migrate it as "Upgrading to a new release" in the manual says/,
     );
   });
 }

@@ -3,7 +3,6 @@
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
-import { KEY_FILE_COST_DEFAULT } from "../../crypto/key_file.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import { validatorFromJson } from "../../node/config/genesis_file.ts";
@@ -36,7 +35,6 @@ function testnetOf({ application }: ExportOptions): NewNetwork {
   assert(issuer !== undefined, "the first derived account is the issuer");
   const isLedger = application === "ledger";
   return {
-    cost: KEY_FILE_COST_DEFAULT,
     accountFiles: [{ path: "accounts.json", text: accountsJson(issuer, accounts) }],
     genesisOf: async (validators) => ({
       name: "sealstone-testnet",

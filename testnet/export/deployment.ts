@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { genesisToJson, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { keyFileText, newKeys } from "../../node/config/key_store.ts";
@@ -25,11 +26,10 @@ const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
   k8s: kubernetesFiles,
   systemd: systemdFiles,
 };
+/** Too many to guess, so the key files need no expensive scrypt. */
 const PASSPHRASE_BYTES = 24;
 
 export interface NewNetwork {
-  /** The scrypt cost of the key files. */
-  readonly cost: number;
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
   /** The secrets of accounts, which belong to no host. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
@@ -45,7 +45,7 @@ export interface Deployment {
 }
 
 /** Throws CommandFailure. */
-export async function writeDeployment(target: Target, { cost, genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
+export async function writeDeployment(target: Target, { genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
   const directory = resolve(target.directory);
   requireEmpty(directory);
   const validators = placementOf(target);
@@ -55,7 +55,7 @@ export async function writeDeployment(target: Target, { cost, genesisOf, account
   const files = ENGINES[target.engine]({
     validators,
     genesis: jsonText(genesisToJson(genesis)),
-    keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost }))),
+    keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost: KEY_FILE_COST_MIN }))),
     passphrases: secrets.map(({ passphrase }) => passphrase),
     source: target.source,
     usesIpv6: target.usesIpv6,

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
+import { pathToFileURL } from "node:url";
 import t from "tap";
 import { type Platform, requireSupportedPlatform } from "../../../node/command/platform.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
@@ -48,7 +49,7 @@ function staticImportsOf(entry: string): readonly string[] {
   return [...found];
 }
 
-const ENTRIES = ["scripts/sealstone.ts", "scripts/validator.ts", "scripts/builder.ts"];
+const ENTRIES = ["scripts/sealstone.ts", "scripts/validator.ts", "scripts/builder.ts", "scripts/entries/testnet.ts"];
 
 t.test("entry points: load no package and no new part of Node before the check", async (t) => {
   for (const entry of ENTRIES) {
@@ -79,5 +80,13 @@ t.test("on Node 20: commands print the sentence and nothing else, also for --hel
     ["validator", "--help"],
   ])
     t.strictSame(runAsNode20(directory, join(PROJECT_ROOT, `scripts/${entry}.ts`), ...args), { status: 2, stdout: "", stderr: SENTENCE });
+  t.same(readdirSync(directory), []);
+});
+
+t.test("on Node 20: startTestnet rejects with the sentence before it writes anything", ON_NODE, async (t) => {
+  const directory = t.testdir();
+  const entry = JSON.stringify(pathToFileURL(join(PROJECT_ROOT, "scripts/entries/testnet.ts")));
+  const program = `const { startTestnet } = await import(${entry}); await startTestnet({ port: 0 }).catch((error) => console.log(error.message));`;
+  t.strictSame(runAsNode20(directory, "--input-type=module", "--eval", program), { status: 0, stdout: SENTENCE, stderr: "" });
   t.same(readdirSync(directory), []);
 });

@@ -6,7 +6,7 @@ import { MARKET_OPTIONS, type MarketSettings, planMarkets } from "./options.ts";
 export const testnet: ModuleTestnet<MarketSettings> = {
   options: MARKET_OPTIONS,
   help: {
-    example: "npm run testnet -- --markets 2 --duration 30                 # makers and takers trade for real",
+    example: "sealstone testnet --markets 2 --duration 30                 # makers and takers trade for real",
   },
   plan: planMarkets,
   start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),

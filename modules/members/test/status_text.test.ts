@@ -1,0 +1,30 @@
+/** `sealstone validator status` on a terminal. */
+
+import t from "tap";
+import { describeMembers } from "../commands/status_text.ts";
+
+const [A, B, C] = ["aa", "bb", "cc"].map((byte) => byte.repeat(32));
+const PLAIN = { address: "", bond: "0", leavingMs: null, convictedMs: null, absentMs: null, admitting: [], expelling: [] };
+
+t.test("describeMembers: a row for each member, with its state and votes", async (t) => {
+  const response = {
+    epoch: 3,
+    seats: [{ member: A }],
+    next: { seats: [{ member: A }, { member: B }] },
+    own: { seat: null, mayStop: false },
+    members: [
+      { ...PLAIN, member: A, leavingMs: 5, bond: "5000" },
+      { ...PLAIN, member: B, address: "/dns/b.example/tcp/4001", admitting: [A] },
+      { ...PLAIN, member: C, convictedMs: 7 },
+    ],
+  };
+  t.same(describeMembers(response)?.split("\n"), [
+    "Epoch 3 has 1 validators, and the next one has 2. This node is no validator, but must keep running.",
+    "",
+    "Member        State                 Votes to admit  Votes to expel  Bond  Address",
+    "aaaaaaaaaaaa  validator 0, leaving               0               0  5000  -",
+    "bbbbbbbbbbbb  joining                            1               0     0  /dns/b.example/tcp/4001",
+    "cccccccccccc  candidate, slashed                 0               0     0  -",
+  ]);
+  t.equal(describeMembers({ epoch: "three" }), undefined, "another shape is printed as it is");
+});
