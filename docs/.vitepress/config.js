@@ -7,6 +7,8 @@ const { sidebar, version } = JSON.parse(readFileSync(new URL("manual.json", impo
 export default {
   title: "Sealstone",
   description: "A BFT consensus cluster for trading venues",
+  // The site is read on loopback, and the long gate builds it.
+  vite: { build: { minify: false, reportCompressedSize: false } },
   markdown: {
     // The pages are plain Markdown, so `<name>` and `{label}` are text.
     html: false,

@@ -25,12 +25,12 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Operate",
     pages: inFolder(
       "operate",
-      "network deploy node monitoring validators bonds slashing state-sync pruning restore builder upgrades releases new-chain",
+      "network deploy node monitoring validators slashing state-sync pruning restore builder upgrades releases new-chain",
     ),
   },
   { title: "Reference", pages: inFolder("reference", "commands configuration genesis rpc result-codes metrics sdk") },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
-  { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/speed.md"] },
+  { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/speed.md"] },
   { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },
 ];
 

@@ -66,6 +66,8 @@ function writeSources(folder: string): Staged {
   const files = new Map<string, string | Uint8Array>([
     ...staged.files,
     ...settings,
+    // Without these two, Vite would read the project's.
+    ["tsconfig.json", "{}"],
     ["package.json", JSON.stringify({ type: "module" })],
     [".vitepress/manual.json", JSON.stringify({ sidebar, version: readManifest().version })],
   ]);

@@ -1,5 +1,5 @@
-/** Turns the manual, which is plain Markdown for a Git host, into the sources of a site. Whatever it links to outside docs/ becomes a
- *  page too: specifications, the changelog, and source files as listings. */
+/** Turns the manual, which is plain Markdown for a Git host, into the sources of a site. The Markdown files that it links to outside docs/
+ *  become pages too, and examples become listings. A link to other source code becomes plain text. */
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -15,6 +15,7 @@ export interface Staged {
 /** Code is matched too, so that nothing inside it is taken for a link or a comment. */
 const PART = /^ *(`{3,})[\s\S]*?^ *\1 *$|^ *<!--[\s\S]*?-->\n?|`[^`]*`|(!?)\[((?:`[^`]*`|[^\]`])*)\]\(([^)\s]+)\)/gm;
 const IMAGE = /\.(png|jpe?g|gif|webp|svg)$/;
+const STAGED = /\.(md|ya?ml)$|^(docs|scripts\/examples)\//;
 /** The search covers the manual and these, and leaves out listings and the READMEs of folders. */
 const SEARCHED = /^docs\/.*\.md$|(^|\/)[A-Z]+(?<!README)\.md$/;
 
@@ -24,7 +25,7 @@ export function sitePathOf(path: string): string {
   return path.endsWith(".md") || IMAGE.test(path) ? placed : `${placed.replaceAll(".", "_")}.md`;
 }
 
-/** Stages `pages` and everything that they link to, directly or not. Paths are relative to `root`. */
+/** Stages `pages` and the pages that they link to, directly or not. Paths are relative to `root`. */
 export function stage(root: string, pages: readonly string[]): Staged {
   const queue = new Set(pages);
   const files = new Map<string, string | Uint8Array>();
@@ -37,7 +38,7 @@ export function stage(root: string, pages: readonly string[]): Staged {
     const found = linked.startsWith("..") ? undefined : statSync(join(root, linked), { throwIfNoEntry: false });
     if (found === undefined) deadLinks.push(`${from} links to ${target}, which does not exist`);
     const file = found?.isDirectory() ? posix.join(linked, "README.md") : linked;
-    if (found === undefined || !existsSync(join(root, file))) return label;
+    if (found === undefined || !STAGED.test(file) || !existsSync(join(root, file))) return label;
     queue.add(file);
     const relative = posix.relative(posix.dirname(sitePathOf(from)), sitePathOf(file));
     return `${mark}[${label}](./${encodeURI(relative)}${anchor !== undefined && file.endsWith(".md") ? `#${anchor}` : ""})`;

@@ -104,18 +104,19 @@ t.test("checkSidebar: every page has a place, and every place a page", async (t)
 t.test("stage: what the manual links to becomes a page, and only a missing file is a dead link", async (t) => {
   const code = "`[a](no.md)`\n```text\n[b](no.md)\n```\n";
   const root = folderWith(t, {
-    "docs/a/page.md": `<!-- fails -->\n[\`S\`](../../x/SPEC.md#r1) [c](../../x/code.ts#L2) [x](../../x) [y](../../y) [no](gone.md) ![p](p.png)\n${code}`,
+    "docs/a/page.md": `<!-- fails -->\n[\`S\`](../../x/SPEC.md#r1) [c](../../x/code.yaml#L2) [src](../../x/code.ts) [x](../../x) [y](../../y) [no](gone.md) ![p](p.png)\n${code}`,
     "docs/a/p.png": "image",
     "x/SPEC.md": "[back](../docs/a/page.md)",
+    "x/code.yaml": "a: 1",
     "x/code.ts": "const a = 1;",
     "x/README.md": "# x",
     "y/file": "",
   });
   const { files, deadLinks } = stage(root, ["docs/a/page.md"]);
-  const links = "[`S`](./../source/x/SPEC.md#r1) [c](./../source/x/code_ts.md) [x](./../source/x/README.md) y no ![p](./p.png)";
+  const links = "[`S`](./../source/x/SPEC.md#r1) [c](./../source/x/code_yaml.md) src [x](./../source/x/README.md) y no ![p](./p.png)";
   t.equal(files.get("a/page.md"), `${links}\n${code}`);
   t.equal(files.get("source/x/SPEC.md"), "[back](./../../a/page.md)", "it is searched");
-  t.match(files.get("source/x/code_ts.md"), /search: false.*~ts\nconst a = 1;\n~/s);
+  t.match(files.get("source/x/code_yaml.md"), /search: false.*~yaml\na: 1\n~/s);
   t.equal(String(files.get("a/p.png")), "image");
   t.same(deadLinks, ["docs/a/page.md links to gone.md, which does not exist"]);
 });
