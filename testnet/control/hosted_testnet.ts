@@ -48,7 +48,7 @@ export interface HostedTestnet {
   end(): Promise<void>;
 }
 
-const REQUEST_DEADLINE_MS = 10_000;
+const REQUEST_DEADLINE_MS = 30_000;
 const SEALING_DEADLINE_MS = 120_000;
 const POLL_INTERVAL_MS = 100;
 
@@ -81,8 +81,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
       async start() {
         await testnet.start();
         const { files } = testnet;
-        const validators = testnet.serving.map(({ rpc }) => createRpc({ baseUrl: rpc, deadlineMs: REQUEST_DEADLINE_MS }));
-        if (plan.application === "ledger") await Promise.all(validators.map(untilSealing));
+        if (plan.application === "ledger") await Promise.all(testnet.serving.map(({ validator }) => untilSealing(testnet, validator)));
         started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
         idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
         access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
@@ -120,12 +119,12 @@ async function accessOf(
 }
 
 /** Waits for the sealing key, which the validators generate during the first blocks. */
-async function untilSealing(rpc: Rpc, validator: number): Promise<void> {
+async function untilSealing(testnet: LiveTestnet, validator: number): Promise<void> {
   for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(POLL_INTERVAL_MS)) {
-    const answer = await rpc.sealing();
+    const baseUrl = testnet.serving.find((each) => each.validator === validator)?.rpc;
+    if (baseUrl === undefined) throw new CommandFailure("crash", `validator ${validator} ended before it had a sealing key`);
+    const answer = await createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS }).sealing();
     if (answer.ok && answer.value.type === "live") return;
-    if (!answer.ok && answer.failure.type === "unreachable")
-      throw new CommandFailure("crash", `validator ${validator} ended before it had a sealing key`);
   }
   const seconds = SEALING_DEADLINE_MS / 1_000;
   throw new CommandFailure("liveness", `validator ${validator} has no sealing key after ${seconds} s; is the machine overloaded?`);
