@@ -53,15 +53,15 @@ export class BlockExecutor {
     const state = this.#state;
     const executor = this.transactions;
     const { runtime, upgrades } = this;
-    const { hooks, fees } = this.dispatch;
     const { built } = block;
     assert(block.height === state.meta.height + 1, "blocks are executed in order of height");
     assert(block.bundle === undefined || built !== undefined, "L21: only a built block has a bundle");
-    assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
     upgrades.requireModules(block.height);
     runtime.beginBlock(block);
     this.#activate(block.height);
     upgrades.beginBlock(block);
+    const { hooks, fees } = this.dispatch;
+    assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
     this.#expireDue(block.timeMs);
     for (const module of hooks) module.beginBlock?.(block);
     runtime.runHooks("beginBlock");
@@ -74,7 +74,6 @@ export class BlockExecutor {
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
-    upgrades.endBlock(block);
     const declared = runtime.finishBlock();
     const events = state.history && this.#appendHistory([...lane, ...receiptsOf(bundle), ...open]);
     state.assertConserved();

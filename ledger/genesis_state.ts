@@ -158,8 +158,10 @@ export function accountKey(account: string, asset: number): Uint32Array {
   return key;
 }
 
-/** L12: execution relies on these accounts, which genesis opens and nothing closes. */
-export function hasSystemAccounts(state: LedgerState, genesis: Genesis, modules: Modules): boolean {
+/** L12: execution relies on these accounts, which genesis or a plan opens and nothing closes. */
+export function hasSystemAccounts(state: LedgerState): boolean {
+  const genesis = state.upgradedGenesis;
+  const { modules } = state.options;
   const { parameters } = genesis;
   const isOpen = (account: AccountId): boolean => state.accounts.find(accountKey(account, parameters.feeAsset)) !== 0;
   if (accountsIn(genesis, modules).some(({ system }) => system !== undefined && !isOpen(system))) return false;

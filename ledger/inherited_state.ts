@@ -29,6 +29,6 @@ export function firstStateOf(options: StateOptions, read: (() => Inheritance) | 
   state.meta.advance(0, genesis.timeMs);
   // X59: the history begins again, with the empty entry of genesis.
   state.history?.load(1, [new Uint8Array(32)]);
-  openFeeAssetAccounts(state, genesis, modules);
+  openFeeAssetAccounts(state, state.upgradedGenesis, modules);
   return state;
 }

@@ -82,7 +82,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
 
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
-    if (restored === undefined || !hasSystemAccounts(restored, genesis, modules)) return false;
+    if (restored === undefined || !hasSystemAccounts(restored)) return false;
     if (restored.modules.some(({ store }) => store.matchesConfiguration?.() === false)) return false;
     state = restored;
     root = snapshot.root;
@@ -100,7 +100,10 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       return root;
     },
     takesSealed,
-    takesBids: executor.dispatch.fees !== undefined,
+    get takesBids() {
+      return executor.dispatch.fees !== undefined;
+    },
+    takesCandidates: executor.dispatch.queries.candidates !== undefined,
     parse,
     check: (transaction, promised = 0n) => executor.transactions.check(transaction, promised),
     query: createQuery(() => executor.dispatch.queries, reads),

@@ -42,6 +42,8 @@ export interface StateOptions {
 
 export interface OpenModule {
   readonly api: ModuleApi;
+  /** Undefined: neither genesis nor the configuration activates it. */
+  readonly configured: Activation | undefined;
   readonly store: ModuleStore;
 }
 
@@ -119,36 +121,42 @@ export class LedgerState implements KernelState {
     return this.#modules.find(({ api }) => api.legacy?.field === field)?.store;
   }
 
-  /** L28: opens the modules that a plan has activated (UP9), or that genesis or the configuration activates at or below `height`.
-   *  Returns those that were not open before. */
+  /** UP9: the genesis as if the chain had begun with the legacy modules that plans have activated. It has another chain id. */
+  get upgradedGenesis(): Genesis {
+    return this.options.modules.reduce((genesis, module) => this.#withPlanned(genesis, module) ?? genesis, this.options.genesis);
+  }
+
+  /** L28: opens the resident modules, those that a plan has activated (UP9), and those that genesis or the configuration activates at or
+   *  below `height`. Returns those that were not open before. */
   openModules(height: number): readonly OpenModule[] {
-    const { genesis, modules, switches } = this.options;
+    const { genesis, modules, switches, suites } = this.options;
     return modules.flatMap((module) => {
       const { api, legacy } = module;
       if (legacy === undefined || this.#modules.some((open) => open.api === api)) return [];
-      const stored = this.tree.moduleOf(api.id);
-      const planned = stored && legacy.withPlanned?.(genesis, stored.planned.parameters);
-      if (stored !== undefined && planned !== undefined) {
-        return [this.openModule(module, { fromHeight: stored.fromHeight, parameters: legacy.parametersIn(planned) })];
-      }
       const parameters = legacy.parametersIn(genesis);
-      const configured = switches?.[api.name];
-      assert(parameters === undefined || configured === undefined, "L28: a module that genesis activates has no switch");
-      const activation = parameters === undefined ? configured : { fromHeight: 0, parameters };
-      const isDue = legacy.isResident || (activation !== undefined && activation.fromHeight <= height);
-      return isDue ? [this.openModule(module, activation)] : [];
+      assert(parameters === undefined || switches?.[api.name] === undefined, "L28: a module that genesis activates has no switch");
+      const configured = parameters === undefined ? switches?.[api.name] : { fromHeight: 0, parameters };
+      const planned = (): Activation | undefined => this.#plannedActivationOf(module);
+      const isDue = legacy.isResident || planned() !== undefined || (configured !== undefined && configured.fromHeight <= height);
+      if (!isDue) return [];
+      const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, suites }) };
+      const all = [...this.#modules, opened];
+      this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
+      if (api.legacy?.keepsHistory === true) this.startHistory();
+      return [opened];
     });
   }
 
-  /** Gives a module with a legacy placement its empty tables. */
-  openModule({ api, legacy }: ModuleState, activation: Activation | undefined): OpenModule {
-    assert(legacy !== undefined, "L28: the module has a legacy placement");
-    const { genesis, modules, suites } = this.options;
-    const opened = { api, store: legacy.open({ state: this, genesis, activation, suites }) };
-    const all = [...this.#modules, opened];
-    this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
-    if (api.legacy?.keepsHistory === true) this.startHistory();
-    return opened;
+  /** Undefined unless a plan has activated this legacy module. */
+  #withPlanned(genesis: Genesis, { api, legacy }: ModuleState): Genesis | undefined {
+    const stored = this.tree.moduleOf(api.id);
+    return stored && legacy?.withPlanned(genesis, stored.planned.parameters);
+  }
+
+  #plannedActivationOf(module: ModuleState): Activation | undefined {
+    const stored = this.tree.moduleOf(module.api.id);
+    const genesis = this.#withPlanned(this.options.genesis, module);
+    return stored && genesis && { fromHeight: stored.fromHeight, parameters: module.legacy?.parametersIn(genesis) };
   }
 
   tableSizes(): readonly TableSize[] {

@@ -98,6 +98,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     },
     takesSealed: false,
     takesBids: false,
+    takesCandidates: false,
     query: createQuery(() => EMPTY_QUERIES),
     parse,
     check,

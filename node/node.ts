@@ -107,11 +107,12 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const history = startNodeHistory({ config, machine, log });
   cleanups.push({ name: "history", run: async () => history.indexer?.stop() });
   if (config.history !== "all") {
-    const evidenceMs = (config.members?.parameters ?? identity.genesis.members)?.evidenceMs;
     const pruner = startPruner({
       store: machine.store,
       historyGb: config.history,
-      evidenceMs,
+      get evidenceMs() {
+        return machine.application.application.query("candidates").activation?.parameters.evidenceMs;
+      },
       beside: [history.indexer, machine.modules],
       log,
     });

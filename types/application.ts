@@ -8,7 +8,7 @@ import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, Transac
 import type { Report } from "./members/member_report.ts";
 import type { SignedSeatAnswer } from "./members/member_request.ts";
 import type { SlashRecord } from "./members/member_table.ts";
-import type { Member } from "./members/members.ts";
+import type { Member, MembersParameters } from "./members/members.ts";
 import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
 import type { MissingModules } from "./modules/missing_modules.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
@@ -16,7 +16,7 @@ import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
 import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
-import type { ValidatorSetContext } from "./votes/validator_set.ts";
+import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
 export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7, handover: 9 } as const;
@@ -130,10 +130,21 @@ export interface ValidatorSetUpdate extends Pick<BlockHeader, "view" | "parentVi
   readonly next: ValidatorSetContext | undefined;
 }
 
+/** From when the validator set can change, and by which rules (E38, E45). */
+export interface EpochActivation {
+  /** The first height whose block the epoch machine takes; 0 is genesis. */
+  readonly fromHeight: number;
+  /** A block may hold transactions about the validator set only if its header names this executed height or a later one. */
+  readonly executedHeightMin: number;
+  readonly parameters: MembersParameters;
+}
+
 /** E13: the candidates for the validator set, as the application holds them after its last height. */
 export interface CandidateTable {
-  /** E38: the first height at which the validator set can change; 0 is genesis. Undefined: the set is fixed, and the lists are empty. */
-  readonly fromHeight: number | undefined;
+  /** Undefined: the set is fixed so far, and the lists are empty. */
+  readonly activation: EpochActivation | undefined;
+  /** The validators of the block under way, and between blocks those of the next one. Undefined: still those of genesis. */
+  readonly validators: ValidatorSet | undefined;
   /** Ascending by id. */
   readonly all: readonly Member[];
   /** E22: oldest first. */
@@ -141,13 +152,15 @@ export interface CandidateTable {
   /** The digest of the last `EpochUpdate`; undefined before the first. */
   readonly epochDigest: Uint8Array | undefined;
   encode(): Uint8Array;
-  /** Call it after the application's own `restore`. Returns false unless that state holds the hash of these bytes. */
-  restore(bytes: Uint8Array): boolean;
+  /** Call it after the application's own `restore`, with the validators of the next block. Returns false unless that state holds the hash of
+   *  these bytes. */
+  restore(bytes: Uint8Array, validators: ValidatorSet): boolean;
 }
 
 /** The table of an application whose validator set is fixed. */
 export const NO_CANDIDATES: CandidateTable = {
-  fromHeight: undefined,
+  activation: undefined,
+  validators: undefined,
   all: [],
   convictions: [],
   epochDigest: undefined,
@@ -263,6 +276,8 @@ export interface Queries {
   hidesSpending(transaction: ParsedTransaction): boolean;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   bidder(account: AccountId): Builder | undefined;
+  /** The smallest bond with which an account may bid. It is 0 while the chain takes no bids. */
+  bidderBondMin(): bigint;
   /** Runs the groups on the current state and rolls everything back. */
   dryRun(simulation: Simulation): readonly SimulatedGroup[];
   /** The table is valid until the next `restore` of the application. */
@@ -278,6 +293,7 @@ export const EMPTY_QUERIES: Queries = {
   spending: () => 0n,
   hidesSpending: () => false,
   bidder: () => undefined,
+  bidderBondMin: () => 0n,
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
   missingModules: () => undefined,
@@ -303,8 +319,10 @@ export interface Application {
   readonly root: StateRoot;
   /** Does `parse` know sealed transactions? Where it does not, blocks have no sealed lane. */
   readonly takesSealed: boolean;
-  /** Can a proposer sell its block to a bidder? Where it cannot, no block is `built`. */
+  /** Can a proposer sell its block to a bidder? Where it cannot, no block is `built`. An upgrade may make it true. */
   readonly takesBids: boolean;
+  /** Can its validator set ever change? Where it cannot, the engine leaves all kinds of transaction about that set to `parse`. */
+  readonly takesCandidates: boolean;
   /** Decodes without touching state. Never throws. */
   parse(bytes: Uint8Array): ParseResult;
   /** Would it be worth ordering now, if its sender paid `promised` beside it (left out: 0)? Cheap; used at admission and again when a block is

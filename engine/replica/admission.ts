@@ -11,7 +11,7 @@ import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
-import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
+import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitAnswer } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
@@ -60,7 +60,8 @@ const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: 
 
 function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBatch | undefined): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
-  if (isAnyTooEarly(context.application, [transaction], context.application.height)) return MEMBERS_NOT_YET;
+  const early = refusalBeforeMembers(context.application, transaction);
+  if (early !== undefined) return early;
   if (transaction.keygen !== undefined) {
     keepIfEarly(context, transaction);
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
@@ -98,6 +99,8 @@ function admissionOf(context: Context): SealedAdmission | undefined {
 }
 
 export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {
+  const early = refusalBeforeMembers(context.application, transaction);
+  if (early !== undefined) return early;
   if (transaction.keygen !== undefined)
     return mayCountLater(context, transaction.keygen) ? undefined : findKeygenError(context, transaction.keygen);
   if (transaction.sealed === undefined) return undefined;

@@ -29,7 +29,7 @@ export type PendingRequest = { readonly request: SyncRequest; readonly blockHash
 export interface Context {
   /** The current epoch. `config`, `authors`, `consensus` and the certificate checks belong to it: see `moveTo`. */
   readonly epochContext: EpochContext;
-  /** Undefined on a chain with a fixed validator set. */
+  /** Undefined if the validator set can never change. */
   readonly epochs: Epochs | undefined;
   readonly config: ReplicaConfig;
   /** It follows the chain and never signs. */
@@ -38,8 +38,8 @@ export interface Context {
   readonly parse: ParseTransaction;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: Sealing | undefined;
-  /** Undefined on a chain without builders. */
-  readonly builders: Builders | undefined;
+  /** Kept on every chain, since an upgrade plan may allow bids at any height. */
+  readonly builders: Builders;
   readonly pool: OpenPool;
   readonly authors: AuthorShares;
   readonly blocks: Blocks;

@@ -43,7 +43,7 @@ export interface ReplicaOptions {
   readonly application: Application;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: SealingOptions | undefined;
-  /** Set on a chain whose validator set can change. The fields above describe the first epoch, this one the current epoch. */
+  /** Set if the validator set can change, now or after an upgrade plan. The fields above describe the first epoch, this one the current epoch. */
   readonly epochs?: EpochOptions | undefined;
   readonly config: ReplicaConfig;
   readonly recovered: RecoveredReplica;
@@ -78,7 +78,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const builderOf = (account: AccountId) => application.query("bidder", account);
-  const builders = application.takesBids ? createBuilders({ ...options, ...recovered, builderOf, head: finalHead }) : undefined;
+  const builders = createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
   holdPending({ parse, bodies, sealing, builders }, recovered, membership.domain);
   const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, sealing });
   const context: Context = {
@@ -191,6 +191,6 @@ function holdPending(
     const body = bodies.open({ blockHash, proposal: proposalOf(block), from: { type: "self" }, find: (hash) => byHash.get(hash) });
     body.isStored = true;
     sealing?.lanes.note(laneBlockOf(blockHash, block));
-    builders?.history.note({ blockHash, header: block.header, bid: block.bid });
+    builders.history.note({ blockHash, header: block.header, bid: block.bid });
   }
 }

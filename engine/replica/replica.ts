@@ -160,7 +160,7 @@ function goOut(context: Context): Step {
 function accept(context: Context, input: ReplicaInput): void {
   switch (input.type) {
     case "start":
-      if (context.epochs !== undefined) notifyEpoch(context);
+      if (context.epochs !== undefined && context.application.query("candidates").activation !== undefined) notifyEpoch(context);
       submitDueMessage(context);
       return context.feed(input);
     case "sealing":

@@ -25,13 +25,16 @@ export class Dispatch {
   readonly #caching: OperationHandler[] = [];
   readonly #byName = new Map<string, ModuleHooks>();
 
-  /** Starts those of the state's open modules that do not run yet. */
-  start(modules: readonly OpenModule[]): void {
-    for (const [position, { api, store }] of modules.entries()) {
-      if (this.#byName.has(api.name)) continue;
-      const hooks = store.start(this.reader);
+  /** Starts those of the state's open modules that do not run yet, and again those in `restarted`. The executors keep the arrays. */
+  start(modules: readonly OpenModule[], restarted: readonly string[] = []): void {
+    for (const name of restarted) this.#byName.delete(name);
+    for (const list of [this.hooks, this.reservedAccounts, this.#caching]) list.length = 0;
+    for (const handlers of [this.operations, this.transactions]) handlers.fill(undefined);
+    this.fees = undefined;
+    for (const { api, store } of modules) {
+      const hooks = this.#byName.get(api.name) ?? store.start(this.reader);
       this.#byName.set(api.name, hooks);
-      this.hooks.splice(position, 0, hooks);
+      this.hooks.push(hooks);
       const { operationKinds = [], transactionKinds = [] } = api.legacy ?? {};
       const isKernels = operationKinds.some(isKernelOperation) || transactionKinds.some((kind) => kind <= TRANSACTION_KINDS.keygen);
       assert(!isKernels, "L27: no module claims the kernel's own kinds");

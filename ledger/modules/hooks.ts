@@ -12,6 +12,7 @@ import type {
   TransactionReceipt,
 } from "../../types/application.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
+import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
@@ -54,7 +55,9 @@ export interface ModuleStore {
   /** Captures the tables for proofs against the current root. The result is what `FrozenAccounts.service` returns; `count` is the
    *  number of records that it holds. */
   freeze?(): { readonly count: number };
-  /** `reader` holds the transaction that is being executed. */
+  /** UP9: why a plan cannot give this open module the parameters in `planned`. Left out: it is active already. */
+  findPlanError?(planned: Genesis): string | undefined;
+  /** `reader` holds the transaction that is being executed. Called again when a plan names the module. */
   start(reader: TransactionReader): ModuleHooks;
 }
 

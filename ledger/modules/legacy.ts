@@ -25,8 +25,10 @@ export interface Suites {
 export interface LegacyContext<Parameters> {
   readonly state: KernelState;
   readonly genesis: Genesis;
-  /** Undefined: nothing activates the module on this chain. Only a resident module is opened without one. */
-  readonly activation: Activation<Parameters> | undefined;
+  /** What genesis or the configuration says. Undefined: neither activates the module. */
+  readonly configured: Activation<Parameters> | undefined;
+  /** UP9: what an applied plan says. It can change for a resident module, whose `start` is then called again. */
+  planned(): Activation<Parameters> | undefined;
   readonly suites: Suites | undefined;
 }
 
@@ -45,9 +47,8 @@ export interface LegacyState<Parameters = unknown> {
   readonly isResident: boolean;
   /** Undefined: the chain does not begin with the module. */
   parametersIn(genesis: Genesis): Parameters | undefined;
-  /** UP9: the genesis as if it had begun with the parameters that a plan gives. Undefined: they do not decode. Left out: no plan can
-   *  activate the module. */
-  withPlanned?(genesis: Genesis, parameters: Uint8Array): Genesis | undefined;
+  /** UP9: the genesis as if it had begun with the parameters that a plan gives. Undefined: they do not decode. */
+  withPlanned(genesis: Genesis, parameters: Uint8Array): Genesis | undefined;
   accountsIn(genesis: Genesis): GenesisAccounts;
   /** Returns a key of `genesisAdvice`, or what `findReservedError` returned for one of the module's accounts. */
   findGenesisError?(genesis: Genesis, findReservedError: (account: string) => string | undefined): string | undefined;

@@ -5,6 +5,7 @@ import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import { findPlacementError } from "../upgrades/activation.ts";
 import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { ModuleInstance } from "./module_instance.ts";
 import { tableReaderOf } from "./module_table.ts";
@@ -29,6 +30,12 @@ export function createModulesReader(current: () => Parts): ModulesReader {
       if (cached?.stored !== stored) cached = { stored, active: activeModulesOf(parts) };
       return cached.active;
     },
+    get configured() {
+      const { modules, meta } = current().state;
+      return modules.flatMap(({ api, configured }) =>
+        configured === undefined || configured.fromHeight > meta.height ? [] : [{ api, fromHeight: configured.fromHeight }],
+      );
+    },
     get upgrades() {
       const { state, upgrades } = current();
       const { record } = state.tree;
@@ -41,6 +48,7 @@ export function createModulesReader(current: () => Parts): ModulesReader {
       };
     },
     checkPlan: (signed) => current().upgrades.validate(signed, current().state.meta.height + 1),
+    findPlacementError: (planned) => findPlacementError(planned, current().state),
   };
 }
 

@@ -11,9 +11,13 @@ export interface ModulesReader {
   readonly known: readonly ModuleApi[];
   /** The modules that a plan has activated, in list order. */
   readonly active: readonly ActiveModule[];
+  /** The legacy modules that genesis or the configuration has activated, in list order. */
+  readonly configured: readonly Pick<ActiveModule, "api" | "fromHeight">[];
   readonly upgrades: UpgradeStatus;
   /** What submitting the plan in the next block would return. Until the first plan is accepted a receipt says only `unknownKind`. */
   checkPlan(signed: SignedPlan): "ok" | PlanCodeName;
+  /** UP9: why a plan that names this module would be dropped in the next block, whatever its handlers do. The node must have the module. */
+  findPlacementError(planned: PlannedModule): string | undefined;
 }
 
 export interface ActiveModule {

@@ -2,7 +2,7 @@
 
 import { assert } from "../../types/assert.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { findGenesisError } from "../genesis_state.ts";
+import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
@@ -50,7 +50,10 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   runtime.install(instances);
   if (modules.length > 0) state.startHistory();
   for (const { store } of state.openModules(plan.height)) store.activate?.();
-  dispatch.start(state.modules);
+  const named = plan.modules.map((planned) => knownOf(planned, state));
+  openFeeAssetAccounts(state, state.upgradedGenesis, named);
+  const restarted = named.map(({ api }) => api.name);
+  dispatch.start(state.modules, restarted);
   return true;
 }
 
@@ -61,16 +64,19 @@ function knownOf(planned: PlannedModule, state: LedgerState): ModuleState {
 }
 
 /** Why the module cannot take its place in the state, whatever its handlers do. */
-function findPlacementError(planned: PlannedModule, state: LedgerState): string | undefined {
+export function findPlacementError(planned: PlannedModule, state: LedgerState): string | undefined {
   const { api, legacy } = knownOf(planned, state);
-  if (!canFollow(state.tree.moduleOf(api.id)?.planned, planned))
-    return `${api.name} cannot go from its active version to version ${api.version}`;
-  if (legacy === undefined) return undefined;
-  if (legacy.withPlanned === undefined) return `no plan can activate ${api.name}`;
-  if (state.modules.some((open) => open.api === api)) return `${api.name} is active already`;
-  const genesis = legacy.withPlanned(state.options.genesis, planned.parameters);
-  const error = genesis === undefined ? "malformed" : findGenesisError(genesis, state.options.modules);
-  return error && `the parameters of ${api.name} are refused (${error})`;
+  const { genesis: first, modules } = state.options;
+  const active = state.tree.moduleOf(api.id)?.planned;
+  if (legacy === undefined)
+    return canFollow(active, planned) ? undefined : `${api.name} cannot go from its active version to version ${api.version}`;
+  const store = state.modules.find((open) => open.api === api)?.store;
+  if (active !== undefined || (store !== undefined && store.findPlanError === undefined)) return `${api.name} is active already`;
+  const genesis = legacy.withPlanned(first, planned.parameters);
+  if (genesis === undefined) return `the parameters of ${api.name} are refused (malformed)`;
+  const error = findGenesisError(genesis, modules);
+  if (error !== undefined) return `the parameters of ${api.name} are refused (${error}): ${genesisAdviceOf(error, modules)}`;
+  return store?.findPlanError?.(genesis);
 }
 
 /** Starts the declared ones among `modules` in list order, and activates those that are not in the tree yet. Undefined: one has failed. */

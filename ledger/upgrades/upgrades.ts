@@ -16,8 +16,6 @@ import { type PlanTerms, validatePlan } from "./plan_acceptance.ts";
 import { NO_UPGRADES } from "./upgrade_record.ts";
 
 export class Upgrades {
-  /** Who may sign a plan: the validators of the block under way, and between blocks those of the next one. */
-  validators: PlanTerms["validators"];
   readonly #state: LedgerState;
   readonly #runtime: ModuleRuntime;
   readonly #parts: ActivationParts;
@@ -28,8 +26,12 @@ export class Upgrades {
     this.#parts = parts;
     this.#state = parts.state;
     this.#runtime = parts.runtime;
-    this.validators = parts.state.options.genesis.validators;
     startModules(parts);
+  }
+
+  /** Who may sign a plan: the validators of the block under way, and between blocks those of the next one. */
+  get validators(): PlanTerms["validators"] {
+    return (this.#parts.dispatch.queries.candidates?.().validators ?? this.#state.options.genesis).validators;
   }
 
   get hasPlan(): boolean {
@@ -70,17 +72,12 @@ export class Upgrades {
     if (missing !== undefined && missing.height <= height) throw new MissingModulesError(missing);
   }
 
-  beginBlock({ height, epoch }: ExecutableBlock): void {
-    if (epoch !== undefined) this.validators = epoch.seats.before.set.validators;
+  beginBlock({ height }: ExecutableBlock): void {
     const { tree } = this.#state;
     const { record } = tree;
     if (record?.pending?.height !== height) return;
     const plan = record.pending;
     tree.setRecord({ sequence: record.sequence, pending: undefined, last: { plan, isApplied: applyPlan(plan, this.#parts) } });
-  }
-
-  endBlock({ epoch }: ExecutableBlock): void {
-    if (epoch !== undefined) this.validators = epoch.seats.after.set.validators;
   }
 
   /** UP8. Throws MissingModulesError, and GenesisPlanError for a plan that cannot be applied. */

@@ -1,6 +1,7 @@
 /** The declaration of the builders module: the registry and bonds of those who bid for blocks (SPEC.md). */
 
 import { defineModule } from "../../types/modules/declaration.ts";
+import { t } from "../../types/schema/index.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { BUILDER_CODES } from "./codes.ts";
 
@@ -10,6 +11,7 @@ export const builders = defineModule({
   id: 3,
   name: "builders",
   version: 1,
+  parameters: { bondMin: t.u128 },
   legacy: {
     field: "builders",
     operationKinds: [builderRegister, builderUnbond, builderWithdraw],

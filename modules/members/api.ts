@@ -3,12 +3,26 @@
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
+import { t } from "../../types/schema/index.ts";
 import { MEMBER_CODES, REPORT_CODES } from "./codes.ts";
 
 export const members = defineModule({
   id: 2,
   name: "members",
   version: 1,
+  /** As a plan gives them (UP10). A `bondMin` of 0 means admission by votes. */
+  parameters: {
+    epochMsMin: t.u64,
+    answerMs: t.u64,
+    absentMs: t.u64,
+    voiceMs: t.u64,
+    seatsMax: t.u16,
+    evidenceMs: t.u64,
+    jailMs: t.u64,
+    finePercent: t.u8,
+    absenceHeights: t.u64,
+    bondMin: t.u128,
+  },
   legacy: {
     operationKinds: [],
     transactionKinds: [TRANSACTION_KINDS.member, TRANSACTION_KINDS.report],

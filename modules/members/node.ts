@@ -5,7 +5,7 @@ import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { EpochsCore } from "../../node/machine/epochs.ts";
 import type { NodeModule } from "../../node/modules/interface.ts";
-import type { ServiceContext } from "../../node/modules/service.ts";
+import type { ModuleService, ServiceContext } from "../../node/modules/service.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
 import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
@@ -19,7 +19,10 @@ import { type MembersSwitch, markOfSwitch } from "../compat/members_switch.ts";
 
 type Progress = Pick<NodeCore["replica"], "executedHeight" | "isCatchingUp">;
 
-const ONE_SET = notFound("this chain has one validator set for good", "GET /v1/genesis tells its validators");
+const ONE_SET = notFound("the validator set of this chain is fixed", "GET /v1/genesis tells its validators");
+
+const RULES_1_WARNING =
+  'this chain follows epoch rules 1, under which silent candidates can block validator set changes; an upgrade plan that names "members" with unchanged parameters starts epoch rules 2';
 
 export const node: NodeModule = {
   start: logConfiguration,
@@ -30,17 +33,25 @@ export const node: NodeModule = {
 };
 
 /** E38, E41: logs what operators must compare between their nodes. The routes need no service, since the engine keeps the epochs. */
-function logConfiguration({ genesis, log, ...context }: ServiceContext): undefined {
+function logConfiguration({ genesis, ledger, log, ...context }: ServiceContext): ModuleService | undefined {
   const configured = context.configured as MembersSwitch | undefined;
   if (configured !== undefined) {
     const mark = markOfSwitch(genesis, configured).toString(16);
     log.info({ fromHeight: configured.fromHeight, mark }, "this chain gets members; all nodes must say the same");
   }
   const parameters = configured?.parameters ?? genesis.members;
-  if (parameters === undefined) return;
+  if (parameters === undefined) return undefined;
   const fromHeight = parameters.epochRules2FromHeight;
-  if (fromHeight !== undefined) log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
-  else log.warn('this chain follows epoch rules 1; "Changing the validators" in the manual says why and how to switch');
+  if (fromHeight !== undefined)
+    return void log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
+  // UP10: only the state knows whether a plan has started epoch rules 2, and it is not loaded yet.
+  let isChecked = false;
+  return {
+    onFinal() {
+      if (!isChecked && ledger.query("candidates").activation?.parameters.epochRules2FromHeight === undefined) log.warn(RULES_1_WARNING);
+      isChecked = true;
+    },
+  };
 }
 
 function boundariesOf(epochs: EpochsCore, from: number): ResponseOf<typeof boundariesRoute> {

@@ -10,8 +10,6 @@ import type { Replica } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
 import type { Application, ParsedTransaction, Refusal } from "../../types/application.ts";
-import { assert } from "../../types/assert.ts";
-import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type TimestampMs } from "../../types/ids.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
@@ -48,7 +46,6 @@ export function createBuilderParts(options: {
   const { application } = machine.application;
   const { builder: account, keys, sealing } = identity;
   if (account === undefined || config === undefined) return undefined;
-  assert(application.takesBids, "a builder runs on a chain that takes bids");
   const elapsedMs = (): number => performance.now();
   const builder = createBuilder({
     account,
@@ -72,7 +69,7 @@ export function createBuilderParts(options: {
     bytesPerSecond: BUILDER_AGENT_LIMITS.bidBytesPerSecond,
   });
   const ingress = startIngress({ replica, application, workers, builder, onTaken: agent.onArrival });
-  const { builderBondMin: bondMin, feeAsset: asset } = identity.genesis.parameters;
+  const { feeAsset: asset } = identity.genesis.parameters;
   const isOpen = (owner: AccountId): boolean =>
     machine.application.ledger?.query("account", { account: owner, asset }).record !== undefined;
   const core: BuilderCore = {
@@ -83,6 +80,7 @@ export function createBuilderParts(options: {
     get standing() {
       const { height } = application;
       const { isCatchingUp } = replica.status;
+      const bondMin = application.query("bidderBondMin");
       return standingOf({ record: application.query("bidder", account), height, bondMin, isCatchingUp, ...linksOf(network), isOpen });
     },
     get status() {
@@ -145,7 +143,6 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
 
 /** Decides whether an account may keep a builder link with us: it may while it has a bond, even if it cannot build the next block. A
  *  suspended or unbonding builder keeps its link until the bond is gone. */
-export function createBuilderCheck(application: Pick<Application, "query">, genesis: Genesis): (account: AccountId) => boolean {
-  const { builderBondMin } = genesis.parameters;
-  return (account) => (application.query("bidder", account)?.bond ?? -1n) >= builderBondMin;
+export function createBuilderCheck(application: Pick<Application, "query">): (account: AccountId) => boolean {
+  return (account) => (application.query("bidder", account)?.bond ?? -1n) >= application.query("bidderBondMin");
 }

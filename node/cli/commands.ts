@@ -20,7 +20,7 @@ export interface ModuleCommands {
   readonly validator?: Readonly<Record<string, Subcommand>>;
   /** Subcommands of `sealstone builder`, by name. */
   readonly builder?: Readonly<Record<string, Subcommand>>;
-  /** Only for a legacy module that a plan can activate (UP9): encodes the "parameters" of a plan file, or names their mistakes. */
+  /** For a legacy module whose plan gives parameters as a genesis does (UP9): encodes the "parameters" of a plan file, or names their mistakes. */
   readonly planParameters?:
     | ((json: unknown) => Uint8Array | readonly { readonly path: readonly PropertyKey[]; readonly message: string }[])
     | undefined;

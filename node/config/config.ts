@@ -64,6 +64,9 @@ export interface NodeConfig {
   readonly checkpoint: Checkpoint | "genesis" | undefined;
   /** Follows the chain and serves RPC without signing anything. */
   readonly observer: boolean;
+  /** E45: the chain got members or builders by an upgrade plan, so this node may be a candidate or a builder although genesis allows
+   *  neither. It changes no result of execution. */
+  readonly upgradedChain: boolean;
   /** Whether this validator accepts builders' bids for the blocks that it proposes. */
   readonly bids: boolean;
   /** Makes this node a builder that bids with the key file's account. Undefined for other nodes. */
@@ -308,6 +311,10 @@ export const configSchema = strict({
     .boolean({ error: "must be true or false" })
     .default(false)
     .describe("Makes this a full node, which follows the chain and serves the RPC but signs nothing."),
+  upgradedChain: z
+    .boolean({ error: "must be true or false" })
+    .default(false)
+    .describe("Lets a new node be a candidate validator or a builder on a chain that got members or builders by an upgrade plan."),
   bids: z
     .boolean({ error: "must be true or false" })
     .default(true)

@@ -17,7 +17,13 @@ import {
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
 import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import {
+  DEFAULT_MEMBERS_PARAMETERS,
+  MEMBERS_SPAN_MS_MAX,
+  type MembersParameters,
+  SEATS_MAX,
+  SEATS_MIN,
+} from "../../types/members/members.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
@@ -175,13 +181,13 @@ const listingsSchema = strict({
   markets: z.array(listing).max(LISTED_MARKETS_MAX).describe("The markets, which are numbered from 1 in this order."),
 });
 
-const timeSpan = integer(1, 10 * 365 * 86_400_000);
+const timeSpan = integer(1, MEMBERS_SPAN_MS_MAX);
 export const membersFields = {
   epochMsMin: timeSpan.describe("The minimum duration of an epoch. The validator set changes only between epochs."),
   answerMs: timeSpan.describe("The time that the next validator set has to prove that it is ready."),
   absentMs: timeSpan.describe("How long a member is left out of the set after downtime or a missing readiness proof."),
   voiceMs: timeSpan.describe("The lifetime of an admission vote."),
-  seatsMax: integer(4, VALIDATORS_MAX / 2).describe("The maximum number of active validators."),
+  seatsMax: integer(SEATS_MIN, SEATS_MAX).describe("The maximum number of active validators."),
   evidenceMs: timeSpan
     .default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs)
     .describe("How long after its epoch evidence of double signing is accepted."),

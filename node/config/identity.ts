@@ -49,10 +49,12 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   const bls = loaded.suite;
   requirePossession(genesis.validators, bls);
   const chain = withMembers(genesis, config.members);
-  const self = config.observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile: config.keyFile });
+  const self = config.observer
+    ? undefined
+    : findValidatorIndex({ keys, genesis: chain, bls, keyFile: config.keyFile, upgradedChain: config.upgradedChain });
   const sealing = await sealingOf(chain, { self, keys, keyFile: config.keyFile });
-  const builder = config.builder === undefined ? undefined : builderAccountOf(genesis, keys);
-  const isValidator = self !== undefined || (chain.members !== undefined && !config.observer);
+  const builder = config.builder === undefined ? undefined : builderAccountOf(genesis, keys, config);
+  const isValidator = !config.observer;
   const storeKey = toHex(ed25519PublicKeyOf(isValidator ? keys.ed25519Seed : keys.nodeSeed));
   return { genesis, chainId: chainIdOf(genesis), bls, keys, self, isValidator, builder, sealing, storeKey };
 }
@@ -63,6 +65,7 @@ export function findValidatorIndex(options: {
   readonly genesis: Genesis;
   readonly bls: BlsSuite;
   readonly keyFile: string;
+  readonly upgradedChain: boolean;
 }): ValidatorIndex | undefined {
   const { genesis, keys, bls } = options;
   const { validators, members } = genesis;
@@ -70,14 +73,21 @@ export function findValidatorIndex(options: {
   const isKnown = validators.some(
     (validator) => validator.ed25519PublicKey === own.ed25519PublicKey || bytesEqual(validator.blsPublicKey, own.blsPublicKey),
   );
-  return members !== undefined && !isKnown ? undefined : findValidator({ ...options, validators });
+  return (members !== undefined || options.upgradedChain) && !isKnown ? undefined : findValidator({ ...options, validators });
 }
 
 /** The account whose key the file holds. Throws CommandFailure "usage" on a chain that takes no builders. */
-export function builderAccountOf(genesis: Genesis, keys: Pick<ValidatorKeys, "ed25519Seed">): AccountId {
-  if (genesis.parameters.builderBondMin === 0n) {
+export function builderAccountOf(
+  genesis: Genesis,
+  keys: Pick<ValidatorKeys, "ed25519Seed">,
+  { upgradedChain }: Pick<NodeConfig, "upgradedChain">,
+): AccountId {
+  if (genesis.parameters.builderBondMin === 0n && !upgradedChain) {
     const advice = 'leave "builder" out to follow the chain, or name a genesis whose "builderBondMin" is above 0';
-    throw new CommandFailure("usage", `this chain takes no builders; ${advice}`);
+    throw new CommandFailure(
+      "usage",
+      `this chain takes no builders; ${advice}; if an upgrade plan activated them, set "upgradedChain": true`,
+    );
   }
   return toHex(ed25519PublicKeyOf(keys.ed25519Seed)) as AccountId;
 }
@@ -122,7 +132,10 @@ export function findValidator(options: {
   }
   if (byBls < 0) {
     const advice = 'use the key file that the genesis was made from, or set "observer": true to follow the chain without signing';
-    throw new CommandFailure("usage", `key file ${keyFile}: its keys are of no validator of the genesis; ${advice}`);
+    throw new CommandFailure(
+      "usage",
+      `key file ${keyFile}: its keys are of no validator of the genesis; ${advice}; if an upgrade plan activated members, set "upgradedChain": true to run a candidate`,
+    );
   }
   return ValidatorIndex.of(byBls);
 }

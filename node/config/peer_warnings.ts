@@ -9,7 +9,10 @@ import type { PeerConfig } from "./config.ts";
 /** The validator index of a peer on a chain whose set is fixed. Throws CommandFailure "usage" if the configuration names none. */
 export function requireValidatorIndex({ validator, addresses }: PeerConfig): number {
   if (validator !== undefined) return validator;
-  throw usageFailure(`configuration: the validators of this chain never change; name the one at ${addresses[0]} by "validator"`);
+  const upgraded = 'if an upgrade plan has activated members, set "upgradedChain": true';
+  throw usageFailure(
+    `configuration: the validators of this chain never change; name the one at ${addresses[0]} by "validator"; ${upgraded}`,
+  );
 }
 
 export interface PeerSetting {

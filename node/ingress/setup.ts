@@ -10,6 +10,7 @@ import { feeClassOf } from "../../types/sealing/envelope.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
+import { unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { createAwaitedBatches } from "../network/awaited_batches.ts";
@@ -74,7 +75,10 @@ export function createNodeIngress(parts: {
     parse: (bytes) => replica.parse(bytes),
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
-    canKeyChange: machine.epochs !== undefined,
+    // E45: a node that is behind may not have executed the plan that gave the chain members.
+    get canKeyChange() {
+      return unlessFixed(machine.epochs) !== undefined || network.peers.some(({ status }) => (status?.epoch ?? 0) > machine.domain.epoch);
+    },
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,

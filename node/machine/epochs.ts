@@ -1,11 +1,12 @@
-/** The extra state of a node on a chain whose validator set can change: the epoch state machine, the link numbers, and its own keys. */
+/** The extra state of a node for changes of the validator set: the epoch state machine, the link numbers, and its own keys. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { createEpochMachine, type EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
 import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
+import type { Application } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -18,20 +19,32 @@ import { createNumberBook, type NumberBook } from "../network/validator_numbers.
 
 export interface NodeEpochs extends EpochOptions {
   readonly links: NumberBook;
+  /** True until genesis, the configuration or an upgrade plan gives the chain members. */
+  readonly isFixed: boolean;
 }
 
-/** Creates the epoch state machine at genesis. Undefined if the validator set is fixed. */
-export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet, custody?: Custody): EpochMachine | undefined {
-  return members && createEpochMachine({ genesis, timeMs, parameters: members, custody });
+/** Undefined while the validator set is fixed. */
+export const unlessFixed = (epochs: NodeEpochs | undefined): NodeEpochs | undefined => (epochs?.isFixed ? undefined : epochs);
+
+/** Creates the epoch state machine at genesis. Undefined if the application's validator set can never change. */
+export function startEpochMachine(application: Application, genesis: Genesis, custody?: Custody): EpochMachine | undefined {
+  if (!application.takesCandidates) return undefined;
+  const { epoch, validators, timeMs } = genesis;
+  return createEpochMachine({ genesis: { epoch, validators }, timeMs, parameters: epochParametersOf(application), custody });
 }
 
 /** `machine` must already be at the final head. */
 export function createNodeEpochs(
   machine: EpochMachine | undefined,
-  parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id" | "evidence"> },
+  parts: {
+    readonly identity: NodeIdentity;
+    readonly application: Application;
+    readonly genesis: ValidatorSet;
+    readonly store: Pick<Store, "boundary" | "id" | "evidence">;
+  },
 ): NodeEpochs | undefined {
   if (machine === undefined) return undefined;
-  const { identity, genesis, store } = parts;
+  const { identity, application, genesis, store } = parts;
   const { ed25519Seed, blsSecretKey } = identity.keys;
   const own = {
     ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
@@ -40,7 +53,15 @@ export function createNodeEpochs(
     sign: (message: Uint8Array) => signEd25519(ed25519Seed, message),
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
-  return { machine, links, own: identity.isValidator ? own : undefined, accusations: storedAccusations(store, genesis) };
+  return {
+    machine,
+    links,
+    own: identity.isValidator ? own : undefined,
+    accusations: storedAccusations(store, genesis),
+    get isFixed() {
+      return application.query("candidates").activation === undefined;
+    },
+  };
 }
 
 /** The state of a validator set that can change. */

@@ -18,7 +18,6 @@ import { requireCheckpoint } from "../config/checkpoint.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { type NodeIdentity, readIdentity } from "../config/identity.ts";
 import type { Passphrase } from "../config/passphrase.ts";
-import { withMembers } from "../config/switches.ts";
 import type { DriverOptions } from "../driver/driver.ts";
 import { createSigner, type Signer } from "../driver/signer.ts";
 import { openFailure } from "../driver/store_errors.ts";
@@ -71,7 +70,7 @@ export interface Machine {
   readonly keygen: Pick<Keygen, "live" | "secretShare" | "status" | "custody"> | undefined;
   /** Undefined for an observer. */
   readonly signer: Signer | undefined;
-  /** Undefined on a chain with a fixed validator set. */
+  /** Undefined if the validator set can never change. */
   readonly epochs: NodeEpochs | undefined;
   readonly modules: ModuleHost;
   /** The driver reports the cost of views to it, and the replica delays its proposals accordingly. */
@@ -103,9 +102,9 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { blsSecretKey, ed25519Seed } = keys;
   const sealing =
     identity.sealing === undefined ? undefined : createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed });
-  const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody);
+  const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
-  const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
+  const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store });
   const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
   const pacing = createViewPacing({
     fixedMs: config.proposeDelayMs,

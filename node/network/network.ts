@@ -11,7 +11,7 @@ import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import { requireValidatorIndex } from "../config/peer_warnings.ts";
-import type { NodeEpochs } from "../machine/epochs.ts";
+import { type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
@@ -33,7 +33,11 @@ export const startNetwork = (parts: NetworkParts): Promise<RenewableNetwork> => 
 /** Our link number, on a chain whose validator set can change. */
 const ownNumberOf = ({ links, own }: NodeEpochs): ValidatorIndex | undefined => own && links.numberOf(own.ed25519PublicKey);
 
-/** Keeps the network in step with the validator set. Call the result after executing blocks. Returns undefined if the set is fixed. */
+/** Undefined while the network knows validators by their index in genesis alone. */
+const followedEpochsOf = ({ upgradedChain }: NodeConfig, { epochs }: Machine): NodeEpochs | undefined =>
+  upgradedChain ? epochs : unlessFixed(epochs);
+
+/** Keeps the network in step with the validator set. Call the result after executing blocks. Returns undefined if the set can never change. */
 export function followValidators(
   { config, machine }: Pick<NetworkParts, "config" | "machine">,
   {
@@ -45,6 +49,7 @@ export function followValidators(
   const { epochs } = machine;
   if (epochs === undefined) return undefined;
   let own = ownNumberOf(epochs);
+  let opened = followedEpochsOf(config, machine);
   let members = machine.application.application.query("candidates").all;
   return () => {
     // E13: a new address takes effect at once. The table is the same object until it changes.
@@ -52,8 +57,10 @@ export function followValidators(
     members = machine.application.application.query("candidates").all;
     if (!epochs.links.refresh() && members === before) return;
     const number = ownNumberOf(epochs);
-    if (number === own) return network.renumber(peersOf(config, machine));
+    if (number === own && opened !== undefined) return network.renumber(peersOf(config, machine));
+    // E45: a network that was opened for a fixed set is also opened again, once.
     own = number;
+    opened = epochs;
     network.renew().then(onRenewed, onFailure);
   };
 }
@@ -61,7 +68,9 @@ export function followValidators(
 /** The peers to dial: the configured validators, and the addresses that validators have published on chain (E13). A former validator
  *  dials us. A node that needs links (E2) also lists validators without a known address, so that they count as unreachable until they
  *  dial it. */
-function peersOf(config: NodeConfig, { epochs, identity, application }: Machine): readonly PeerAddresses[] {
+function peersOf(config: NodeConfig, machine: Machine): readonly PeerAddresses[] {
+  const { identity, application } = machine;
+  const epochs = followedEpochsOf(config, machine);
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
   // A member publishes its address while it is a full node, whose peer id is temporary, so the id is removed. The handshake
@@ -87,7 +96,8 @@ const namedPeer = (peer: PeerConfig): PeerAddresses => ({
 
 async function openNetwork(parts: NetworkParts): Promise<Network> {
   const { config, machine, arrivals, open = createNetwork } = parts;
-  const { identity, validators, application, epochs } = machine;
+  const { identity, validators, application } = machine;
+  const epochs = followedEpochsOf(config, machine);
   const { keys, chainId, genesis } = identity;
   const self = epochs === undefined ? identity.self : ownNumberOf(epochs);
   // A validator that joined after genesis proves its key as an account, like a builder.
@@ -116,7 +126,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       handlers: {
         ...arrivals,
-        isBuilder: createBuilderCheck(application.application, genesis),
+        isBuilder: createBuilderCheck(application.application),
         currentStatus: () => ownStatusOf(machine),
       },
       limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax },

@@ -22,7 +22,8 @@ export function activityState(parts: {
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
-  const members = epochs && { ...epochs, members: application.application.query("candidates").all };
+  const members =
+    epochs === undefined || epochs.isFixed ? undefined : { ...epochs, members: application.application.query("candidates").all };
   const refusal = members && inactiveMessage(members, status);
   return {
     height: status.executedHeight,
@@ -46,7 +47,7 @@ export function activityState(parts: {
  *  cheap. */
 export function standingOf({ keygen, epochs, application }: Pick<Machine, "keygen" | "epochs" | "application">): readonly string[] {
   const sentences = [keygen && describeKeygen(keygen.status)];
-  if (epochs !== undefined) {
+  if (epochs !== undefined && !epochs.isFixed) {
     const { state, next } = epochs.machine;
     const activeValidatorsOf = ({ epoch, validators }: ValidatorSet): string => {
       const validatorIndex = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));

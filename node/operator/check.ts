@@ -28,12 +28,12 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   requirePossession(genesis.validators, bls);
   await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
-  const { observer, keyFile, dataDirectory, listen, rpc, peers } = config;
+  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers } = config;
   const chain = withMembers(genesis, config.members);
-  const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile });
+  const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile, upgradedChain });
   const sealing = (await sealingOf(genesis, { self, keys, keyFile }))?.suite.name ?? null;
   const { name, validators } = genesis;
-  warnings.push(...peerWarningsOf({ peers, validators, self, hasMembers: chain.members !== undefined }));
+  warnings.push(...peerWarningsOf({ peers, validators, self, hasMembers: chain.members !== undefined || upgradedChain }));
   const chainId = chainIdOf(genesis);
   const role = self === undefined ? `full node, following ${validators.length} validators` : `validator ${self} of ${validators.length}`;
   const rows = [

@@ -17,7 +17,6 @@ import { domainOf } from "../../types/votes/signing.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
-import { withMembers } from "../config/switches.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
@@ -43,10 +42,10 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
     const application = await execute(store, old, config, modules);
     const candidates = application.query("candidates");
-    const state = { ...application.snapshot(), candidates: candidates.fromHeight === undefined ? undefined : candidates.encode() };
+    const members = candidates.activation?.parameters;
+    const state = { ...application.snapshot(), candidates: members === undefined ? undefined : candidates.encode() };
     const { height, root: stateRoot } = state;
     const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
-    const { members } = withMembers(old, config.members);
     const genesis = {
       ...old,
       // E41: a new chain begins with epoch rules 2.
@@ -55,7 +54,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       epoch: Epoch.ZERO,
       balances: [],
       origin: { chainId, height, stateRoot },
-      parameters: { ...old.parameters, rules: last.rules },
+      parameters: { ...old.parameters, rules: last.rules, builderBondMin: application.query("bidderBondMin") },
       markets: old.markets ?? switched,
       listings: undefined,
       // UP8: the state carries its modules, which may be later versions than the old genesis names.
@@ -99,7 +98,7 @@ async function execute(store: Store, genesis: Genesis, config: NodeConfig, modul
     genesisRules: genesis.parameters.rules,
     commonHeightsApart: COMMON_HEIGHTS_APART,
     sealing,
-    epochs: startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody),
+    epochs: startEpochMachine(application, genesis, sealing?.keygen.custody),
   });
   return application;
 }

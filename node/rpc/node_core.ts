@@ -16,7 +16,7 @@ import type { AdmissionControl } from "../ingress/admission_control.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import type { EpochsCore, NodeEpochs } from "../machine/epochs.ts";
+import { type EpochsCore, type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, unreachableValidators } from "../network/validator_links.ts";
@@ -97,7 +97,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) }),
     assets: (page) => ledger?.query("assets", page),
     get epochs() {
-      return parts.epochs && epochsCoreOf(parts.epochs, parts);
+      const epochs = unlessFixed(parts.epochs);
+      return epochs && epochsCoreOf(epochs, parts);
     },
     contents: parts.contents,
     history: parts.history,
@@ -122,7 +123,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return currentValidators(parts, network.peers).peers;
     },
     get unreachable() {
-      return unreachableValidators(parts.epochs, network.unreachable);
+      return unreachableValidators(unlessFixed(parts.epochs), network.unreachable);
     },
     get linkedKeys() {
       return linkedKeysOf(parts, network.peers);

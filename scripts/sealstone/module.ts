@@ -15,6 +15,7 @@ import { asksForHelp } from "../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 import type { Named } from "../../types/modules/declaration.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
+import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
 import { meantHint } from "../../types/near.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
 import { addMembers, type ModuleSession } from "./module_members.ts";
@@ -63,14 +64,26 @@ export async function fetchModules(options: NodeChoice & { readonly chain?: stri
   return list;
 }
 
-function summaryOf({ name, id, version, fromHeight, parameters, declaration }: ModulesResponse["modules"][number]) {
-  const names = (section: "operations" | "tables" | "queries" | "events") => declaration[section].map((each) => each.name);
+/** A module that genesis or the configuration has activated has commands of its own, and declares nothing. */
+function summariesOf({ modules, configured }: ModulesResponse) {
+  const declaration = { operations: [], tables: [], queries: [], events: [] };
+  const others = configured.filter(({ id }) => !modules.some((each) => each.id === id));
+  return [...others.map((each) => summaryOf({ ...each, parameters: null, declaration })), ...modules.map(summaryOf)];
+}
+
+type Section = "operations" | "tables" | "queries" | "events";
+type Summarized = Pick<ModulesResponse["modules"][number], "name" | "id" | "version" | "fromHeight" | "parameters"> & {
+  readonly declaration: Readonly<Record<Section, readonly { readonly name: string }[]>>;
+};
+
+function summaryOf({ name, id, version, fromHeight, parameters, declaration }: Summarized) {
+  const names = (section: Section) => declaration[section].map((each) => each.name);
   const offers = { operations: names("operations"), tables: names("tables"), queries: names("queries"), events: names("events") };
   return { name, id, version, fromHeight, parameters, ...offers };
 }
 
 function printModules(list: ModulesResponse, { json }: JsonChoice): void {
-  const modules = list.modules.map(summaryOf);
+  const modules = summariesOf(list);
   const { plan } = list;
   const rows = modules.map(({ name, version, fromHeight, operations }) => [name, `${version}`, `${fromHeight}`, operations.join(", ")]);
   const table = rows.length === 0 ? "No module is active." : formatTable([["Module", "Version", "From height", "Operations"], ...rows]);
@@ -78,10 +91,12 @@ function printModules(list: ModulesResponse, { json }: JsonChoice): void {
   printResult({ modules, plan }, { json, text: table + pending });
 }
 
-function sessionOf(name: string, { modules, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
+function sessionOf(name: string, { modules, configured, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
+  if ([...configured, ...modules].some((each) => each.name === name && each.id <= LEGACY_ID_MAX))
+    throw usageFailure(`${JSON.stringify(nameOf(name))} is active and has commands of its own; see sealstone --help`);
   const active = modules.find((each) => each.name === name);
   if (active === undefined) {
-    const names = modules.map((each) => each.name);
+    const names = [...new Set([...configured, ...modules].map((each) => each.name))];
     const isPlanned = plan?.modules.some((each) => each.name === name) === true;
     const more = isPlanned ? `a plan activates it at height ${plan.height}` : `active: ${names.join(", ") || "none"}`;
     throw usageFailure(

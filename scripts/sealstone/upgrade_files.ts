@@ -125,21 +125,18 @@ function plannedModuleFrom(
   const { name, version } = given;
   const named = modules.filter(({ api }) => api.name === name);
   if (named.length === 0) {
-    const names = [...new Set(modules.filter(canBePlanned).map(({ api }) => api.name))];
+    const names = [...new Set(modules.map(({ api }) => api.name))];
     const known = `this release has ${names.join(", ") || "none"}, and --application FILE adds your own`;
     return [{ path: ["name"], message: `there is no module ${JSON.stringify(name)}${meantHint(name, names)}; ${known}` }];
   }
   const module = named.find(({ api }) => api.version === version);
   if (module === undefined)
     return [{ path: ["version"], message: `this release has version ${named.map(({ api }) => api.version).join(", ")} of "${name}"` }];
-  if (!canBePlanned(module)) return [{ path: ["name"], message: `no plan can activate "${name}"; see "Upgrading modules" in the manual` }];
   const { api, planParameters = (json) => encodeParameters(api.parameters, json) } = module;
   const parameters = planParameters(given.parameters === undefined ? {} : given.parameters);
   if (parameters instanceof Uint8Array) return { id: api.id, version, declaration: declarationHashOf(api), parameters };
   return parameters.map(({ path, message }) => ({ path: ["parameters", ...path], message }));
 }
-
-const canBePlanned = ({ api, planParameters }: PlannableModule): boolean => api.legacy === undefined || planParameters !== undefined;
 
 /** Every parameter must be given and none may be unknown: a mistyped name must not pass for a default. */
 function encodeParameters(layout: Layout, json: unknown): Uint8Array | Mistakes {

@@ -56,7 +56,7 @@ export function assemble(parts: {
     keygen === undefined || world.sealing === undefined
       ? undefined
       : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
-  const epochs = world.createEpochs(self, disk.storeId, keygen?.custody);
+  const epochs = world.createEpochs(self, { store: disk.storeId, application, custody: keygen?.custody });
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   const { result, derived } = replayStore({
     store,

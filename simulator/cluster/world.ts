@@ -4,13 +4,14 @@ import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
-import { createEpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import { createEpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
 import type { SealingConfig } from "../../engine/replica/sealing/sealing.ts";
 import { createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Custody, Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { createLedger } from "../../ledger/ledger.ts";
+import type { Switches } from "../../ledger/modules/legacy.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
@@ -74,7 +75,10 @@ export interface World {
   createApplication(node?: number): Application;
   /** Epoch options at genesis for a node with this store id. `node` is undefined for a node without keys. Returns undefined on a chain
    *  with a fixed validator set. */
-  createEpochs(node: number | undefined, store: StoreId, custody?: Custody): EpochOptions | undefined;
+  createEpochs(
+    node: number | undefined,
+    parts: { store: StoreId; application: Application; custody: Custody | undefined },
+  ): EpochOptions | undefined;
 }
 
 /** The WebAssembly is compiled while this module loads (about 10 ms), because a run is synchronous. */
@@ -83,11 +87,13 @@ const REAL_SEALING = await loadSealingSuite();
 export interface WorldOptions {
   readonly modules: readonly SimulatedModule[];
   readonly tier: SignatureTier;
+  /** Left out: the configuration activates the members of the scenario. */
+  readonly switches?: Switches | undefined;
   /** Edits genesis, for tests that fund accounts of their own. */
   readonly change?: ((genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis) | undefined;
 }
 
-export function createWorld(scenario: Scenario, { modules, tier, change = (same) => same }: WorldOptions): World {
+export function createWorld(scenario: Scenario, { modules, tier, switches, change = (same) => same }: WorldOptions): World {
   // Y1: as a node does at its start.
   useNativeBytes();
   const bls: BlsSuite = tier === "fast" ? createFastBls() : createBlstSuite();
@@ -180,17 +186,15 @@ export function createWorld(scenario: Scenario, { modules, tier, change = (same)
             genesis,
             chainId,
             modules: statesOf(scenario, modules, node),
-            switches: {
-              members: scenario.members && { fromHeight: scenario.members.fromHeight ?? 0, parameters: scenario.members.parameters },
-            },
+            switches: switches ?? switchesOf(scenario),
             suites: { bls, verifyEd25519: ed25519.verify },
             hasher: pairHasher,
             indexSeed: INDEX_SEED,
           }),
-    createEpochs(node, store, custody) {
+    createEpochs(node, { store, application, custody }) {
       if (scenario.members === undefined) return undefined;
       const keys = nodes.map(({ ed25519PublicKey }) => ed25519PublicKey);
-      const { parameters } = scenario.members;
+      const parameters = epochParametersOf(application);
       return {
         machine: createEpochMachine({ genesis: validators.set, timeMs: TimestampMs.of(GENESIS_TIME_MS), parameters, custody }),
         links: {
@@ -210,6 +214,10 @@ export function createWorld(scenario: Scenario, { modules, tier, change = (same)
     },
   };
 }
+
+const switchesOf = ({ members }: Scenario): Switches => ({
+  members: members && { fromHeight: members.fromHeight ?? 0, parameters: members.parameters },
+});
 
 const INDEX_SEED = sha256(asciiBytes("sealstone/simulator/index"));
 

@@ -125,7 +125,9 @@ function worldOf(plan: EpochScenario, modules: readonly SimulatedModule[]): Worl
   const world = createWorld(scenario, {
     modules,
     tier: "fast",
-    change: (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(plan)]),
+    switches: plan.isActivatedByPlan ? {} : undefined,
+    change: (genesis, accounts) =>
+      withOwners(plan.isActivatedByPlan ? withoutBuilders(genesis) : genesis, [...accounts, ...sealedAccountsOf(plan)]),
   });
   return withCheats(world, plan);
 }
@@ -178,6 +180,8 @@ function withOwners(genesis: Genesis, accounts: readonly AccountId[]): Genesis {
     balances: accounts.map((account) => ({ account, asset: FEE_ASSET, amount: 1_000_000_000n })),
   };
 }
+
+const withoutBuilders = (genesis: Genesis): Genesis => ({ ...genesis, parameters: { ...genesis.parameters, builderBondMin: 0n } });
 
 const ISSUER = "01".repeat(32) as AccountId;
 

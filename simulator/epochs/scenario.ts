@@ -50,6 +50,8 @@ export interface EpochScenario {
   readonly parameters?: Partial<MembersParameters>;
   /** E38: the height from which the chain has members. If omitted, from genesis. */
   readonly membersFromHeight?: number;
+  /** E45: the chain begins without members and builders. The scenario submits a plan that activates them. */
+  readonly isActivatedByPlan?: boolean;
   /** Nodes that others may accuse or penalize. */
   readonly liars?: readonly number[];
   /** The interval between transfers. */

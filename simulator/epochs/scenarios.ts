@@ -10,6 +10,7 @@ import { CANDIDATE_SCENARIOS } from "./candidate_scenarios.ts";
 import { DOWNTIME_SCENARIOS } from "./downtime_scenarios.ts";
 import { FRESH_KEY_SCENARIOS } from "./fresh_key_scenarios.ts";
 import { LINK_SCENARIOS } from "./link_scenarios.ts";
+import { PLAN_SCENARIOS } from "./plan_scenarios.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { SEALED_SCENARIOS } from "./sealed_scenarios.ts";
 import { SLASHING_SCENARIOS } from "./slashing_scenarios.ts";
@@ -391,6 +392,7 @@ export const EPOCH_SCENARIOS: readonly EpochScenario[] = [
   ...LINK_SCENARIOS,
   ...BOUNDARY_SCENARIOS,
   ...SWITCH_SCENARIOS,
+  ...PLAN_SCENARIOS,
   ...SEALED_SCENARIOS,
   ...CANDIDATE_SCENARIOS,
   ...FRESH_KEY_SCENARIOS,

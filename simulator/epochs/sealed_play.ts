@@ -153,7 +153,11 @@ function startBuilder(stage: Stage, epochScenario: EpochScenario): SealedPlay {
     }
   });
   cluster.startValidator(epochScenario.nodes);
-  submit(stage, signed(builder, builderRegister({ feeRecipient: builder.account, bond: BigInt(plan.bond) })));
+  const register = (): void => {
+    if (!cluster.nodes.some(({ application }) => application?.takesBids)) return stage.after(BUNDLE_MS, register);
+    submit(stage, signed(builder, builderRegister({ feeRecipient: builder.account, bond: BigInt(plan.bond) })));
+  };
+  register();
   every(stage, BUNDLE_MS, () => {
     const height = foremostOf(stage)?.status.executedHeight ?? 0;
     const transactions = [signed(searcher, transfer({ to: builder.account, asset: FEE_ASSET, amount: 100n }))];

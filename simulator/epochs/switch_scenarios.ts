@@ -4,11 +4,11 @@ import { bodyRootOf, hashTransaction } from "../../crypto/hashes.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { onFinal, proposeInstead, replaceFirst } from "./staging.ts";
 
-const FROM_HEIGHT = 40;
-const BYZANTINE = 3;
+export const SWITCH_HEIGHT = 40;
+export const BYZANTINE = 3;
 
 /** A node that does not know of the switch could not read such a block. */
-function askTooEarly(stage: Stage): void {
+export function askTooEarly(stage: Stage, code: string): void {
   const { cluster, after, expect } = stage;
   const request = stage.requestOf(1, { type: "leave" });
   const transactionHashes = [hashTransaction(request)];
@@ -17,20 +17,20 @@ function askTooEarly(stage: Stage): void {
   after(50, () => cluster.nodes[0]?.submit(request, 0));
   proposeInstead(stage, (node, built) => {
     if (node !== BYZANTINE || isProposed) return undefined;
-    isProposed = built.header.height < FROM_HEIGHT;
+    isProposed = built.header.height < SWITCH_HEIGHT;
     for (const to of [0, 1, 2]) after(5, () => cluster.transmit(node, to, { type: "transactions", transactions: [request] }));
     return { ...built, transactionHashes, header: { ...built.header, bodyRoot, transactionCount: 1, bodyBytes: request.length } };
   });
   stage.onFact((fact) => {
-    isRefused ||= fact.type === "answered" && fact.refusal?.code === "membersNotYet";
+    isRefused ||= fact.type === "answered" && fact.refusal?.code === code;
     isFinal ||= fact.type === "finalized" && fact.blocks.some(({ header }) => header.bodyRoot === bodyRoot);
   });
   expect("Before the switch, a member's request is refused, and so is a block with it.", () => isRefused && isProposed && !isFinal);
 }
 
-function replaceAfterSwitch(stage: Stage): void {
+export function replaceAfterSwitch(stage: Stage): void {
   onFinal(stage, (node, { height }) => {
-    if (node === 0 && height === FROM_HEIGHT + 1) replaceFirst(stage);
+    if (node === 0 && height === SWITCH_HEIGHT + 1) replaceFirst(stage);
   });
 }
 
@@ -42,14 +42,14 @@ export const SWITCH_SCENARIOS: readonly EpochScenario[] = [
     seats: 4,
     nodes: 5,
     epochs: 1,
-    membersFromHeight: FROM_HEIGHT,
+    membersFromHeight: SWITCH_HEIGHT,
     snapshotBlocks: 1,
     liars: [BYZANTINE],
     play(stage) {
-      askTooEarly(stage);
+      askTooEarly(stage, "membersNotYet");
       replaceAfterSwitch(stage);
       onFinal(stage, (node, { height }) => {
-        if (node === 0 || height !== FROM_HEIGHT - 3 + node) return;
+        if (node === 0 || height !== SWITCH_HEIGHT - 3 + node) return;
         stage.after(1, () => stage.crash(node, "kept"));
         stage.after(50, () => stage.start(node));
       });
@@ -61,7 +61,7 @@ export const SWITCH_SCENARIOS: readonly EpochScenario[] = [
     seats: 4,
     nodes: 6,
     epochs: 1,
-    membersFromHeight: FROM_HEIGHT,
+    membersFromHeight: SWITCH_HEIGHT,
     snapshotBlocks: 16,
     joiningLead: 32,
     stateSyncNodes: [5],

@@ -121,4 +121,14 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     what: "Only the first epoch lasts its minimum duration.",
     test: SEEDS,
   },
+  {
+    name: "members-from-the-plans-block",
+    rule: "E45",
+    class: "epochs",
+    file: "engine/replica/epochs/before_members.ts",
+    find: " || executedHeight < activation.executedHeightMin",
+    replace: "",
+    what: "A voter that has executed the plan accepts a member's request in a block that a slower voter must reject.",
+    test: "modules/members/test/plan.test.ts",
+  },
 ];

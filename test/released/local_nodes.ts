@@ -1,6 +1,6 @@
 /** Nodes and commands of this release in the test's own process, on the files of a released network. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
@@ -12,6 +12,7 @@ import { readConfig } from "../../node/config/config.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
+import { chooseFreePorts } from "../../testnet/ports.ts";
 import { MODULES } from "../support/modules.ts";
 import { RELEASED_PASSPHRASE } from "./released_network.ts";
 
@@ -75,3 +76,21 @@ export async function until(what: string, isTrue: () => Promise<boolean>): Promi
 
 export const jsonOf = async <Answer>({ rpcUrl }: RunningNode, path: string): Promise<Answer> =>
   (await (await fetch(`${rpcUrl}/v1/${path}`)).json()) as Answer;
+
+/** Starts a node with new keys and an empty store, which dials v0 (`node`) and its peers. Without "upgradedChain", genesis refuses its `role`. */
+export async function joinUpgradedChain(t: Test, { directory, node, modules, name, role, refusal }) {
+  const [port, rpcPort] = await chooseFreePorts(2);
+  const [config, address] = [join(directory, name, "config.json"), `/ip4/127.0.0.1/tcp/${port}`];
+  mkdirSync(join(directory, name));
+  const { ed25519PublicKey: account } = readJson(await makeKeys(directory, name));
+  const files = { genesis: "../genesis.json", keyFile: `../${name}-keys.json`, dataDirectory: "data" };
+  const { peers } = readJson(join(directory, "v0", "config.json"));
+  const all = [{ validator: 0, addresses: node.addresses }, ...peers.filter(({ validator }) => validator !== 0)];
+  writeFileSync(config, JSON.stringify({ ...files, listen: [address], rpc: { port: rpcPort }, peers: all, ...role }));
+  await t.rejects(startLocal(t, config, { modules }), new RegExp(`${refusal.source}.*"upgradedChain": true`));
+  addToJson(config, { upgradedChain: true });
+  const started = await startLocal(t, config, { modules });
+  const { executedHeight } = await jsonOf(node, "status");
+  await until(`${name} has caught up`, async () => (await jsonOf(started, "status")).executedHeight >= executedHeight);
+  return { ...started, config, address, account };
+}

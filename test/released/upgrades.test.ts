@@ -8,25 +8,29 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import * as today from "../../client/index.ts";
+import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { application } from "../../scripts/examples/names.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { loadReleasedSdk } from "./client_9268fa6b.ts";
-import { jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
+import { joinUpgradedChain, jsonOf, type LocalNode, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
 
 t.setTimeout(900_000);
 
 const NAMES_FILE = join(PROJECT_ROOT, "scripts", "examples", "names.ts");
-const PAGE = readFileSync(join(PROJECT_ROOT, "docs", "operate", "upgrades.md"), "utf8");
-const blocksOf = (language: string): string[] =>
-  [...PAGE.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, code]) => code);
-const [NAMES_PLAN, MARKETS_PLAN] = blocksOf("json");
-const [SIGNING, SUBMITTING] = blocksOf("sh").map((block) => block.trim().split("\n"));
+const textsOf = (wanted: string): string[] =>
+  blocksOf("docs/operate/upgrades.md").flatMap(({ language, text }) => (language === wanted ? [text] : []));
+const [NAMES_PLAN, BUILT_IN] = textsOf("json");
+const [MARKETS_PLAN, MEMBERS_PLAN, BUILDERS_PLAN] = JSON.parse(BUILT_IN).map((module) =>
+  JSON.stringify({ name: module.name, modules: [module] }),
+);
+const [SIGNING, SUBMITTING] = textsOf("sh").map((block) => block.replaceAll("npx ", "").trim().split("\n"));
 /** Enough blocks to sign and submit, also on the one chain that makes a block every 10 ms. */
 const leadOf = (heartbeatMs: number): number => (heartbeatMs < 1_000 ? 400 : 24);
 const BASE = 77;
@@ -138,13 +142,13 @@ async function verifyWith(t: Test, sdk: typeof today, network: Network, claimed:
   t.hasStrict(proven, { ok: true, value: { height, event: { type: "fill", price: 20_000, size: 1_000 } } });
 }
 
-async function upgradeAndVerify(t: Test, directory: string): Promise<void> {
+async function upgradeAndVerify(t: Test, directory: string): Promise<Network> {
   const network = await resume(t, directory);
   const { nodes, chainId, buyer } = network;
   if (!network.hasMarkets) await upgrade(t, network, MARKETS_PLAN);
   await upgrade(t, network, NAMES_PLAN);
   const refusal = network.hasMarkets ? "planWouldBeDropped" : "planVersion";
-  await t.rejects(upgrade(t, network, MARKETS_PLAN), new RegExp(`not submitted: ${refusal}: "markets" is active already`));
+  await t.rejects(upgrade(t, network, MARKETS_PLAN), new RegExp(`not submitted: ${refusal}: markets is active already`));
   const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
   const entry = { name: "ada", url: "https://example.org" };
   t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });
@@ -160,10 +164,43 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<void> {
   const rootAt = async (node: LocalNode) => (await jsonOf(node, `blocks/${executedHeight}`)).stateRoot;
   for (const node of nodes) await until("it has executed the block", async () => (await rootAt(node)) !== undefined);
   t.equal(new Set(await Promise.all(nodes.map(rootAt))).size, 1, "the roots are equal");
+  return network;
 }
 
-t.test("UP6, UP9: the recorded network of release 35ac78c gets markets and an application, as the page says", async (t) =>
-  upgradeAndVerify(t, (await openRelease(t)).directory),
+async function replaceValidator(t: Test, network: Network): Promise<void> {
+  const { directory, nodes, node, chainId, venue } = network;
+  t.hasStrict(await jsonOf(node, "members"), { error: { code: "notFound" } });
+  await upgrade(t, network, MEMBERS_PLAN.replace(/"epochMsMin":\d+/, '"epochMsMin":1000'));
+  await t.rejects(upgrade(t, network, BUILDERS_PLAN), /planWouldBeDropped: builders is active already/);
+  const listed = (await run(network, "sealstone module list")).modules.map(({ name }) => name);
+  t.same(listed.sort(), ["builders", "markets", "members", "names"]);
+  const payer = today.createTrader({ ...PATIENT, rpc: nodes[1].rpc, chainId, account: venue });
+  const pay = (to: string, amount: bigint) => today.transfer({ to, asset: FEE_ASSET, amount });
+  const owner = (await node.rpc.genesis()).value.genesis.validators[0].ed25519PublicKey;
+  t.hasStrict(await payer.send([pay(owner, 1_000n)]), EXECUTED, "the plan has opened the owner's account");
+
+  const successor = await joinUpgradedChain(t, {
+    directory,
+    node,
+    modules,
+    name: "v4",
+    role: {},
+    refusal: /of no validator of the genesis/,
+  });
+  for (const words of [["address", successor.address], ["rotate"]]) {
+    const asked = [...words, "--config", successor.config, "--owner", join(directory, "v0", "keys.json")];
+    t.match(await said(() => runMemberCommand(asked)), { code: 0 });
+  }
+  await until("v4 has taken the place of v0", async () => (await jsonOf(successor, "members")).own.seat === 0);
+  const light = today.createLightClient({ rpc: successor.rpc, chainId });
+  await until(
+    "the second set proves a balance",
+    async () => (await light.balance({ account: owner, asset: FEE_ASSET })).header?.epoch === 1,
+  );
+}
+
+t.test("UP6, UP9, UP10, E45: the recorded network of release 35ac78c gets markets, an application and members", async (t) =>
+  replaceValidator(t, await upgradeAndVerify(t, (await openRelease(t)).directory)),
 );
 
 for (const name of ["network-35ac78c", "network-9268fa6b", "snapshot-9268fa6b"]) {

@@ -3,8 +3,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
+import { runRegistration } from "../../modules/builders/commands/registration.ts";
+import { withApplication } from "../../node/modules/application_file.ts";
+import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
-import { jsonOf, makeKeys, until } from "../released/local_nodes.ts";
+import { joinUpgradedChain, jsonOf, makeKeys, said, until } from "../released/local_nodes.ts";
+import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { SHOP_FILE, startShopChain } from "../support/shop_chain.ts";
 
@@ -109,4 +114,27 @@ t.test("upgrade: a plan is pending, is cancelled, and a later one replaces the m
   t.match((await shop("offers", "--item", "tea", "--prove")).json, { value: { price: "12" } }, "the routes of version 2 respond");
   t.match(await shop("retract", "--item", "tea", ...PAYER), { code: 0 });
   t.equal((await shop("events", "offered", "--item", "tea")).json.events.length, 1, "the events of version 1 stay");
+});
+
+t.test("UP9: a plan activates builders; a new builder registers and builds a block", async (t) => {
+  const { height } = (await online("upgrade", "show")).json;
+  const modules = [{ name: "builders", version: 1, parameters: { bondMin: "1000" } }];
+  t.equal((await submit(await signed("builders", { height: height + 30, modules }))).code, 0);
+  await until("it takes bids", async () => (await jsonOf(node, "status")).builders !== null);
+  const joining = { name: "b0", role: { builder: { strategy: "plain" } }, refusal: /takes no builders/ };
+  const builder = await joinUpgradedChain(t, { directory, node, modules: await withApplication(MODULES, SHOP_FILE), ...joining });
+  const payer = createTrader({ rpc: node.rpc, chainId, account: accounts[1], deadlineMs: 60_000 });
+  const own = { account: builder.account, to: builder.account, asset: FEE_ASSET };
+  await payer.send([openAccount(own), transfer({ ...own, amount: 10_000n })]);
+  t.match(await said(() => runRegistration("register", ["--config", builder.config, "--bond", "5000", "--rpc", node.rpcUrl])), { code: 0 });
+  await until("the validator has a link with it", async () => (await jsonOf(node, "status")).builders.links === 1);
+  const { executedHeight: from } = await jsonOf(node, "status");
+  const terms = { account: accounts[1], chainId, nonce: 50, expiryHeight: from + 200, feeMax: 100n };
+  const { transaction } = signOpen({ ...terms, operations: [transfer({ ...own, amount: 500n })] });
+  const { bundle } = prepareBundle({ transactions: [transaction], from, to: from + 200, tip: 500n });
+  t.hasStrict(await builder.rpc.submitBundle(bundle), { ok: true });
+  await until("the bundle is settled", async () =>
+    ["included", "notIncluded"].includes((await jsonOf(builder, `bundles/${bundle.id}`)).status),
+  );
+  t.hasStrict(await jsonOf(builder, `bundles/${bundle.id}`), { status: "included" });
 });

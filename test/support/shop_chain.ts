@@ -29,7 +29,7 @@ export async function startShopChain(t: Test) {
     directory,
     validators: 1,
     builders: 0,
-    takesBids: false,
+    takesBids: true,
     application: "ledger",
     plan: { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(shop)] },
     accounts: 2,

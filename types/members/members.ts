@@ -4,6 +4,7 @@
 import { bytesEqual } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type AccountId, type StoreId, TimestampMs } from "../ids.ts";
+import { VALIDATORS_MAX } from "../limits.ts";
 
 export const MEMBERS_MAX = 1_024;
 export const STORE_ID_BYTES = 16;
@@ -14,6 +15,12 @@ export const ADDRESS_BYTES_MAX = 128;
 /** Member requests and readiness proofs per block. Keys are checked during execution, at about 2 ms each, so this many slow the chain
  *  only a little, whoever pays for them. */
 export const MEMBER_BLOCK_TRANSACTIONS_MAX = 8;
+
+/** The range of `seatsMax`. */
+export const SEATS_MIN = 4;
+export const SEATS_MAX = VALIDATORS_MAX / 2;
+/** No time among the parameters is longer than ten years. */
+export const MEMBERS_SPAN_MS_MAX = 10 * 365 * 86_400_000;
 
 /** Parameters that all validators share. Times in ms of block time. */
 export interface MembersParameters {
@@ -40,6 +47,12 @@ export interface MembersParameters {
   /** E41: the first height that follows epoch rules 2. Left out: the chain keeps epoch rules 1. The chain id does not cover it; the state root does. */
   readonly epochRules2FromHeight?: number | undefined;
 }
+
+export const MEMBERS_OFF = {
+  code: "membersOff",
+  canRetry: false,
+  advice: "The validator set of this chain is fixed. An upgrade plan can activate members: see `sealstone upgrade --help`.",
+} as const;
 
 /** Defaults suitable for a consortium. */
 export const DEFAULT_MEMBERS_PARAMETERS: MembersParameters = {

@@ -4,7 +4,7 @@ import type { ChainId, Height, TimestampMs, TransactionHash } from "../ids.ts";
 import { VALIDATORS_MAX } from "../limits.ts";
 import type { Fields, Layout, ModuleApi, QueryApi, TableApi } from "../modules/declaration.ts";
 import { declarationSchema } from "../modules/declaration_json.ts";
-import { MODULE_ID_MAX, PLAN_MODULES_MAX } from "../modules/limits.ts";
+import { LEGACY_ID_MAX, MODULE_ID_MAX, PLAN_MODULES_MAX } from "../modules/limits.ts";
 import { type Infer, t } from "../schema/index.ts";
 import { defineRoute, parameter } from "./route.ts";
 import { HEIGHT_MAX } from "./values.ts";
@@ -53,6 +53,9 @@ export const modulesRoute = defineRoute({
       t.object({ ...version, fromHeight: height, account: t.account, parameters, declaration: declarationSchema }),
       MODULE_ID_MAX,
     ),
+    configured: t
+      .list(t.object({ ...version, fromHeight: height }), LEGACY_ID_MAX)
+      .describe("Markets, members and builders, where genesis or the node's configuration has activated them rather than a plan."),
     plan: t.nullable(t.object(plan)).describe("The plan that is accepted and waits for its height."),
     lastPlan: t.nullable(t.object({ ...plan, isApplied: t.bool.describe("False: it could not be activated, and was dropped.") })),
     nextSequence: t.u32.describe("The `sequence` that the next plan must have."),

@@ -32,7 +32,7 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
  *  gets no child. */
 export function noteContent(context: Context, blockHash: BlockHash, { header, transactionHashes, lists, bid }: Proposal): void {
   const { sealing, builders } = context;
-  builders?.history.note({ blockHash, header, bid });
+  builders.history.note({ blockHash, header, bid });
   if (sealing === undefined) return;
   sealing.lanes.note({ blockHash, header, ids: laneIdsOf(header, transactionHashes), lists });
   if (header.view > sealing.proposedView) sealing.proposedView = header.view;
@@ -78,7 +78,7 @@ export function abandonBodies(context: Context, blockHashes: readonly BlockHash[
     context.blocks.awaitingEarlier.delete(body);
     context.blocks.bodies.delete(blockHash);
     context.sealing?.lanes.forget(blockHash);
-    context.builders?.history.forget(blockHash);
+    context.builders.history.forget(blockHash);
   }
   forgetOpened(context, blockHashes);
 }
@@ -95,7 +95,7 @@ function settle(context: Context, body: Body): void {
     if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
     return;
   }
-  if (isAnyTooEarly(context.application, body.transactions, body.proposal.header.height)) body.state = "invalid";
+  if (isAnyTooEarly(context.application, body.transactions, body.proposal.header)) body.state = "invalid";
   const verdict = body.state === "invalid" ? "invalid" : validateRoot(context, body);
   if (verdict === "skipped") return;
   if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {

@@ -9,6 +9,7 @@ import type { Certificate } from "../../../types/votes/vote.ts";
 import { noteBuilt } from "../builders/bid_flow.ts";
 import { leavePools } from "../builders/promises.ts";
 import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
@@ -90,7 +91,8 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
   }
   const body = context.blocks.bodies.get(next.blockHash);
   if (body === undefined || body.state === "incomplete") return undefined;
-  if (body.state === "invalid" || differsFromOurs(context, next.header)) {
+  const isEarly = isAnyTooEarly(context.application, body.transactions, next.header);
+  if (body.state === "invalid" || isEarly || differsFromOurs(context, next.header)) {
     diverge(context, next.header);
     return undefined;
   }
@@ -106,7 +108,7 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
 function executeServed(context: Context, next: QueuedFinal, { block, openings, from }: ServedBlock): FinalizedBlock | undefined {
   const { blockHash, header } = next;
   const transactions = parseBody(context.parse, block);
-  if (transactions === undefined || differsFromOurs(context, header)) {
+  if (transactions === undefined || isAnyTooEarly(context.application, transactions, header) || differsFromOurs(context, header)) {
     diverge(context, header);
     return undefined;
   }
@@ -150,7 +152,7 @@ function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from:
 function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
   const { finalized, applied } = context.blocks.execution.execute(next, context.outbox);
   if (isClosing(next.header)) noteClosed(context, next);
-  context.builders?.history.execute({ ...next, changes: applied.changes });
+  context.builders.history.execute({ ...next, changes: applied.changes });
   noteBuilt(context, finalized);
   const { sealing, application } = context;
   sealing?.lanes.execute(next.blockHash);
@@ -214,7 +216,7 @@ function afterExecution(context: Context, executed: readonly FinalizedBlock[]): 
   for (const blockHash of context.blocks.retained.splice(0, Math.max(0, context.blocks.retained.length - RETAINED_BODIES)))
     context.blocks.bodies.delete(blockHash);
   const height = Height.next(last.header.height);
-  context.builders?.auction.advance(last.header);
+  context.builders.auction.advance(last.header);
   for (const expired of [...context.pool.expire(height), ...(context.sealing?.pool.expire(height) ?? [])]) {
     const refusal = { code: "expired", canRetry: false, advice: "sign it again with a later expiry height" };
     context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });

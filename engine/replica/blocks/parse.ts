@@ -17,16 +17,15 @@ const FOREIGN_MESSAGE: Refusal = {
 
 /** `keygen` undefined: a chain without sealed transactions, whose application sees all bytes. */
 export function createParser(options: {
-  readonly application: Pick<Application, "parse" | "query" | "chainId">;
+  readonly application: Pick<Application, "parse" | "takesCandidates" | "chainId">;
   readonly keygen: Pick<Keygen, "signatureCheckOf"> | undefined;
 }): ParseTransaction {
   const { application, keygen } = options;
-  const { chainId } = application;
-  const hasMembers = application.query("candidates").fromHeight !== undefined;
+  const { chainId, takesCandidates } = application;
   return (bytes) => {
     const kind = bytes[0];
-    if (hasMembers && kind === TRANSACTION_KINDS.seatAnswer) return parseReadinessProof(bytes, chainId);
-    const isKeygen = kind === TRANSACTION_KINDS.keygen || (hasMembers && kind === TRANSACTION_KINDS.handover);
+    if (takesCandidates && kind === TRANSACTION_KINDS.seatAnswer) return parseReadinessProof(bytes, chainId);
+    const isKeygen = kind === TRANSACTION_KINDS.keygen || (takesCandidates && kind === TRANSACTION_KINDS.handover);
     return isKeygen && keygen !== undefined ? parseKeygenMessage(bytes, keygen, chainId) : application.parse(bytes);
   };
 }

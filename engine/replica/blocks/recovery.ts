@@ -18,6 +18,7 @@ import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { RECENT_BLOCKS_MAX } from "../../sealing/opening/interface.ts";
 import { resultOf } from "../../sealing/opening/validate.ts";
 import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/builder_history.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import { restoreEpochPart } from "../epochs/snapshot_part.ts";
 import type { FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../interface.ts";
@@ -81,7 +82,7 @@ export interface RecoveryOptions {
   readonly application: Application;
   /** Fresh as well; undefined on a chain without sealed transactions. */
   readonly sealing: { readonly suite: SealingSuite; readonly keygen: Keygen } | undefined;
-  /** At genesis, like the application; left out on a chain with one validator set for good. */
+  /** At genesis, like the application; left out if its validator set can never change. */
   readonly epochs?: EpochMachine | undefined;
   readonly verifyEd25519: VerifyEd25519;
   readonly validators: ValidatorSet;
@@ -164,7 +165,8 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
   if (block === undefined) return { reason: "blockMissing", height };
   const parse = createParser({ application, keygen: sealing?.keygen });
   const transactions = parseBody(parse, block);
-  if (transactions === undefined) return { reason: "transactionUnreadable", height };
+  if (transactions === undefined || isAnyTooEarly(application, transactions, block.header))
+    return { reason: "transactionUnreadable", height };
   const operation = source.operation(height);
   const { header, bid, lists } = block;
   const openings = operation?.openings ?? [];

@@ -45,7 +45,7 @@ const LOOK_UPS_MAX = 2 * TAIL_TRANSACTIONS_MAX;
 /** Handles a bid from a builder, cheap checks first. An honest builder that lags slightly is not blamed. */
 export function acceptBid(context: Context, from: Sender, offered: OfferedBid): void {
   const { builders, config, epochContext } = context;
-  if (builders === undefined || epochContext.self === undefined || !config.takesBids || from.type === "self") return;
+  if (!context.application.takesBids || epochContext.self === undefined || !config.takesBids || from.type === "self") return;
   const { bid, tailHashes } = offered;
   const { auction } = builders;
   if (bid.expiryView < context.consensus.view || !isSoonLeader(context, epochContext.self)) return;
@@ -63,7 +63,7 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
 
 /** Called after a final block was executed. What builders paid for our own blocks sets their credit with us (B9). */
 export function noteBuilt({ builders, epochContext }: Context, { header, built }: Pick<FinalizedBlock, "header" | "built">): void {
-  if (builders === undefined || built === undefined || header.proposer !== epochContext.self) return;
+  if (built === undefined || header.proposer !== epochContext.self) return;
   builders.credit.note({ builder: built.builder, height: header.height, paid: built.value });
 }
 
@@ -128,7 +128,7 @@ export function chooseBid(
   },
 ): { readonly bid: Bid; readonly tail: readonly ParsedTransaction[] } | undefined {
   const { builders, config } = context;
-  if (builders === undefined || !config.takesBids) return undefined;
+  if (!context.application.takesBids || !config.takesBids) return undefined;
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = answersFor(context, carried).map(({ hash }) => hash);
@@ -145,7 +145,7 @@ export function chooseBid(
       const { bid } = offered;
       if (!isOfRules(bid, block.rules) || !isCovered(builders, bid, block) || !isBundleInTime(bid, block) || !hasNeeded(offered))
         return false;
-      tail = tailOf(context, offered, { height: block.height, carried, budget });
+      tail = tailOf(context, offered, { ...block, carried, budget });
       return tail !== undefined && block.isPaid(tail);
     },
   });
@@ -161,7 +161,7 @@ export function isBundleWaiting(context: Context): boolean {
     epochContext,
     blocks: { execution },
   } = context;
-  if (builders === undefined || builders.auction.count === 0 || !context.config.takesBids) return false;
+  if (builders.auction.count === 0 || !context.config.takesBids) return false;
   const { view } = consensus;
   if (epochContext.self !== consensus.leaderOf(view)) return false;
   const { final } = execution;
@@ -177,7 +177,7 @@ export function isBundleWaiting(context: Context): boolean {
 function tailOf(
   context: Context,
   { bid, tailHashes }: OfferedBid,
-  block: { readonly height: Height; readonly carried: Carried; readonly budget: { lookUpsLeft: number } },
+  block: Pick<BlockHeader, "height" | "executedHeight"> & { readonly carried: Carried; readonly budget: { lookUpsLeft: number } },
 ): readonly ParsedTransaction[] | undefined {
   const tail: ParsedTransaction[] = [];
   const seen = new Set<TransactionHash>();
@@ -190,7 +190,7 @@ function tailOf(
     if (transaction === undefined || transaction.expiryHeight < block.height) return undefined;
     tail.push(transaction);
   }
-  if (isAnyTooEarly(context.application, tail, block.height)) return undefined;
+  if (isAnyTooEarly(context.application, tail, block)) return undefined;
   return areMessagesFew(tail) && faultOfTail(bid, tail) === undefined ? tail : undefined;
 }
 
@@ -223,7 +223,7 @@ export function validateBid(context: Context, body: Body): Verdict {
   if (faultOfBid(bid, header) !== undefined) return "invalid";
   if (bid === undefined) return "valid";
   const { builders } = context;
-  if (builders === undefined || !isBundleInTime(bid, header)) return "invalid";
+  if (!context.application.takesBids || !isBundleInTime(bid, header)) return "invalid";
   const tail = body.transactions.slice(header.sealedCount).map((transaction) => {
     assert(transaction !== undefined, "the body is complete");
     return transaction;
@@ -242,7 +242,7 @@ export function notifyBuildable(
   at: { readonly parentHash: BlockHash; readonly parentHeight: Height; readonly view: View },
 ): void {
   const { builders } = context;
-  if (builders === undefined || !context.isObserver) return;
+  if (!context.isObserver || !context.application.takesBids) return;
   const { parentHash, view } = at;
   if (builders.notified?.parentHash === parentHash && builders.notified.view === view) return;
   builders.notified = { parentHash, view };
@@ -256,7 +256,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   const { height, parentHash } = opportunity;
   // Final bodies are kept only for a while, so catch-up may have made the opportunity obsolete.
   const isHeld = parentHash === final.blockHash || (height > final.height && context.blocks.bodies.get(parentHash) !== undefined);
-  if (builders === undefined || !isHeld) return undefined;
+  if (!isHeld) return undefined;
   const executedHeight = final.height;
   const { builder } = builders.history.at(account, executedHeight);
   const promised = builders.history.promised(account, { parentHash, executedHeight });

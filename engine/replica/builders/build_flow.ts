@@ -20,6 +20,7 @@ import type { SigningDomain } from "../../../types/votes/signing.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import { findListed, isBranchKnown } from "../blocks/held.ts";
 import type { Context } from "../context.ts";
+import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { answersFor } from "../epochs/readiness_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
@@ -64,7 +65,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
     isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built = isEmpty ? undefined : chooseBid(context, { ...effect, ...executed, isPaid });
-  const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, effect, lane.transactions));
+  const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, { ...effect, ...executed }, lane.transactions));
   const bid = built?.bid;
   const transactions = [...lane.transactions, ...open];
   const transactionHashes = transactions.map(({ hash }) => hash);
@@ -171,10 +172,16 @@ function isDescribed(context: Context, sealing: Sealing, entry: ListEntry): bool
 
 /** Selects transactions that can pay, in pool order. Those that never can are evicted; those that may pay once earlier blocks are
  *  executed stay without taking block space. */
-function selectTransactions(context: Context, effect: BuildEffect, lane: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
+function selectTransactions(
+  context: Context,
+  effect: BuildEffect & Pick<BlockHeader, "executedHeight">,
+  lane: readonly ParsedTransaction[],
+): readonly ParsedTransaction[] {
   const solvency = createSolvency(context, { parentHash: effect.parentHash, lane });
   const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
-  const answers = answersFor(context, carried);
+  // E45: a header may name a lower executed height than ours (E26), and so one below the plan that activated members.
+  const isDue = (transaction: ParsedTransaction): boolean => !isTooEarly(context.application, transaction, effect);
+  const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: TransactionHash[] = [];
   let keygenCount = 0;
@@ -183,7 +190,7 @@ function selectTransactions(context: Context, effect: BuildEffect, lane: readonl
 
   function isWorthy(transaction: ParsedTransaction): boolean {
     const { hash, keygen } = transaction;
-    if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax) return false;
+    if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax || !isDue(transaction)) return false;
     if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
     const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);

@@ -1,4 +1,4 @@
-/** The replica's state for a chain with builders. */
+/** The replica's state for bids and builders. */
 
 import { type BlockHash, Height, type View } from "../../../types/ids.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
@@ -7,7 +7,6 @@ import { AUCTION_LIMITS, type Auction, createAuction } from "../../builder/aucti
 import { type BuilderCredit, createBuilderCredit } from "../../builder/credit.ts";
 import { type BuilderHistory, createBuilderHistory, type ExecutedHistoryBlock } from "./builder_history.ts";
 
-/** Present on a chain that takes builders. */
 export interface Builders {
   readonly history: BuilderHistory;
   readonly credit: BuilderCredit;

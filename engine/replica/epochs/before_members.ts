@@ -1,22 +1,42 @@
-/** E38: a chain may enable members at an agreed height. Below it, a node configured for the switch orders, executes and stores exactly
- *  what an unconfigured one does, so nodes can be reconfigured one by one. */
+/** E38, E45: a chain may get members at a height that its configuration or an upgrade plan names. Below it, a node orders, executes and
+ *  stores exactly what a node of a chain with a fixed validator set does. */
 
-import { type Application, type ParsedTransaction, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
+import type { Application, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
+import { MEMBERS_OFF } from "../../../types/members/members.ts";
 
-type Chain = Pick<Application, "query">;
+type Chain = Pick<Application, "query" | "height">;
+type BlockPosition = Pick<BlockHeader, "height" | "executedHeight">;
 
-export const MEMBERS_NOT_YET: Refusal = {
+const MEMBERS_NOT_YET: Refusal = {
   code: "membersNotYet",
   canRetry: false,
-  advice: 'The validators of this chain cannot change yet. Ask again when it has passed "members.fromHeight" of its nodes\' configuration.',
+  advice: 'The validators of this chain cannot change yet. Ask again after the height of the upgrade plan, or of "members.fromHeight".',
 };
 
-/** True below the height at which this chain enables members. */
-export const isBeforeMembers = (chain: Chain, height: number): boolean => height < (chain.query("candidates").fromHeight ?? 0);
-
-/** True if any transaction needs members and they are not enabled at this height. */
-export function isAnyTooEarly(chain: Chain, transactions: readonly (ParsedTransaction | undefined)[], height: number): boolean {
-  return isBeforeMembers(chain, height) && transactions.some((each) => each !== undefined && !FIRST_KINDS.includes(each.bytes[0]));
+/** True if the chain has no members at this height. */
+export function isBeforeMembers(chain: Chain, height: number): boolean {
+  return height < (chain.query("candidates").activation?.fromHeight ?? Number.POSITIVE_INFINITY);
 }
 
-const FIRST_KINDS: readonly unknown[] = [TRANSACTION_KINDS.open, TRANSACTION_KINDS.sealed, TRANSACTION_KINDS.keygen];
+/** True if this block may not hold the transaction. While the chain has not reached the block's executed height and knows of no members,
+ *  it cannot tell, and the result is false. */
+export function isTooEarly(chain: Chain, transaction: ParsedTransaction | undefined, { height, executedHeight }: BlockPosition): boolean {
+  if (transaction === undefined || !needsMembers(transaction)) return false;
+  const { activation } = chain.query("candidates");
+  if (activation === undefined) return executedHeight <= chain.height;
+  return height < activation.fromHeight || executedHeight < activation.executedHeightMin;
+}
+
+export const isAnyTooEarly = (chain: Chain, transactions: readonly (ParsedTransaction | undefined)[], block: BlockPosition): boolean =>
+  transactions.some((transaction) => isTooEarly(chain, transaction, block));
+
+/** Why the pool does not take the transaction yet. */
+export function refusalBeforeMembers(chain: Chain, transaction: ParsedTransaction): Refusal | undefined {
+  if (!needsMembers(transaction) || !isBeforeMembers(chain, chain.height)) return undefined;
+  return chain.query("candidates").activation === undefined ? MEMBERS_OFF : MEMBERS_NOT_YET;
+}
+
+/** A key generation message names its author only in a handover. */
+const needsMembers = ({ changesCandidates, seatAnswer, evidence, keygen }: ParsedTransaction): boolean =>
+  (changesCandidates ?? seatAnswer ?? evidence ?? keygen?.author) !== undefined;

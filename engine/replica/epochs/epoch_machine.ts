@@ -10,6 +10,7 @@
  *  who made it void (E43), and N makes a fresh sealing key when too many former holders know the current one (E44). */
 
 import { sha256, validatorSetContext } from "../../../crypto/hashes.ts";
+import type { Application } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
@@ -50,11 +51,19 @@ export interface EpochMachine {
   restore(bytes: Uint8Array, height?: Height): boolean;
 }
 
+/** The `parameters` of a machine that runs beside this application. */
+export const epochParametersOf = (application: Pick<Application, "query">) => (): MembersParameters => {
+  const { activation } = application.query("candidates");
+  assert(activation !== undefined, "E45: the epoch machine takes no block before the chain has members");
+  return activation.parameters;
+};
+
 /** Creates the machine at the start of the first epoch. */
 export function createEpochMachine(options: {
   readonly genesis: ValidatorSet;
   readonly timeMs: TimestampMs;
-  readonly parameters: MembersParameters;
+  /** Asked only from the first height with members on, because an upgrade plan may set them (E45). */
+  readonly parameters: () => MembersParameters;
   /** Set on a chain with sealed transactions. Its key generation processes each block before this machine does. */
   readonly custody?: Custody | undefined;
 }): EpochMachine {
@@ -88,7 +97,12 @@ export function createEpochMachine(options: {
   /** E41: switches to epoch rules 2 at their height. */
   function switchIfDue({ height }: BlockHeader): void {
     if (state.rules2 !== undefined) return;
-    const rules2 = rules2At(height, { parameters, state, firstEpoch: options.genesis.epoch, isSealing: custody !== undefined });
+    const rules2 = rules2At(height, {
+      parameters: parameters(),
+      state,
+      firstEpoch: options.genesis.epoch,
+      isSealing: custody !== undefined,
+    });
     if (rules2 !== undefined) enter({ ...state, rules2 });
   }
 
@@ -103,7 +117,14 @@ export function createEpochMachine(options: {
     const newcomers = newcomersOf(chosen, set.validators).map(ValidatorIndex.of);
     // A handover that fails forgets both.
     const { nextSharing, laggards } = custody;
-    const outcome = custody.handOver({ next, newcomers, height, timeMs, patienceMs: parameters.answerMs, isFresh: isKeySpent(selection) });
+    const outcome = custody.handOver({
+      next,
+      newcomers,
+      height,
+      timeMs,
+      patienceMs: parameters().answerMs,
+      isFresh: isKeySpent(selection),
+    });
     if (outcome.type === "settled") enter({ ...state, selection: { ...selection, readyHeight: Height.plus(height, UNOPENED_BLOCKS_MAX) } });
     if (outcome.type !== "failed") return;
     const { rules2 } = state;
@@ -112,7 +133,7 @@ export function createEpochMachine(options: {
     const failing = rules2 === undefined ? outcome.absent : [...outcome.absent, ...laggards];
     const silent = failing.flatMap((index) => chosen[index]?.ed25519PublicKey ?? []);
     if (silent.length > 0) makeVoid(selection, new Set(silent), block);
-    else enter({ ...state, selection: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
+    else enter({ ...state, selection: undefined, retryMs: TimestampMs.of(timeMs + parameters().absentMs) });
   }
 
   /** E44: true if the sealing key must not be reshared to this set. */
@@ -138,7 +159,7 @@ export function createEpochMachine(options: {
   /** E2: the deadline for readiness proofs has passed. */
   function giveUp(block: EpochBlock): void {
     const { selection } = state;
-    if (selection === undefined || selection.readyHeight !== undefined || block.header.timeMs < selection.timeMs + parameters.answerMs)
+    if (selection === undefined || selection.readyHeight !== undefined || block.header.timeMs < selection.timeMs + parameters().answerMs)
       return;
     if (!isProven(selection, state)) makeVoid(selection, new Set(awaitedKeysOf(state)), block);
   }
@@ -156,7 +177,7 @@ export function createEpochMachine(options: {
     // A newcomer sends no proof while it reaches no quorum (E2), so it is not to blame where the others have left the set without one.
     const isExcused =
       rules2 !== undefined && !haveQuorum(selection.nextSet.validators, ({ ed25519PublicKey }) => !down.has(ed25519PublicKey));
-    const untilMs = TimestampMs.of(isExcused ? nowMs : nowMs + parameters.absentMs);
+    const untilMs = TimestampMs.of(isExcused ? nowMs : nowMs + parameters().absentMs);
     const all = [...absent.filter(({ member }) => !passed.includes(member)), ...passed.map((member) => ({ member, untilMs }))];
     const registered = new Set(block.members.map(({ id }) => id));
     const kept = all.filter((entry) => (rules2 === undefined ? entry.untilMs > nowMs : registered.has(entry.member)));
@@ -164,20 +185,20 @@ export function createEpochMachine(options: {
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
     selectSetIfDue(block, { ready, silent: new Set([...(selection.down ?? []), ...down]) });
-    if (state.selection === undefined && isUnproven) enter({ ...state, selection: removalOfConvicted(set, block, parameters) });
+    if (state.selection === undefined && isUnproven) enter({ ...state, selection: removalOfConvicted(set, block, parameters()) });
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
   function selectSetIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
     if (state.selection !== undefined || timeMs < state.retryMs) return;
-    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseValidatorsEarly : chooseValidators;
+    const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
     const chosen = choose({
       present: set.validators,
       members,
       nowMs: timeMs,
       absent: new Map(absent.map(({ member, untilMs }) => [member, untilMs])),
-      parameters,
+      parameters: parameters(),
       isRequeuing: rules2 !== undefined,
       observed,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
@@ -235,7 +256,7 @@ export function createEpochMachine(options: {
     encode: () => epochStateCodec.encode(state),
     restore(bytes, height = Height.ZERO) {
       const decoded = epochStateCodec.decode(bytes);
-      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters) || custody?.restore(decoded.value.custody) === false)
+      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters()) || custody?.restore(decoded.value.custody) === false)
         return false;
       enter(decoded.value);
       return true;

@@ -48,5 +48,5 @@ export function restoreEpochPart(
   if (members.epochDigest === undefined) return bytes.length === 0;
   const part = splitEpochPart(bytes);
   if (part === undefined || !bytesEqual(sha256(part.state), members.epochDigest)) return false;
-  return members.restore(part.members) && machine.restore(part.state, height);
+  return machine.restore(part.state, height) && members.restore(part.members, machine.validators.set);
 }

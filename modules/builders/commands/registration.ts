@@ -31,7 +31,7 @@ async function register(command: RegistrationCommand, arguments_: readonly strin
   const asked = commandOf(command, { bond: values.bond, recipient: values.recipient, config });
   const genesis = await readGenesis(config.genesis);
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, values["passphrase-file"]));
-  builderAccountOf(genesis, keys);
+  builderAccountOf(genesis, keys, config);
   const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
   const operation = { command: asked, genesis, account: accountOfKeys(keys), rpc, baseUrl: nameOf(baseUrl), follow: FOLLOW };
   const { output, exitCode } = await runBuilderOperation(operation);

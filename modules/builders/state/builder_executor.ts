@@ -63,7 +63,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     writeAmount(this.#bondMin, 0, parameters.builderBondMin);
     const takesBuilders = parameters.builderBondMin > 0n;
     this.#bondSlot = takesBuilders ? state.accounts.find(accountKey(BUILDER_BOND_ACCOUNT, parameters.feeAsset)) : 0;
-    assert(!takesBuilders || this.#bondSlot !== 0, "the bond account is open since genesis");
+    assert(!takesBuilders || this.#bondSlot !== 0, "genesis or the plan has opened the bond account");
   }
 
   /** Call before anything of a block or a dry run is executed. */
@@ -129,7 +129,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     const payee = accounts.find(accountKey(proposer, this.#feeAsset));
     writeAmount(this.#amount, 0, value);
     assert(compareAmounts(this.#amount, 0, builders.table.words(slot), recordOffset(slot) + BUILDER.bond) <= 0, "L19: the bond covers it");
-    assert(payee !== 0 || this.#mayLackPayee, "L19: every validator has an account in the fee asset since genesis");
+    assert(payee !== 0 || this.#mayLackPayee, "L19: every validator has an account in the fee asset since builders began");
     if (payee === 0 || !accounts.canCredit(payee, this.#amount, 0)) return 0n;
     builders.takeBond(slot, this.#amount, 0);
     this.#move(this.#bondSlot, payee);

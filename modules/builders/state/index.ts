@@ -1,5 +1,5 @@
 /** Connects the builders to the kernel's hooks. The module is resident: its table is part of every chain's root, and its operations fail
- *  with `buildersOff` where genesis has `builderBondMin` 0 (L17). */
+ *  with `buildersOff` until genesis or a plan gives it a minimum bond (L17, UP9). */
 
 import type { ModuleStore } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
@@ -21,6 +21,10 @@ export function buildersWithLimit(buildersMax: number): ModuleState {
   const legacy: LegacyState<bigint> = {
     isResident: true,
     parametersIn: bondMinIn,
+    withPlanned(genesis, bytes) {
+      const builderBondMin = bytes.length === api.parameters.bytes ? api.parameters.decode(bytes, 0)?.bondMin : undefined;
+      return builderBondMin === undefined ? undefined : { ...genesis, parameters: { ...genesis.parameters, builderBondMin } };
+    },
     accountsIn(genesis) {
       const isActive = bondMinIn(genesis) !== undefined;
       // L19: builders pay the validators, so each of them needs an account.
@@ -39,15 +43,20 @@ function bondMinIn({ parameters }: Genesis): bigint | undefined {
   return parameters.builderBondMin > 0n ? parameters.builderBondMin : undefined;
 }
 
-function open({ state: ledger, genesis: { parameters } }: LegacyContext<bigint>, buildersMax: number): ModuleStore {
+function open({ state: ledger, genesis, configured, planned }: LegacyContext<bigint>, buildersMax: number): ModuleStore {
   const builders = new BuilderStore(ledger);
-  const bondMin = parameters.builderBondMin;
   return {
     tables: [builders.table],
     tableSizes: () => [{ table: "builders", count: builders.count, countMax: buildersMax }],
     rebuild: () => builders.rebuild(),
     inherit: (_, lastHeight) => builders.rebaseHeights(lastHeight),
+    findPlanError(upgraded) {
+      if (configured !== undefined) return "builders is active already";
+      return bondMinIn(upgraded) === undefined ? "the bondMin of builders must be above 0" : undefined;
+    },
     start(reader) {
+      const bondMin = (planned() ?? configured)?.parameters ?? 0n;
+      const parameters = { ...genesis.parameters, builderBondMin: bondMin };
       const executor = new BuilderExecutor({ state: ledger, builders, buildersMax, reader, parameters });
       if (bondMin === 0n) return { operations: executor };
       return {
@@ -56,6 +65,7 @@ function open({ state: ledger, genesis: { parameters } }: LegacyContext<bigint>,
         fees: executor,
         setContext: (context) => executor.setContext(context),
         queries: {
+          bidderBondMin: () => bondMin,
           bidder(account) {
             const slot = builders.find(idWords(account));
             return slot === 0 ? undefined : builders.describe(slot, bondMin);

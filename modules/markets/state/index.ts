@@ -55,7 +55,8 @@ export function frozenMarketsOf(frozen: Pick<FrozenAccounts, "service">): Frozen
 }
 
 function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): ModuleStore {
-  const { state: ledger, genesis, activation } = context;
+  const { state: ledger, genesis } = context;
+  const activation = context.planned() ?? context.configured;
   assert(activation !== undefined, "X8: markets are opened at their activation");
   const { batch, undo, seed } = ledger;
   const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed });

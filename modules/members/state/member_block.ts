@@ -61,6 +61,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
     slashing,
     begin({ epoch, height, timeMs }) {
       if (epoch === undefined) return;
+      store.validators = epoch.seats.before.set;
       if (store.count === 0) executor.begin(genesis, timeMs);
       slashing.beginBlock({ height, timeMs, seats: epoch.seats });
     },
@@ -69,6 +70,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
       if (epoch.seated !== undefined) applySelection(epoch.seated);
       clearMarks(store, epoch.seats);
       releaseBonds(epoch.seats, timeMs);
+      store.validators = epoch.seats.after.set;
       store.write(epoch.digest);
     },
   };

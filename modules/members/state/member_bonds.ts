@@ -124,7 +124,7 @@ export class MemberBonds {
 /** E16: pays the bonds of the origin chain back to their owners, since no evidence can reach its members any more. An amount that would
  *  overflow the owner's account stays in the bond account. Throws WrongInheritance. */
 export function returnInheritedBonds(state: KernelState, encoded: Uint8Array | undefined, feeAsset: number): void {
-  const members = new MemberStore(state.meta, 0);
+  const members = new MemberStore(state.meta);
   if (members.epochDigest === undefined) return;
   if (encoded === undefined || !members.restore(encoded)) throw new WrongInheritance("its members are not those that the state names");
   const { accounts } = state;

@@ -4,7 +4,7 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { MetaRecord } from "../../../ledger/tables/meta_record.ts";
 import { META } from "../../../ledger/tables/record_layout.ts";
-import type { CandidateTable } from "../../../types/application.ts";
+import type { CandidateTable, EpochActivation } from "../../../types/application.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import {
@@ -15,11 +15,14 @@ import {
   type SlashRecord,
 } from "../../../types/members/member_table.ts";
 import { type Member, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 
 const HASH_WORDS = 8;
 
 export class MemberStore implements CandidateTable {
-  readonly fromHeight: number;
+  activation: EpochActivation | undefined;
+  /** The engine keeps the set under the root. This copy is for those who sign upgrade plans (UP3). */
+  validators: ValidatorSet | undefined;
   readonly #meta: MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
@@ -28,8 +31,7 @@ export class MemberStore implements CandidateTable {
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
 
-  constructor(meta: MetaRecord, fromHeight: number) {
-    this.fromHeight = fromHeight;
+  constructor(meta: MetaRecord) {
     this.#meta = meta;
   }
 
@@ -100,9 +102,10 @@ export class MemberStore implements CandidateTable {
     return memberTableCodec.encode({ members: this.all, sets: this.#sets, convictions: this.#convictions });
   }
 
-  restore(bytes: Uint8Array): boolean {
+  restore(bytes: Uint8Array, validators?: ValidatorSet): boolean {
     const decoded = memberTableCodec.decode(bytes);
     if (!decoded.ok || !bytesEqual(sha256(bytes), this.#read(META.members))) return false;
+    this.validators = validators;
     this.#sets = decoded.value.sets;
     this.#convictions = decoded.value.convictions;
     this.#byId = new Map(decoded.value.members.map((member) => [member.id, member]));

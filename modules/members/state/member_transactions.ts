@@ -4,12 +4,13 @@
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
-import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
+import { type ParsedTransaction, type ParseResult, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { fromHex, plainBytes } from "../../../types/bytes.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
 import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
+import { MEMBERS_OFF } from "../../../types/members/members.ts";
 import { refusalFrom } from "../../../types/transactions/code_description.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
@@ -43,13 +44,19 @@ export function reportHandler({ undo, meta }: KernelState, slashing: MemberSlash
   };
 }
 
-/** Requests on a chain whose validator set is fixed. */
-export const REQUESTS_OFF: TransactionHandler = {
-  parse: () => MEMBERS_OFF,
-  execute() {
-    assert(false, "E13: a request that does not parse is never executed");
-  },
-};
+/** E45: while the validator set is fixed both kinds still parse, because a peer that is further ahead may rightly send them. */
+export function inactiveHandlers(chainId: ChainId): ReadonlyMap<number, TransactionHandler> {
+  const refusing: Omit<TransactionHandler, "parse"> = {
+    check: () => ({ ok: false, refusal: MEMBERS_OFF }),
+    execute() {
+      assert(false, "E45: the engine executes no transaction about members before there are any");
+    },
+  };
+  return new Map([
+    [TRANSACTION_KINDS.member, { ...refusing, parse: parseMemberRequest }],
+    [TRANSACTION_KINDS.report, { ...refusing, parse: (bytes) => parseReport(bytes, chainId) }],
+  ]);
+}
 
 function requestOf({ changesCandidates, decoded }: ParsedTransaction): MemberRequest {
   assert(changesCandidates === true, "the transaction was parsed as a request");
@@ -105,4 +112,3 @@ const refuse = (code: string, advice: string): ParseResult => {
 const REPORT_VOID = refusalFrom("reportVoid", REPORT_CODE_DESCRIPTIONS.reportVoid);
 const MALFORMED = refuse("malformedMemberRequest", "The bytes are no request of a member. Encode with the codec of this version.");
 const NO_REPORT = refuse("malformedReport", "The bytes are no report for this chain. Validators make reports by themselves.");
-const MEMBERS_OFF = refuse("membersOff", "This chain has one validator set for good; its members cannot change.");

@@ -30,7 +30,8 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
     }));
     const plan = pending === undefined ? null : describePlan(pending, reader.known);
     const lastPlan = last === undefined ? null : { ...describePlan(last.plan, reader.known), isApplied: last.isApplied };
-    return { chainId, height, modules, plan, lastPlan, nextSequence, signers, installed: reader.known.map(versionOf) };
+    const configured = reader.configured.map(({ api, fromHeight }) => ({ ...versionOf(api), fromHeight: Height.of(fromHeight) }));
+    return { chainId, height, modules, configured, plan, lastPlan, nextSequence, signers, installed: reader.known.map(versionOf) };
   });
   const check = serve(planCheckRoute, async (_, context) => {
     const body = await bodyOf(context, signedPlanCodec.bytesMax);
@@ -51,8 +52,11 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
 function findDropReason({ modules }: UpgradePlan, ledger: ModulesCore["ledger"]): string | undefined {
   const { known, active } = ledger.modules;
   const runs = ({ id, name }: ModuleApi): boolean => active.some(({ api }) => api.id === id) || ledger.service(name) !== undefined;
-  for (const api of known.filter((each) => modules.some(({ declaration }) => declaration === declarationHashOf(each)))) {
-    if (api.legacy !== undefined && runs(api)) return `"${api.name}" is active already, and no plan can change it. Leave it out.`;
+  for (const planned of modules) {
+    const api = known.find((each) => each.id === planned.id && each.version === planned.version);
+    if (api === undefined || declarationHashOf(api) !== planned.declaration) continue;
+    const error = api.legacy && ledger.modules.findPlacementError(planned);
+    if (error !== undefined) return `${error}.`;
     const needed = api.needs.find((each) => !runs(each) && !modules.some(({ id }) => id === each.id));
     if (needed !== undefined) return `"${api.name}" needs "${needed.name}", which is not active. Add it to the plan.`;
   }
@@ -77,7 +81,7 @@ export function describePlan({ name, sequence, height, modules }: UpgradePlan, k
   return { name, sequence, height: Height.of(height), modules: described };
 }
 
-/** In hex where no declaration decodes them, as those of a legacy module. */
+/** In hex where no declaration decodes them, as those of the markets. */
 function parametersOf({ parameters }: Pick<PlannedModule, "parameters">, api: ModuleApi | undefined): unknown {
   const values = api?.parameters.bytes === parameters.length ? api.parameters.decode(parameters, 0) : undefined;
   return values === undefined ? toHex(parameters) : api?.parameters.schema.write(values);

@@ -228,7 +228,7 @@ t.test("UP6: a plan that cannot be applied is dropped whole, and the chain goes 
   const rows = [
     [/the migration is wrong/, [plannedModuleOf(notes2, { shouldFail: true })]],
     [/parameters are not those that notes declares/, [{ ...good, parameters: Uint8Array.of(2) }]],
-    [/no plan can activate builders/, [plannedModuleOf(builders), good]],
+    [/bondMin of builders must be above 0/, [plannedModuleOf(builders, { bondMin: 0n }), good]],
     [/parameters of markets are refused \(malformed\)/, [plannedModuleOf(markets), good]],
   ] as const;
   for (const [reason, modules] of rows) {

@@ -43,7 +43,7 @@ const createMachine = (): EpochMachine =>
   createEpochMachine({
     genesis: { epoch: Epoch.ZERO, validators: NUMBERS.map((number) => ({ ...keysOf(number), weight: 1 })) },
     timeMs: TimestampMs.of(START_MS),
-    parameters: PARAMETERS,
+    parameters: () => PARAMETERS,
   });
 
 /** The block of this height, so many ms after the start. */
@@ -129,7 +129,7 @@ t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of
     admitting: [],
   };
   const application = {
-    query: () => ({ all: [going, ADMITTED] }),
+    query: () => ({ all: [going, ADMITTED], activation: { fromHeight: 0 } }),
     execute: () => ({ stateRoot: ZERO_HASH, receipts: [] }),
   } as unknown as Application;
   const parts = { application, keygen: undefined, epochs: machine, validators: machine.validators.set } as unknown as ExecutionParts;

@@ -29,7 +29,7 @@ function memberOf(number: number, more: Partial<Member> = {}): Member {
 function createChain(members: readonly Member[], more: Partial<MembersParameters> = {}) {
   const validators = members.filter(({ isSeated }) => isSeated).map(({ keys, weight }) => ({ ...keys, weight }));
   const parameters = { ...DEFAULT_MEMBERS_PARAMETERS, epochMsMin: 1, bondMin: 1n, ...more };
-  const machine = createEpochMachine({ genesis: { epoch: Epoch.ZERO, validators }, timeMs: NEVER, parameters });
+  const machine = createEpochMachine({ genesis: { epoch: Epoch.ZERO, validators }, timeMs: NEVER, parameters: () => parameters });
   let second = 0;
 
   /** `up`: these prove readiness as soon as they are asked. */

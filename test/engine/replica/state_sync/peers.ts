@@ -51,7 +51,7 @@ export function endOf(
 }
 
 const stateIn = (genesis: ValidatorSet): Uint8Array =>
-  createEpochMachine({ genesis, timeMs: ENDED_MS, parameters: DEFAULT_MEMBERS_PARAMETERS }).encode();
+  createEpochMachine({ genesis, timeMs: ENDED_MS, parameters: () => DEFAULT_MEMBERS_PARAMETERS }).encode();
 
 /** The part about epochs of a state that names this set, and has one byte for its members. */
 export function partIn(set: ValidatorSet, members = 8): Uint8Array {
