@@ -53,15 +53,15 @@ export class GroupExecutor {
 
   #runGroup(transactions: readonly ParsedTransaction[]): GroupResult {
     const { undo } = this.#state;
-    const receipts: TransactionReceipt[] = [];
+    const receipts = new Array<TransactionReceipt>(transactions.length);
     undo.open();
-    for (const [position, transaction] of transactions.entries()) {
-      const receipt = this.#executor.execute(transaction);
+    for (let position = 0; position < transactions.length; position++) {
+      const receipt = this.#executor.execute(transactions[position] as ParsedTransaction);
       if (receipt.code !== TRANSACTION_CODES.ok) {
         undo.rollBack();
         return { isIncluded: false, failed: receipt, position };
       }
-      receipts.push(receipt);
+      receipts[position] = receipt;
     }
     undo.close();
     return { isIncluded: true, receipts };

@@ -57,8 +57,7 @@ export function contentCountOf(message: Uint8Array): number | undefined {
   const count = (message[0] as number) + 256 * (message[1] as number);
   const end = CONTENT_AT + count * OPERATION_BYTES;
   if (count < 1 || count > SEALED_OPERATIONS_MAX || end > message.length) return undefined;
-  const view = new DataView(message.buffer, message.byteOffset, message.byteLength);
-  for (let at = CONTENT_AT; at < end; at += OPERATION_BYTES) if (!isReferenceSafe(view, at)) return undefined;
+  for (let at = CONTENT_AT; at < end; at += OPERATION_BYTES) if (!isReferenceSafe(message, at)) return undefined;
   for (let at = end; at < message.length; at++) if (message[at] !== 0) return undefined;
   return count;
 }

@@ -55,22 +55,21 @@ export function parseTransaction(given: Uint8Array): ParseResult {
   if (bytes.length > TRANSACTION_BYTES_MAX) return REFUSALS.oversize;
   if (bytes[0] !== signedTransactionCodec.version) return REFUSALS.unknownVersion;
   if (bytes.length < OPERATIONS_AT) return REFUSALS.malformed;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  if (view.getUint32(1, true) !== PAYLOAD_AT - 1) return REFUSALS.malformed;
-  if (view.getUint32(OPERATIONS_OFFSET_AT, true) !== OPERATIONS_AT - PAYLOAD_AT) return REFUSALS.malformed;
+  if (uint32At(bytes, 1) !== PAYLOAD_AT - 1) return REFUSALS.malformed;
+  if (uint32At(bytes, OPERATIONS_OFFSET_AT) !== OPERATIONS_AT - PAYLOAD_AT) return REFUSALS.malformed;
   const operationsBytes = bytes.length - OPERATIONS_AT;
   if (operationsBytes === 0) return REFUSALS.noOperations;
   if (operationsBytes % OPERATION_BYTES !== 0) return REFUSALS.malformed;
   const operationCount = operationsBytes / OPERATION_BYTES;
   if (operationCount > TRANSACTION_OPERATIONS_MAX) return REFUSALS.tooManyOperations;
-  if (!areIntegersSafe(view)) return REFUSALS.integerTooLarge;
+  if (!areIntegersSafe(bytes)) return REFUSALS.integerTooLarge;
   const sender = bytes.subarray(SENDER_AT, SENDER_AT + 32);
   const transaction: ParsedTransaction = {
     hash: hashTransaction(bytes),
     bytes,
     sender: toHex(sender),
-    nonce: safeInteger(view, NONCE_AT),
-    expiryHeight: Height.of(safeInteger(view, EXPIRY_AT)),
+    nonce: safeInteger(bytes, NONCE_AT),
+    expiryHeight: Height.of(safeInteger(bytes, EXPIRY_AT)),
     operationCount,
   };
   const signature = bytes.subarray(SIGNATURE_AT, PAYLOAD_AT);
@@ -84,8 +83,8 @@ export function isKernelOperation(kind: number): boolean {
 }
 
 /** Is the reference of the operation at this offset below 2^53? */
-export function isReferenceSafe(view: DataView, operationAt: number): boolean {
-  return view.getUint32(operationAt + REFERENCE_IN_OPERATION + 4, true) <= SAFE_HIGH_MAX;
+export function isReferenceSafe(bytes: Uint8Array, operationAt: number): boolean {
+  return uint32At(bytes, operationAt + REFERENCE_IN_OPERATION + 4) <= SAFE_HIGH_MAX;
 }
 
 /** Y3: messages live until their signatures are checked. */
@@ -101,12 +100,19 @@ function signingMessage(bytes: Uint8Array): Uint8Array {
   return message;
 }
 
-function areIntegersSafe(view: DataView): boolean {
-  if (view.getUint32(NONCE_AT + 4, true) > SAFE_HIGH_MAX || view.getUint32(EXPIRY_AT + 4, true) > SAFE_HIGH_MAX) return false;
-  for (let at = OPERATIONS_AT; at < view.byteLength; at += OPERATION_BYTES) if (!isReferenceSafe(view, at)) return false;
+function areIntegersSafe(bytes: Uint8Array): boolean {
+  if (uint32At(bytes, NONCE_AT + 4) > SAFE_HIGH_MAX || uint32At(bytes, EXPIRY_AT + 4) > SAFE_HIGH_MAX) return false;
+  for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) if (!isReferenceSafe(bytes, at)) return false;
   return true;
 }
 
-function safeInteger(view: DataView, at: number): number {
-  return view.getUint32(at + 4, true) * 0x1_0000_0000 + view.getUint32(at, true);
+function safeInteger(bytes: Uint8Array, at: number): number {
+  return uint32At(bytes, at + 4) * 0x1_0000_0000 + uint32At(bytes, at);
+}
+
+/** Little-endian. A DataView would be one more allocation for each transaction. */
+function uint32At(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)) >>> 0
+  );
 }
