@@ -177,7 +177,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     class: "builders",
     file: "engine/replica/builders/build_flow.ts",
     find: "  const open = built?.tail ?? ",
-    replace: "  if (built === undefined && (context.builders?.auction.count ?? 0) > 0) return;\n  const open = built?.tail ?? ",
+    replace: "  if (built === undefined && context.builders.auction.count > 0) return;\n  const open = built?.tail ?? ",
     what: "A leader that holds bids and can use none of them proposes nothing.",
     needs: "A bid that nobody can use.",
     scenario: "builders_useless_bids",

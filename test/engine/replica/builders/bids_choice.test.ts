@@ -204,7 +204,10 @@ function lookUpsFor(
     config: { takesBids: true },
     epochs: more.epochs,
     pool: { get },
-    application: { query: createQuery(() => ({})) },
+    application: {
+      takesBids: true,
+      query: createQuery(() => ({ candidates: () => ({ activation: { fromHeight: 0, executedHeightMin: 0 } }) })),
+    },
     blocks: {
       work: { carriedBy: () => new Set() },
       execution: { final: { height: Height.ZERO, blockHash: "00".repeat(32) } },
@@ -282,7 +285,7 @@ function leaderAtFive() {
     builders: { auction, domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
     epochContext: { self: 0 },
     config: { takesBids: true },
-    application: { query: createQuery(() => ({ bidder: () => builder })) },
+    application: { takesBids: true, query: createQuery(() => ({ bidder: () => builder })) },
     consensus: { view: View.of(7), leaderOf: () => 0 },
     blocks: {
       execution: { final: { height: Height.of(2), blockHash: named<BlockHash>("final") } },
