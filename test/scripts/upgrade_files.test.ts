@@ -58,7 +58,7 @@ t.test("each mistake is named by its position in the file", async (t) => {
     [{ ...PLAN, modules: ["lending"] }, /modules\[0\]: must be an object with name, version, parameters/],
     [
       withModule({ ...LENDING, name: "lendign" }),
-      /modules\[0\]\.name: .*did you mean "lending".*has markets, members, builders, oracles, lending, and --app/,
+      /modules\[0\]\.name: .*did you mean "lending".*has markets, members, oracles, lending, and --app/,
     ],
     [withModule({ ...LENDING, version: 2 }), /modules\[0\]\.version: this release has version 1 of "lending"/],
     [withModule({ name: "members", version: 1 }), /parameters\.epochMsMin: must be a whole number/],
