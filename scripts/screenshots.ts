@@ -1,6 +1,8 @@
 /** Command line of `npm run screenshots`: pictures of the dashboard on a real testnet. */
 
-import { resolve } from "node:path";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
 import { helpOf, readOptions } from "../node/command/options.ts";
@@ -34,6 +36,10 @@ async function main(args: readonly string[]): Promise<number> {
   if (chromium === undefined) throw new CommandFailure("environment", "there is no Chromium on the PATH; install it first");
   // npm runs scripts in the project's root, and a relative path is meant from where the user stands.
   const given = (path: string): string => resolve(process.env.INIT_CWD ?? ".", path);
+  // With a registry of its own, the testnet can have the default name while the user runs one too.
+  const registry = mkdtempSync(join(tmpdir(), "s"));
+  process.env.TMPDIR = registry;
+  process.on("exit", () => rmSync(registry, { recursive: true, force: true }));
   await takeScreenshots({
     chromium,
     svgFile: svg === undefined ? resolve(PROJECT_ROOT, SVG) : given(svg),

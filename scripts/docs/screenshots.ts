@@ -36,7 +36,7 @@ const SVG_TITLE = "The chaos console: a partition splits four validators into tw
 
 export async function takeScreenshots({ chromium, svgFile, pngDirectory, print }: ScreenshotOptions): Promise<void> {
   print("starting a testnet");
-  await using testnet = await startTestnet({ validators: 4, markets: 2, makers: 2, takers: 3, port: 0 });
+  await using testnet = await startTestnet({ name: "local", validators: 4, markets: 2, makers: 2, takers: 3, port: 0 });
   await using browser = await openBrowser(chromium);
   browser.setDefaultTimeout(WAIT_MS_MAX);
   await addSvgExport(browser);

@@ -104,7 +104,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
           </fieldset>
         ))}
       </div>
-      <p class="soft">Validators in different groups cannot reach each other. Drag one, or press ← or → on it.</p>
+      <p class="soft">Groups cannot reach each other. Drag a validator, or press ← or → on it.</p>
     </>
   );
 }
