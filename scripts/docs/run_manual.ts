@@ -25,10 +25,12 @@ export interface ManualRun {
 const SHARED_TESTNET = parsePage("the shared testnet", "```sh\nnpx sealstone testnet up --markets 1 --builders 1\n```\n");
 const NPM_SETTINGS = { npm_config_audit: "false", npm_config_fund: "false", npm_config_prefer_offline: "true" };
 const PAGES_AT_A_TIME = 2;
+/** Below a longer temporary directory, as on macOS, the path of a testnet's socket would be too long. */
+const TEMPORARY_PATH_MAX = 24;
 
 /** Returns the number of pages that failed. */
 export async function runManual(pages: readonly Page[], { node, packed, print, isVerbose }: ManualRun): Promise<number> {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "manual-")));
+  const folder = realpathSync(mkdtempSync(join(tmpdir().length <= TEMPORARY_PATH_MAX ? tmpdir() : "/tmp", "manual-")));
   const tools = packed === undefined ? linkPackage(folder, node) : dirname(node);
   // In an installed project npx finds the command. `yes=false` keeps it from fetching a package of that name instead.
   const variables = {

@@ -1,12 +1,14 @@
 /** What keeps a page apart from other pages and from the user's own testnets: a temporary directory, which also holds the testnet
  *  registry, and free ports in place of those that the page shows. */
 
+import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { DEFAULT_URL } from "../../client/testnet.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { canBind, chooseFreePorts } from "../../testnet/ports.ts";
+import { canBind } from "../../testnet/ports.ts";
 import { openTerminal, quote, type Terminal, waitUntil } from "./terminal.ts";
 
 export interface Sandbox {
@@ -21,6 +23,9 @@ export interface Sandbox {
 const DEFAULT_PORT = Number(new URL(DEFAULT_URL).port);
 /** A replaced port stands for this many, so that each node of a network can have the next one. */
 const PORTS_IN_RANGE = 10;
+/** Below the ports that testnets pick, so that none takes a port before the page listens on it. */
+const PORTS = { min: 12_000, max: 20_000 } as const;
+const ATTEMPTS_MAX = 100;
 const DOWN = `node ${quote(join(PROJECT_ROOT, "scripts", "testnet.ts"))} down`;
 
 /** The first ports of all ranges that this process has handed out. Their owners may not listen yet. */
@@ -61,12 +66,12 @@ export async function portReplacer(shown: readonly number[], { defaultPort }: Sa
 }
 
 async function choosePortRange(): Promise<number> {
-  for (;;) {
-    const [port = 0] = await chooseFreePorts(1);
-    const first = port - (port % PORTS_IN_RANGE);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const first = PORTS.min + PORTS_IN_RANGE * randomInt((PORTS.max - PORTS.min) / PORTS_IN_RANGE);
     if (reserved.has(first)) continue;
     reserved.add(first);
     const areFree = await Promise.all(Array.from({ length: PORTS_IN_RANGE }, (_, offset) => canBind(first + offset)));
     if (areFree.every(Boolean)) return first;
   }
+  throw new CommandFailure("environment", `no ${PORTS_IN_RANGE} free ports in a row between ${PORTS.min} and ${PORTS.max}`);
 }
