@@ -4,14 +4,14 @@
 import { assetsRoute } from "../types/assets/routes.ts";
 import type { AccountId } from "../types/ids.ts";
 import { grainOf } from "../types/markets/listing.ts";
-import type { FeeLevel, MarketState } from "../types/markets/markets.ts";
+import type { FeeLevel, MarketParameters, MarketState } from "../types/markets/markets.ts";
 import { marketsRoute } from "../types/markets/routes.ts";
 import { meantHint } from "../types/near.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";
 import { LIST_MAX } from "../types/rpc/values.ts";
 import { t } from "../types/schema/index.ts";
-import { type Answer, malformed } from "./http.ts";
+import { type Answer, isNotFound, malformed } from "./http.ts";
 import type { CallRoute } from "./route_caller.ts";
 import { type Decimal, formatSteps, formatUnits, InputError, parseCount, type Step } from "./units.ts";
 
@@ -65,10 +65,12 @@ export interface Catalog {
   /** Both are empty on a chain without markets. */
   readonly traded: readonly TradedAsset[];
   readonly markets: readonly MarketInfo[];
+  /** What new markets must fit. Undefined on a chain without markets, and from a node of release 0.2.0. */
+  readonly rules: Pick<MarketParameters, "orderUnitsMin" | "feeLevels"> | undefined;
 }
 
 type AssetList = Pick<ResponseOf<typeof assetsRoute>, "feeAsset" | "assets">;
-type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels">;
+type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels" | "orderUnitsMin">;
 
 /** A message lists so many of the known names. */
 const NAMES_SHOWN = 8;
@@ -105,7 +107,8 @@ export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketL
     const best = { bid: bid ?? undefined, ask: ask ?? undefined };
     return [{ market, symbol, state, ...terms, ...shown, orderValueMin, feeLevels: list?.feeLevels ?? [], ...best }];
   });
-  return { feeAsset, assets, traded, markets };
+  const rules = list?.orderUnitsMin === undefined ? undefined : { orderUnitsMin: list.orderUnitsMin, feeLevels: list.feeLevels };
+  return { feeAsset, assets, traded, markets, rules };
 }
 
 /** Finds an asset by its symbol in any case, or by its number. Throws InputError. */
@@ -180,9 +183,6 @@ function unknown(kind: "asset" | "market", text: string, names: readonly string[
   const known = names.length === 0 ? `it has no ${kind}s` : `it has ${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
   return new InputError(`the chain has no ${kind} ${JSON.stringify(typed)}${meantHint(typed, names)}; ${known}`);
 }
-
-const isNotFound = (answer: Answer<unknown>): boolean =>
-  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404;
 
 async function fetchAssets(call: CallRoute, signal: AbortSignal | undefined): Promise<Answer<AssetList>> {
   const assets: AssetList["assets"][number][] = [];

@@ -103,6 +103,9 @@ export function canRetry(failure: RpcFailure): boolean {
   }
 }
 
+export const isNotFound = (answer: Answer<unknown>): boolean =>
+  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404;
+
 /** How long the node asked the caller to wait, or 0 if it did not say. */
 export function retryAfterMsOf(failure: RpcFailure): number {
   return failure.type === "refused" ? Math.min(failure.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX) : 0;

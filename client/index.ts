@@ -62,6 +62,7 @@ export type {
   TradeParty,
 } from "./market_answers.ts";
 export {
+  admitAsset,
   cancelAfter,
   cancelAllOrders,
   cancelOrder,
@@ -69,6 +70,7 @@ export {
   deposit,
   type NewOrder,
   type OrderName,
+  openMarket,
   openSubaccount,
   placeOrder,
   type Quote,
@@ -76,6 +78,7 @@ export {
   replaceOrder,
   serve,
   setAgent,
+  setMarketState,
   withdraw,
 } from "./market_operations.ts";
 export { type OrderPreview, previewOrder } from "./market_preview.ts";
@@ -92,6 +95,10 @@ export {
   verifyReceipt,
   verifySlot,
 } from "./market_proof.ts";
+export { type MarketsClient, markets } from "./markets/index.ts";
+export type { OrderRequest, OrderResult } from "./markets/orders.ts";
+export type { NewAsset, NewMarket } from "./markets/venue.ts";
+export type { BookView, CandleView, FillView, HoldingView, MarketView, OpenOrderView, OrderView, TickerView } from "./markets/views.ts";
 export type { Asset } from "./modules/assets.ts";
 export { type Client, type ClientExtension, createClient } from "./modules/client.ts";
 export { ClientError } from "./modules/errors.ts";

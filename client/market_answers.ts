@@ -29,7 +29,7 @@ const marketList = select(marketsRoute.response, ["height", { markets: MARKET },
 const candles = select(candlesRoute.response, ["candles"]);
 const subaccount = select(subaccountRoute.response, [
   "height",
-  { holdings: ["asset", "free", "reserved"] },
+  "holdings",
   "timeMs?",
   { orders: OPEN_ORDER },
   "cancelAfter",

@@ -5,7 +5,15 @@ import "./codecs.ts";
 
 import type { AccountId, Height } from "../types/ids.ts";
 import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/markets/market_operation.ts";
-import { type AgentRights, ALL_MARKETS, ORDER_ID_MAX, type Side } from "../types/markets/markets.ts";
+import {
+  type Admission,
+  type AgentRights,
+  ALL_MARKETS,
+  type Listing,
+  type MarketState,
+  ORDER_ID_MAX,
+  type Side,
+} from "../types/markets/markets.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { linked } from "./operations.ts";
 
@@ -117,6 +125,18 @@ export function setAgent(
 export function serve(given: (OfSubaccount & { readonly owner: AccountId }) | undefined): Operation {
   return encode({ type: "agentServe", subaccount: given?.subaccount ?? 0, owner: given?.owner ?? NOBODY });
 }
+
+/** For the venue: lets the markets hold an asset, in grains of 10^`grainDigits` smallest units. `unit` is the number of grains in which
+ *  the minimum order and the fee tiers count; with 0 no prices can be quoted in the asset. Neither ever changes. */
+export const admitAsset = ({ asset, grainDigits, unit }: Admission): Operation => encode({ type: "assetAdmit", asset, grainDigits, unit });
+
+/** For the venue: opens the market with the next number. A lot is `lot` grains of `base`, and at one tick it is worth `tickValue` grains of
+ *  `quote`. */
+export const openMarket = (terms: Listing & { readonly market: number }): Operation => encode({ ...terms, type: "marketOpen" });
+
+/** For the venue. */
+export const setMarketState = (change: { readonly market: number; readonly state: MarketState }): Operation =>
+  encode({ ...change, type: "marketSet" });
 
 const NOBODY = "0".repeat(64) as AccountId;
 

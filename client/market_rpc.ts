@@ -3,7 +3,7 @@
 import type { AccountId, TransactionHash } from "../types/ids.ts";
 import type { SubaccountId } from "../types/markets/markets.ts";
 import * as routes from "../types/markets/routes.ts";
-import { type ArgumentsOf, type Route, urlOf } from "../types/rpc/route.ts";
+import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import type { Answer } from "./http.ts";
 import {
@@ -47,6 +47,8 @@ export interface MarketRpc {
   ): Promise<Answer<readonly Candle[]>>;
   /** A subaccount's holdings and open orders. Fails with the code "notFound" if it is not open. */
   subaccount(id: SubaccountId, options?: CallOptions): Promise<Answer<SubaccountAnswer>>;
+  /** The subaccount that an account trades for. Fails with the code "notFound" unless it is an agent. */
+  agent(account: AccountId, options?: CallOptions): Promise<Answer<ResponseOf<typeof routes.agentRoute>>>;
   /** An order's status, available a moment after its block. */
   order(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<OrderStatus>>;
   /** The trades of all subaccounts of an account. `before` is the previous page's `next`. */
@@ -75,6 +77,7 @@ export function createMarketRpc(get: Get): MarketRpc {
     ticker: (query, options) => get(pathOf(routes.tickerRoute, query), routes.tickerRoute.response.read, options),
     candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
     subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number }), subaccountOf, options),
+    agent: (id, options) => get(pathOf(routes.agentRoute, { id }), routes.agentRoute.response.read, options),
     order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),
     fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
     marketEvent: ({ height, index }, options) =>

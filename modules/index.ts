@@ -41,5 +41,6 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./symbols/node.ts"),
     sim: () => import("./symbols/sim/index.ts"),
     testnet: () => import("./symbols/sim/testnet/index.ts"),
+    commands: () => import("./symbols/commands.ts"),
   },
 ];

@@ -27,17 +27,17 @@ export function clientOf(choice: TrustChoice, account?: Signer): Client {
   return createClient({ url: baseUrlOf(choice.node), chainId, checkpoint, account, requestDeadlineMs: REQUEST_DEADLINE_MS });
 }
 
-export interface Executed {
-  readonly receipt: Receipt;
+export interface Executed<Success = Receipt> {
+  readonly receipt: Success | Receipt;
   /** Undefined if it succeeded. */
   readonly error: ClientError | undefined;
 }
 
 /** Throws CommandFailure unless the transaction was executed, whatever its result. `rejected` is the exit code for one that no node takes. */
-export async function executed(
-  sending: Promise<Receipt>,
+export async function executed<Success = Receipt>(
+  sending: Promise<Success>,
   { rejected }: { readonly rejected: FailureCode } = { rejected: "usage" },
-): Promise<Executed> {
+): Promise<Executed<Success>> {
   try {
     return { receipt: await sending, error: undefined };
   } catch (error) {
@@ -50,6 +50,13 @@ export async function executed(
     const next = `Before you send it again, see: sealstone query transaction ${transaction.hash}`;
     throw new CommandFailure("liveness", `not executed yet: ${why} It may still happen until height ${mayHappenUntil}. ${next}`);
   }
+}
+
+/** For a call that sends a transaction. Throws CommandFailure unless it succeeded, with the exit codes of `executed`. */
+export async function sent<T>(sending: Promise<T>): Promise<T> {
+  const { error } = await executed(sending);
+  if (error !== undefined) throw usageFailure(printable(error.message));
+  return sending;
 }
 
 /** Turns a ClientError into a CommandFailure. */
@@ -69,7 +76,18 @@ export function succeeded<Success extends { readonly ok: true }>(result: Success
 
 /** Any other reason means that the node sent invalid data. */
 const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly string[]>> = {
-  usage: ["badInput", "moduleInactive", "otherDeclaration", "absenceUnprovable", "otherChain", "noSealing", "operationOutOfRange"],
+  usage: [
+    "badInput",
+    "moduleInactive",
+    "otherDeclaration",
+    "absenceUnprovable",
+    "otherChain",
+    "noSealing",
+    "operationOutOfRange",
+    "fundsTooLow",
+    "freeTooLow",
+    "orderNotFound",
+  ],
   environment: ["generating", "unanswered"],
   liveness: ["behind", "stale", "notCertified", "replacedKey"],
 };

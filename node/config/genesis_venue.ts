@@ -12,7 +12,7 @@ import {
   skeletonOf,
   symbols,
 } from "../../types/assets/symbols.ts";
-import { InputError, parseSteps, parseUnits, stepOfDecimals } from "../../types/assets/units.ts";
+import { InputError, parsePercent, parseUnits } from "../../types/assets/units.ts";
 import { FEE_LEVELS_MAX, GENESIS_BALANCES_MAX, type Genesis, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { type NamedAsset, planListings } from "../../types/markets/listing.ts";
@@ -205,9 +205,5 @@ function assetNamed(text: string, named: readonly NamedAsset[]): NamedAsset {
   throw new InputError(`no asset in "assets" has the symbol ${JSON.stringify(text)}${meantHint(text.toUpperCase(), known)}`);
 }
 
-/** A millionth is 0.0001 %. */
-function ppmOf(text: string): number {
-  const ppm = parseSteps(text.replace(/^-|%$/g, ""), stepOfDecimals(4), "the percentage");
-  if (ppm >= 1_000_000n) throw new InputError(`a fee must be below 100%, not ${text}`);
-  return Number(text.startsWith("-") ? -ppm : ppm);
-}
+const ppmOf = (text: string): number =>
+  text.startsWith("-") ? 0 - parsePercent(text.slice(1), "the rebate") : parsePercent(text, "the fee");

@@ -18,6 +18,8 @@ export class InputError extends RangeError {
 const TEXT_LENGTH_MAX = 80;
 /** A double keeps so many significant digits of any decimal. */
 const NUMBER_DIGITS_MAX = 15;
+/** A millionth is 0.0001 %. */
+const PERCENT_DECIMALS = 4;
 /** A step such as 1/3 has no exact decimal. It is shown with so many significant digits. */
 const INEXACT_DIGITS = 4;
 
@@ -71,6 +73,17 @@ export function parseCount(value: Decimal, step: Step, what: string, end: number
   if (count >= end) throw new InputError(`${what} must be at most ${trimZeros(formatSteps(BigInt(end - 1), step))}`);
   return Number(count);
 }
+
+/** `parsePercent("0.05%", …)` is 500 millionths. The sign is required, so that 0.05 is not taken for 5 %. Throws InputError. */
+export function parsePercent(text: string, what: string): number {
+  const [, digits] = /^\s*([^%]*)%\s*$/.exec(String(text)) ?? [];
+  if (digits === undefined) throw new InputError(`${what} must be a percentage such as "0.5%"`);
+  const ppm = parseSteps(digits, stepOfDecimals(PERCENT_DECIMALS), what);
+  if (ppm >= 1_000_000n) throw new InputError(`${what} must be below 100%`);
+  return Number(ppm);
+}
+
+export const formatPercent = (ppm: number): string => `${formatUnits(ppm, PERCENT_DECIMALS)}%`;
 
 /** So many steps as a decimal, always with the same number of decimals for one step. */
 export function formatSteps(count: bigint, step: Step): string {

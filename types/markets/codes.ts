@@ -77,7 +77,7 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   orderExists: describe("An open order of the subaccount has this id.", "Choose another id, or cancel the order first."),
   openSizeDiffers: describe("Another size is open than the one that was named.", "See what was traded, and decide again."),
   quoteTooOld: describe("The subaccount has quoted with a higher number.", "Nothing to do; use ascending numbers."),
-  orderTooSmall: describe("The order is worth less than the least order.", "Trade more at once."),
+  orderTooSmall: describe("The order is worth less than the market's minimum.", "Order more; the list of markets shows the minimum."),
   orderTooLarge: describe("The order would pay or deliver 2^52 grains or more.", "Divide it."),
   subaccountNotEmpty: describe(
     "The subaccount has money, open orders or agents with rights, or takes the venue's fees.",
@@ -90,7 +90,7 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   marketsHoldTooMuch: describe("The markets would hold 2^52 grains of the asset.", "Deposit less."),
   tooManyOrders: describe("The subaccount has as many open orders as it may.", "Cancel one, or use another subaccount."),
   tooManyAgents: describe("The subaccount has as many agents as it may.", "End the rights of one first."),
-  noRoom: describe("The chain has no room for another one.", "Try again later."),
+  noRoom: describe("The chain's table for this kind of record is full.", "Try again later."),
   cancelTooCostly: describe(
     "This block has looked through too many orders for operations like this one.",
     "Cancel in all markets and on both sides, without a link; that is never refused.",

@@ -86,7 +86,14 @@ export const marketsRoute = defineRoute({
   path: "/v1/markets",
   summary: "All markets with their terms and best prices",
   response: t
-    .object({ height, markets: t.list(listedMarket, LIST_MAX), assets: t.list(asset, LIST_MAX), feeLevels: t.list(feeLevel, LIST_MAX) })
+    .object({
+      height,
+      markets: t.list(listedMarket, LIST_MAX),
+      assets: t.list(asset, LIST_MAX),
+      feeLevels: t.list(feeLevel, LIST_MAX),
+      venue: t.optional(t.account).describe("the account that opens markets"),
+      orderUnitsMin: t.optional(t.integer(1, 2 ** 32 - 1)).describe("the least value of a new order, in units of its quote asset"),
+    })
     .named("Markets"),
   errors: { notFound: "the chain has no markets" },
 });

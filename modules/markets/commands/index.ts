@@ -4,23 +4,30 @@ import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { marketsFromJson, marketsSchema } from "../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { findMarketsError, MARKETS_GENESIS_ADVICE } from "../state/genesis_markets.ts";
-import { addMarkets } from "./trading.ts";
+import { addReading } from "./reading.ts";
+import { addTrading } from "./trading.ts";
+import { addVenue } from "./venue.ts";
 
 export const commands: ModuleCommands = {
-  add: addMarkets,
+  add(program, ending) {
+    addReading(program);
+    addTrading(program, ending);
+    addVenue(program);
+  },
   planParameters,
   examples: {
-    markets: ["markets --json"],
-    book: ["book 1 --depth 5"],
+    markets: ["markets", "markets --json"],
+    ticker: ["ticker ETH/USD"],
+    book: ["book ETH/USD --depth 5"],
+    orders: ["orders --from 1"],
     fills: ["fills ACCOUNT --count 50", "fills --seed-file alice.seed --prove"],
-    orders: ["orders --seed-file alice.seed"],
-    deposit: ["deposit --seed-file alice.seed --asset 1 --grains 500000000"],
-    withdraw: ["withdraw --seed-file alice.seed --asset 1 --grains 1000000"],
-    place: [
-      "place buy --seed-file alice.seed --market 1 --size 2000",
-      "place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly",
-    ],
-    cancel: ["cancel --seed-file alice.seed", "cancel 7 --seed-file alice.seed --market 1"],
+    buy: ["buy 0.5 ETH/USD --from 1", "buy 0.5 ETH/USD --price 99.50 --seed-file alice.seed --dry-run"],
+    sell: ["sell 0.5 ETH/USD --price 101 --mode postOnly --from 1"],
+    cancel: ["cancel --from 1", "cancel 7 --seed-file alice.seed"],
+    deposit: ["deposit 500 USD --from 1"],
+    withdraw: ["withdraw 0.5 ETH --from 1"],
+    place: ["place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly"],
+    market: ["market open ETH/USD --tick 0.01 --lot 0.001 --from 0", "market set ETH/USD cancel-only --seed-file venue.seed"],
   },
 };
 

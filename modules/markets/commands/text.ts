@@ -1,89 +1,112 @@
-/** The text output of the market commands. */
+/** The output of the market commands in symbols and decimals. */
 
-import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
-import { describeFailure } from "../../../node/cli/node_option.ts";
-import { CommandFailure } from "../../../node/command/failure.ts";
-import { MARKET_CODE_DESCRIPTIONS } from "../../../types/markets/codes.ts";
-import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
-import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../types/transactions/result_codes.ts";
+import { type Catalog, findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
+import type { Fill, OrderPreview, OrderResult, SubaccountAnswer } from "../../../client/index.ts";
+import * as views from "../../../client/markets/views.ts";
+import { formatTable } from "../../../node/command/result.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { GoneReason } from "../../../types/markets/market_event.ts";
+import type { MarketState } from "../../../types/markets/markets.ts";
 
-/** Explains the minimum order value. */
-export function leastOrderIn({ market, quote, tickValue, orderValueMin }: ListedMarket): string {
-  return `In market ${market}, price · size · ${tickValue} must reach ${orderValueMin} grains of asset ${quote}; when you sell, the price counts up to the best one in the book.`;
-}
+export const STATE_WORDS: Readonly<Record<MarketState, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
+export const NO_MARKETS = "No market is open. The venue opens one with: sealstone market open ETH/USD --tick 0.01 --lot 0.001";
+const NONE = "-";
 
-export const NO_SUBACCOUNT = "You have no such subaccount. The first `sealstone deposit` opens it.";
-
-/** What a code means, and what to do. Nodes of later releases may have others. */
-export function adviceOn(codeName: string): string {
-  if (codeName === "subaccountNotFound") return NO_SUBACCOUNT;
-  const known: Readonly<Record<string, CodeDescription>> = { ...OPERATION_CODE_DESCRIPTIONS, ...MARKET_CODE_DESCRIPTIONS };
-  const description = known[codeName];
-  return description === undefined
-    ? `${codeName} is a code that this release does not know.`
-    : `${description.meaning} ${description.advice}`;
-}
-
-const WHY_UNSENT: Readonly<Record<string, string>> = {
-  generating: "the validators are still generating their sealing key; try again in a moment",
-  emptyBook: "the other side of the book is empty; give a --price to place a resting order",
+const WHY_GONE: Readonly<Record<GoneReason, string>> = {
+  cancelled: "it was cancelled",
+  time: "it expired",
+  silence: "the height of cancelAfter passed",
+  unfilled: "the book had no more at its price",
+  wouldTake: "it was post-only and would have traded",
+  band: "the next price was too far from the first",
+  room: "the block or the book had no capacity left",
+  sameOwner: "it met an order of the same owner",
+  money: "the subaccount had too little money",
+  marketClosed: "the venue closed the market",
 };
 
-/** The failure for a transaction without a result. */
-export function failureOfTrade(result: Exclude<TradeResult, { type: "executed" }>, node: string): CommandFailure {
-  if (result.type === "failed" || (result.type === "notSent" && result.reason === "unanswered")) {
-    const { failure } = result;
-    const code = failure.type === "refused" && !failure.canRetry ? "usage" : "liveness";
-    return new CommandFailure(code, `${result.type === "notSent" ? "not sent: " : ""}${describeFailure(failure, node)}`);
-  }
-  if (result.type === "notSent") return new CommandFailure("liveness", `not sent: ${WHY_UNSENT[result.reason] ?? result.reason}`);
-  if (result.type === "dropped") return new CommandFailure("liveness", `${result.refusal.code}: ${result.refusal.advice}`);
-  const until = typeof result.mayHappenUntil === "number" ? `, up to height ${result.mayHappenUntil}` : "";
-  return new CommandFailure(
-    "liveness",
-    `not executed in time; it may still be${until}: see ${node}/v1/transactions/${result.transaction.hash}`,
-  );
+const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : new Date(ms).toISOString().replace(/\.\d+Z$/, "Z"));
+
+export function describeMarkets(markets: readonly views.MarketView[]): string {
+  const [first] = markets;
+  if (first === undefined) return NO_MARKETS;
+  const rows = markets.map(({ market, symbol, base, quote, bid = NONE, ask = NONE, tick, lot, minimum, state }) => {
+    const name = symbol.includes("/") ? symbol : `${base}/${quote}`;
+    return [String(market), name, bid, ask, tick, lot, `${minimum} ${quote}`, STATE_WORDS[state]];
+  });
+  const table = formatTable([["#", "market", "bid", "ask", "tick", "lot", "minimum", "state"], ...rows], { right: [0, 2, 3, 4, 5, 6] });
+  return `${table}\nFees: ${first.takerFee} for takers, ${first.makerFee} for makers.`;
 }
 
-export function describeOutcome(id: number, { status, why, filledSize, averagePrice }: OrderStatus): string {
-  const price = averagePrice === undefined ? "" : ` at ${Number(averagePrice.toFixed(2))}`;
-  return `order ${id} is ${status}${why === undefined ? "" : ` (${why})`}, ${filledSize} filled${price}`;
+export function describeTickers(tickers: readonly views.TickerView[]): string {
+  if (tickers.length === 0) return NO_MARKETS;
+  const rows = tickers.map(({ symbol, last, bid, ask, changePercent, open, high, low, volume }) => {
+    const change = changePercent?.replace(/^(\d.*)/, "+$1").concat("%");
+    return [symbol, last, bid, ask, change, open, high, low, volume].map((cell) => cell ?? NONE);
+  });
+  return formatTable([["market", "last", "bid", "ask", "24h change", "open", "high", "low", "volume"], ...rows], {
+    right: [1, 2, 3, 4, 5, 6, 7, 8],
+  });
 }
 
-export function describeSubaccount({ holdings, orders }: Pick<SubaccountAnswer, "holdings" | "orders">): string {
-  const money = holdings.map(({ asset, free, reserved }) => [asset, free, reserved].map(String));
-  const open = orders.map(({ id, market, side, size, price }) => [id < ORDER_ID_MAX ? id : "quote", market, side, size, price].map(String));
-  const listed = open.length === 0 ? "no open orders" : table([["id", "market", "side", "size", "price"], ...open]);
-  return `${table([["asset", "free", "reserved"], ...money])}\n\n${listed}`;
+export function describeBook({ symbol, height, timeMs, bids, asks }: views.BookView): string {
+  const rows = [...asks.toReversed().map(({ price, size }) => ["", price, size]), ...bids.map(({ price, size }) => [size, price, ""])];
+  const table = rows.length === 0 ? "The book is empty." : formatTable([["bids", "price", "asks"], ...rows], { right: [0, 1, 2] });
+  return `${symbol} at height ${height}${timeMs === undefined ? "" : `, ${timeOf(timeMs)}`}\n${table}`;
 }
 
-export function describeMarkets({ markets, assets }: MarketList): string {
-  const rows = markets.map(({ market, base, quote, lot, tickValue, state, bid, ask, orderValueMin }) =>
-    [market, `${base}/${quote}`, bid ?? "–", ask ?? "–", lot, tickValue, orderValueMin, state].map(String),
-  );
-  const grains = assets.map(({ asset, grainDigits }) => `  asset ${asset}: a grain is 10^${grainDigits} of its smallest units`);
-  return [table([["market", "assets", "bid", "ask", "lot", "tick value", "least order", "state"], ...rows]), ...grains].join("\n");
+export function describeSubaccount(catalog: Catalog, { holdings, orders }: Pick<SubaccountAnswer, "holdings" | "orders">): string {
+  const money = holdings.map((each) => views.holdingViewOf(findTradedAsset(catalog, each.asset), each));
+  const open = orders.map((each) => views.openOrderViewOf(findMarket(catalog, each.market), each));
+  const rows = open.map(({ id, layer, symbol, side, size, price, placedMs }) => [
+    layer === undefined ? String(id) : `quote ${layer}`,
+    symbol,
+    side,
+    size,
+    price,
+    timeOf(placedMs),
+  ]);
+  const held = formatTable([["asset", "free", "reserved"], ...money.map(({ symbol, free, reserved }) => [symbol, free, reserved])], {
+    right: [1, 2],
+  });
+  return `${held}\n\n${rows.length === 0 ? "no open orders" : formatTable([["id", "market", "side", "size", "price", "placed"], ...rows], { right: [3, 4] })}`;
 }
 
-export function describeBook({ bids, asks }: BookAnswer): string {
-  const rows = [
-    ...asks.toReversed().map(({ price, size }) => ["", String(price), String(size)]),
-    ...bids.map(({ price, size }) => [String(size), String(price), ""]),
-  ];
-  return table([["bids", "price", "asks"], ...rows]);
+export function describeFill(catalog: Catalog, owner: AccountId, fill: Fill): string {
+  const market = findMarket(catalog, fill.market);
+  const { side, size, price, fee, timeMs, height, index } = views.fillViewOf(market, owner, fill);
+  return `${height}.${index}  ${timeOf(timeMs)}  ${describeTrade(market, { side, size, price, fee })}`;
 }
 
-export function describeFill(
-  { height, index, timeMs, market, price, size, buyer }: Fill,
-  owner: string,
-  proven: string | undefined,
+/** What became of an order, such as "order 7 is filled: bought 0.5 ETH at 99.43 USD, fee 0.02 USD". */
+export function describeOutcome(market: MarketInfo, order: Omit<OrderResult, "receipt" | "deposited">): string {
+  const { id, side, status, why, filled = "", remaining, averagePrice, fee = "" } = order;
+  if (status === "accepted") return `order ${id} was accepted`;
+  const traded = averagePrice === undefined ? [] : [describeTrade(market, { side, size: filled, price: averagePrice, fee })];
+  const rest = `${remaining} ${market.base.symbol}`;
+  if (status === "filled") return `order ${id} is filled: ${traded}`;
+  if (status === "open") return `order ${id} is open: ${[...traded, `${rest} rests in the book`].join("; ")}`;
+  return `order ${id} has ended: ${[...traded, `${rest} did not trade${why === undefined ? "" : `, because ${WHY_GONE[why]}`}`].join("; ")}`;
+}
+
+export function describePreview(
+  { base, quote }: MarketInfo,
+  { size, price, value, takerFee, makerFee, reserve, immediate }: OrderPreview,
 ): string {
-  const side = buyer.owner === owner ? "bought" : "sold";
-  const when = new Date(timeMs).toISOString();
-  return `${height}.${index}  ${when}  market ${market}: ${side} ${size} at ${price}${proven === undefined ? "" : `  ${proven}`}`;
+  const now =
+    immediate &&
+    `${immediate.size} ${base.symbol} at ${immediate.averagePrice}: ${immediate.total} ${quote.symbol} after a fee of ${immediate.fee}`;
+  return formatTable([
+    ["Value", `${value} ${quote.symbol} for ${size} ${base.symbol} at the limit of ${price}`],
+    ["Fee", `${takerFee} ${quote.symbol} as a taker, ${makerFee} as a maker`],
+    ["Reserves", `${reserve.amount} ${reserve.asset.symbol}`],
+    ["Trades now", now ?? "nothing"],
+  ]);
 }
 
-function table(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? "").length)));
-  return rows.map((row) => row.map((cell, column) => cell.padStart(widths[column] ?? 0)).join("  ")).join("\n");
+function describeTrade(
+  { base, quote }: MarketInfo,
+  { side, size, price, fee }: Readonly<Record<"side" | "size" | "price" | "fee", string>>,
+): string {
+  return `${side === "buy" ? "bought" : "sold"} ${size} ${base.symbol} at ${price} ${quote.symbol}, fee ${fee} ${quote.symbol}`;
 }

@@ -1,147 +1,190 @@
-/** `sealstone markets`, `book`, `orders` and `fills` read the markets; `deposit`, `withdraw`, `place` and `cancel` trade for your account. Text for people, and with --json
- *  one object for programs. */
+/** `sealstone buy`, `sell`, `cancel`, `deposit`, `withdraw` and `place` trade for your account. Arguments are decimals. The options `--size`,
+ *  `--price` of `place`, and `--grains` always count lots, ticks and grains, so that no spelling has two meanings. */
 
-import process from "node:process";
 import type { Command } from "commander";
 import {
-  type AccountId,
-  type Answer,
   cancelAllOrders,
   cancelOrder,
-  createTrader,
   deposit,
-  type Fill,
+  findMarket,
   linked,
+  markets,
   openSubaccount,
   placeOrder,
-  type Rpc,
-  type TradeResult,
-  type Trader,
-  verifyFill,
   withdraw,
 } from "../../../client/index.ts";
-import { parseAccount, readAccount } from "../../../node/cli/account.ts";
+import { ORDER_MODES } from "../../../client/markets/orders.ts";
+import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
-import { answered, fetchJson, lightClientOf, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
-import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
+import { nodeOption } from "../../../node/cli/node_option.ts";
+import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { choiceOf, integerOf, printResult } from "../../../node/command/options.ts";
+import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, type SubaccountId } from "../../../types/markets/markets.ts";
-import { agentRoute } from "../../../types/markets/routes.ts";
+import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
-import {
-  adviceOn,
-  describeBook,
-  describeFill,
-  describeMarkets,
-  describeOutcome,
-  describeSubaccount,
-  failureOfTrade,
-  leastOrderIn,
-  NO_SUBACCOUNT,
-} from "./text.ts";
+import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "./options.ts";
+import { findSubaccount, send, servedBy } from "./sending.ts";
+import { describeOutcome, describePreview } from "./text.ts";
 
-interface Common extends NodeChoice {
-  readonly json?: true;
-}
-
-interface Trading extends Common {
-  readonly seedFile?: string;
-  readonly subaccount?: string;
-}
-
-const NOT_FOUND_POLLING = { countMax: 40, pauseMs: 50 };
-const MODES = ["limit", "immediateOrCancel", "fillOrKill", "postOnly"] as const;
-const WORD_MAX = 2 ** 32 - 1;
-
-export function addMarkets(program: Command, ending: Ending): void {
-  const reading = (name: string, about: string): Command =>
-    program.command(name).description(about).option("--json", "print one JSON object").addOption(nodeOption());
-  const trading = (name: string, about: string): Command =>
-    reading(name, about)
-      .option("--seed-file <file>", "your account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
-      .option("--subaccount <number>", "the subaccount to trade with; 0 when left out");
-
-  reading("markets", "list the markets with their terms and best prices").action(async (options: Common) => {
-    print(options, answered(await rpcOf(options).markets(), options), describeMarkets);
-  });
-  reading("book", "show a market's order book")
-    .argument("<market>", "its number")
-    .option("--depth <prices>", "price levels per side; 10 when left out")
-    .action(async (market: string, options: Common & { readonly depth?: string }) => {
-      const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
-      print(options, answered(await rpcOf(options).book({ market: marketOf(market, "the market"), depth }), options), describeBook);
-    });
-  reading("fills", "list the trades of an account, the newest first")
-    .argument("[account]", "64 hex digits; yours when left out")
-    .option("--seed-file <file>", "your account (otherwise SEALSTONE_SEED)")
-    .option("--count <trades>", "how many; 20 when left out")
-    .option("--prove", "check each trade against what the validators certified")
-    .action(fills);
-  trading("orders", "show what you hold in the markets, and your open orders").action(async (options: Trading) => {
-    const own = { owner: (await readAccount(options.seedFile)).id, number: subaccountOf(options) };
-    const name = (await hasSubaccount(options, own.number)) ? own : await servedBy(own.owner, options);
-    if (name === undefined) throw usageFailure(NO_SUBACCOUNT);
-    const { certified: _, ...shown } = answered(await rpcOf(options).subaccount(name), options);
-    print(options, shown, describeSubaccount);
-  });
-
-  for (const [name, about, make] of [
-    ["deposit", "move money from your account into the markets", deposit],
-    ["withdraw", "move money from the markets back to your account", withdraw],
-  ] as const) {
-    trading(name, about)
-      .requiredOption("--asset <number>", "which asset")
-      .requiredOption("--grains <amount>", "how much, in grains; `sealstone markets` shows their size")
-      .action(async (options: Trading & { readonly asset: string; readonly grains: string }) => {
-        const subaccount = subaccountOf(options);
-        const asset = integerOf(options.asset, { name: "--asset", min: 0, max: WORD_MAX, fallback: 0 });
-        const moved = make({ subaccount, asset, grains: numberOf(options.grains, "--grains") });
-        const isNew = name === "deposit" && !(await hasSubaccount(options, subaccount));
-        // Opening a subaccount costs money, so it is linked with the deposit and fails with it.
-        const operations = isNew ? linked([openSubaccount({ subaccount }), moved]) : [moved];
-        await send(options, ending, { by: (trader) => trader.send(operations) });
-      });
-  }
-  trading("place", "buy or sell; sealed, unless the order only rests")
-    .argument("<side>", "buy or sell")
-    .requiredOption("--market <number>", "which market")
-    .requiredOption("--size <lots>", "how much")
-    .option("--price <ticks>", "the limit price; without it the order trades at once, up to 1 % beyond the best price")
-    .option("--mode <mode>", `${MODES.join(", ")}; limit when left out`)
-    .option("--id <number>", "your id for the order; the time in ms when left out")
-    .option("--open", "do not seal it: faster, but others can front-run it")
-    .action(place(ending));
-  trading("cancel", "cancel an order, or all")
-    .argument("[id]", "the order's id; all orders when left out")
-    .option("--market <number>", "its market; all markets when left out")
-    .action(async (id: string | undefined, options: Trading & { readonly market?: string }) => {
-      const subaccount = subaccountOf(options);
-      const market = options.market === undefined ? undefined : marketOf(options.market, "--market");
-      if (id !== undefined && market === undefined) throw usageFailure("the market of the order is needed: --market");
-      const named = id === undefined || market === undefined ? undefined : { subaccount, market, id: numberOf(id, "the id") };
-      const operation =
-        named === undefined ? cancelAllOrders({ subaccount, ...(market === undefined ? {} : { market }) }) : cancelOrder(named);
-      await send(options, ending, { by: (trader) => trader.send([operation]) });
-    });
-}
-
-interface PlaceOptions extends Trading {
-  readonly market: string;
-  readonly size: string;
+interface OrderOptions extends Trading {
   readonly price?: string;
   readonly mode?: string;
   readonly id?: string;
   readonly open?: true;
 }
 
-const place = (ending: Ending) => async (sideText: string, options: PlaceOptions) => {
+interface TradeOptions extends OrderOptions {
+  readonly slippage?: string;
+  readonly dryRun?: true;
+  readonly deposit: boolean;
+}
+
+interface PlaceOptions extends OrderOptions {
+  readonly market: string;
+  readonly size: string;
+}
+
+interface MoveOptions extends Trading {
+  readonly asset?: string;
+  readonly grains?: string;
+}
+
+type Direction = "deposit" | "withdraw";
+
+const WORD_MAX = 2 ** 32 - 1;
+const MOVES = {
+  deposit: "move money from your account into the markets",
+  withdraw: "move money from the markets back to your account",
+} as const;
+
+const withOrderOptions = (command: Command): Command =>
+  withSubaccount(command)
+    .option("--mode <mode>", `with a price: ${ORDER_MODES.join(", ")}; default: limit`)
+    .option("--id <number>", "your id for the order; default: the time in ms")
+    .option("--open", "do not seal the order: it is faster, but others can front-run it");
+
+export function addTrading(program: Command, ending: Ending): void {
+  for (const side of ["buy", "sell"] as const) {
+    const command = program
+      .command(side)
+      .description(`${side} in a market, and deposit what the order needs`)
+      .argument("<size>", "in the base asset, such as 0.5")
+      .argument("<market>", "a symbol such as ETH/USD, or a number")
+      .option("--price <price>", "the limit price, such as 99.50; without it the order takes what the book has")
+      .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%");
+    withOrderOptions(command)
+      .option("--no-deposit", "fail if the subaccount holds too little")
+      .option("--dry-run", "show the cost and the fee, and send nothing")
+      .option("--json", "print one JSON object, in decimals")
+      .addOption(nodeOption())
+      .action((size: string, market: string, options: TradeOptions) => trade({ side, size, market }, options));
+  }
+  withSubaccount(program.command("cancel").description("cancel an order, or all"))
+    .argument("[id]", "the order's id; default: all orders")
+    .option("--market <market>", "a symbol or a number; default: all markets")
+    .addOption(nodeOption())
+    .action((id: string | undefined, options: Trading & { readonly market?: string }) => cancel(id, options, ending));
+  for (const direction of ["deposit", "withdraw"] as const) {
+    withSubaccount(program.command(direction).description(MOVES[direction]))
+      .argument("[amount]", "a decimal in whole units, such as 500")
+      .argument("[asset]", "a symbol such as USD, or a number")
+      .option("--asset <number>", "with --grains, in place of the arguments: the asset's number")
+      .option("--grains <amount>", "the amount in grains, whose size `sealstone markets --raw` shows")
+      .addOption(nodeOption())
+      .action((amount: string | undefined, asset: string | undefined, options: MoveOptions) =>
+        amount === undefined ? moveGrains(direction, options, ending) : move(direction, { amount, asset }, options),
+      );
+  }
+  const place = program
+    .command("place")
+    .description("place an order in ticks and lots; buy and sell take decimals")
+    .argument("<side>", "buy or sell")
+    .requiredOption("--market <number>", "the market's number")
+    .requiredOption("--size <lots>", "the size in lots")
+    .option("--price <ticks>", "the limit price in ticks; without it the order trades at once, up to 1% beyond the best price");
+  withRaw(withOrderOptions(place)).action((side: string, options: PlaceOptions) => placeInLots(side, options, ending));
+}
+
+async function trade(
+  { side, ...words }: { readonly side: Side; readonly size: string; readonly market: string },
+  options: TradeOptions,
+): Promise<void> {
+  if (/[a-z]/i.test(words.size)) throw usageFailure(`the size comes first, as in: sealstone ${side} 0.5 ETH/USD`);
+  const { price, slippage } = options;
+  const mode = options.mode === undefined ? undefined : modeOf(options);
+  const id = options.id === undefined ? undefined : numberOf(options.id, "--id");
+  const terms = { ...words, price, slippage, subaccount: subaccountOf(options) };
+  const client = clientOf(options, await readSigner(options)).use(markets);
+  const catalog = await readCatalog(options);
+  const market = asUsage(() => findMarket(catalog, words.market));
+  if (options.dryRun === true) {
+    const preview = await orFail(client.markets.preview({ ...terms, side }));
+    return print(options, preview, describePreview(market, preview));
+  }
+  const how = { deposit: options.deposit, prove: false, sealed: options.open === true ? false : undefined };
+  const { receipt, ...order } = await sent(client.markets[side]({ ...terms, mode, id, ...how }));
+  const lines = [
+    ...(order.deposited === undefined ? [] : [`Deposited ${order.deposited}.`]),
+    `Block ${receipt.height}: ${describeOutcome(market, order)}`,
+  ];
+  print(options, { ...order, hash: receipt.hash, height: receipt.height }, lines.join("\n"));
+}
+
+async function cancel(idText: string | undefined, options: Trading & { readonly market?: string }, ending: Ending): Promise<void> {
+  const subaccount = subaccountOf(options);
+  const id = idText === undefined ? undefined : numberOf(idText, "the id");
+  const named = options.market === undefined ? undefined : await marketNumberOf(options.market, { name: "--market", node: options.node });
+  await send(options, ending, {
+    async by(trader, account) {
+      if (id === undefined) return trader.send([cancelAllOrders({ subaccount, market: named ?? ALL_MARKETS })]);
+      const owner = named === undefined ? ((await servedBy(account, options)) ?? { owner: account, number: subaccount }) : undefined;
+      const market = named ?? (owner && (await findSubaccount(owner, options)))?.orders.find((order) => order.id === id)?.market;
+      if (market === undefined) throw usageFailure(`you have no open order ${id}; it may have been filled or cancelled`);
+      return trader.send([cancelOrder({ subaccount, market, id })]);
+    },
+  });
+}
+
+async function move(
+  direction: Direction,
+  { amount, asset }: { readonly amount: string; readonly asset: string | undefined },
+  options: MoveOptions,
+): Promise<void> {
+  if (asset === undefined || options.asset !== undefined || options.grains !== undefined) throw usageFailure(howToMove(direction));
+  const subaccount = subaccountOf(options);
+  const client = clientOf(options, await readSigner(options)).use(markets);
+  const { hash, height } = await sent(client.markets[direction]({ amount, asset, subaccount, prove: false }));
+  const name = /^\d+$/.test(asset) ? `of asset ${asset}` : asset.toUpperCase();
+  print(options, { hash, height }, `Block ${height}: ${direction === "deposit" ? "deposited" : "withdrew"} ${amount} ${name}`);
+}
+
+const howToMove = (direction: Direction): string =>
+  `give an amount and an asset, as in "sealstone ${direction} 500 USD", or else both --asset and --grains`;
+
+async function moveGrains(direction: Direction, options: MoveOptions, ending: Ending): Promise<void> {
+  if (options.asset === undefined || options.grains === undefined) throw usageFailure(howToMove(direction));
+  const subaccount = subaccountOf(options);
+  const asset = integerOf(options.asset, { name: "--asset", min: 0, max: WORD_MAX, fallback: 0 });
+  const moved = (direction === "deposit" ? deposit : withdraw)({ subaccount, asset, grains: numberOf(options.grains, "--grains") });
+  await send(options, ending, {
+    async by(trader, owner) {
+      const isNew = direction === "deposit" && (await findSubaccount({ owner, number: subaccount }, options)) === undefined;
+      // Opening a subaccount costs money, so it is linked with the deposit and fails with it.
+      return trader.send(isNew ? linked([openSubaccount({ subaccount }), moved]) : [moved]);
+    },
+  });
+}
+
+async function placeInLots(sideText: string, options: PlaceOptions, ending: Ending): Promise<void> {
+  const side = choiceOf(sideText, { name: "the side", allowed: ["buy", "sell"], fallback: "buy" });
+  if (options.market.includes("/"))
+    throw usageFailure(`place takes a market's number, lots and ticks; for symbols and decimals write: sealstone ${side} 0.5 ETH/USD`);
   const order = {
     subaccount: subaccountOf(options),
-    market: marketOf(options.market, "--market"),
+    market: integerOf(options.market, { name: "--market", min: 1, max: ALL_MARKETS - 1, fallback: 0 }),
     id: options.id === undefined ? Date.now() : numberOf(options.id, "--id"),
-    side: choiceOf(sideText, { name: "the side", allowed: ["buy", "sell"], fallback: "buy" }),
+    side,
     size: integerOf(options.size, { name: "--size", min: 1, max: WORD_MAX, fallback: 0 }),
   } as const;
   const how = options.open === true ? { isSealed: false } : {};
@@ -149,109 +192,10 @@ const place = (ending: Ending) => async (sideText: string, options: PlaceOptions
     if (options.mode !== undefined) throw usageFailure("--mode needs a --price; without both the order takes what the book has");
     return send(options, ending, { by: (trader) => trader.take(order, how), order });
   }
-  const mode = choiceOf<OrderMode>(options.mode, { name: "--mode", allowed: MODES, fallback: "limit" });
+  const mode = modeOf(options);
   const price = integerOf(options.price, { name: "--price", min: 1, max: PRICE_MAX - 1, fallback: 0 });
   return send(options, ending, { by: (trader) => trader.send([placeOrder({ ...order, mode, price })], how), order });
-};
-
-interface Sending {
-  readonly by: (trader: Trader) => Promise<TradeResult>;
-  /** A new order, whose outcome is printed too. */
-  readonly order?: { readonly id: number; readonly market: number };
 }
 
-/** Sends a transaction and prints its result codes. */
-async function send(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
-  const account = await readAccount(options.seedFile);
-  const rpc = rpcOf(options);
-  const { chainId, genesis } = answered(await rpc.genesis(), options);
-  const { feeAsset: asset } = genesis.parameters;
-  // The trader would try until its transaction expires, since the account may still be opened.
-  if (answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options).nonces === undefined)
-    throw usageFailure(`not sent: account ${account.id} is not open in asset ${asset}, in which fees are paid; check the seed, or fund it`);
-  const result = await by(createTrader({ rpc, chainId, account, checkpoint: "genesis" }));
-  if (result.type !== "executed") throw failureOfTrade(result, options.node);
-  const { height, code, codeName, operationCodeNames } = result.status;
-  ending.exitCode = exitCodeOfStatus({ code });
-  const own = { owner: account.id, number: subaccountOf(options) };
-  const name = order && { ...((await servedBy(account.id, options)) ?? own), id: order.id };
-  // Until the node has indexed this block, it may return an earlier order with the same id.
-  const isOfThisBlock = (status: { readonly height: number }): boolean => status.height >= height;
-  const outcome = name && code === 0 ? await found(() => rpc.order(name), isOfThisBlock) : undefined;
-  const reported = { height, code, codeName, operationCodeNames, ...(order === undefined ? {} : { id: order.id, order: outcome ?? null }) };
-  const listed = operationCodeNames.includes("orderTooSmall") ? await rpc.markets() : undefined;
-  const terms = listed?.ok === true ? listed.value.markets.find(({ market }) => market === order?.market) : undefined;
-  print(options, reported, () => {
-    const became =
-      order === undefined || code !== 0
-        ? ""
-        : `; ${outcome === undefined ? `order ${order.id} was accepted` : describeOutcome(order.id, outcome)}`;
-    const advice = operationCodeNames.flatMap((each) => (each === "ok" || each === "linkedOperationFailed" ? [] : `\n${adviceOn(each)}`));
-    const codes = operationCodeNames.join(", ") || codeName;
-    return `${codes} at height ${height}${became}${advice.join("")}${terms === undefined ? "" : ` ${leastOrderIn(terms)}`}`;
-  });
-}
-
-/** The node indexes an order a moment after its block, and can prove a trade a few blocks later. */
-async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = (_: Value): boolean => true): Promise<Value | undefined> {
-  const isDone = (answer: Answer<Value>): boolean => answer.ok && isMeant(answer.value);
-  const answer = await poll(ask, { isDone, ...NOT_FOUND_POLLING });
-  return answer.ok && isDone(answer) ? answer.value : undefined;
-}
-
-/** X10: the subaccount that an agent trades for. Undefined if the account is not an agent, or the node does not report it. */
-async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
-  const answer = await fetchJson(options, `accounts/${account}/agent`).catch(() => undefined);
-  return agentRoute.response.read(answer)?.serves;
-}
-
-async function hasSubaccount(options: Trading, number: number): Promise<boolean> {
-  const { id: owner } = await readAccount(options.seedFile);
-  const answer = await rpcOf(options).subaccount({ owner, number });
-  if (answer.ok || (answer.failure.type === "refused" && answer.failure.code === "notFound")) return answer.ok;
-  return answered(answer, options) !== undefined;
-}
-
-async function fills(
-  account: string | undefined,
-  options: Common & { readonly seedFile?: string; readonly count?: string; readonly prove?: true },
-) {
-  const owner = account === undefined ? (await readAccount(options.seedFile)).id : parseAccount(account);
-  if (owner === undefined) throw usageFailure("an account is 64 hex digits");
-  const count = integerOf(options.count, { name: "--count", min: 1, max: 100, fallback: 20 });
-  const rpc = rpcOf(options);
-  const page = answered(await rpc.fills({ account: owner, count }), options);
-  const proven = options.prove === true ? await proveAll(rpc, options, page.fills) : undefined;
-  const reported = {
-    ...page,
-    fills: page.fills.map((fill, index) => ({ ...fill, ...(proven === undefined ? {} : { proven: proven[index] }) })),
-  };
-  print(options, reported, () => page.fills.map((fill, index) => describeFill(fill, owner, proven?.[index])).join("\n") || "no trades");
-}
-
-/** "proven", or why not. */
-async function proveAll(rpc: Rpc, options: NodeChoice, trades: readonly Fill[]): Promise<readonly string[]> {
-  const { chainId } = answered(await rpc.genesis(), options);
-  const light = lightClientOf(rpc, chainId);
-  const results: string[] = [];
-  for (const trade of trades) {
-    const shown = await found(() => rpc.marketEvent(trade));
-    if (shown === undefined) {
-      results.push("not certified yet");
-      continue;
-    }
-    const known = await light.trustOf(shown);
-    const proven = known.ok ? verifyFill(trade, shown, known.trust) : known;
-    results.push(proven.ok ? "proven" : proven.reason);
-  }
-  return results;
-}
-
-function print<Value>({ json }: Common, value: Value, describe: (value: Value) => string): void {
-  if (json === true) printResult(value);
-  else process.stdout.write(`${describe(value)}\n`);
-}
-
-const numberOf = (text: string, name: string): number => integerOf(text, { name, min: 0, max: 999_999_999_999_999, fallback: 0 });
-const marketOf = (text: string, name: string): number => integerOf(text, { name, min: 1, max: ALL_MARKETS - 1, fallback: 0 });
-const subaccountOf = ({ subaccount }: Trading): number => integerOf(subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 0 });
+const modeOf = ({ mode }: OrderOptions): OrderMode =>
+  choiceOf<OrderMode>(mode, { name: "--mode", allowed: ORDER_MODES, fallback: "limit" });

@@ -87,7 +87,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
 function listMarkets(reader: MarketsReader, height: Height) {
-  const { orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
+  const { venue, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
   const assets = reader.assets();
   const units = new Map(assets.map(({ asset, unit }) => [asset, unit]));
   const markets = reader.markets().map((terms) => {
@@ -95,7 +95,7 @@ function listMarkets(reader: MarketsReader, height: Height) {
     const orderValueMin = orderUnitsMin * (units.get(terms.quote) ?? 0);
     return { ...terms, orderValueMin, bandPpm, bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
   });
-  return { height, markets, assets, feeLevels };
+  return { height, markets, assets, feeLevels, venue, orderUnitsMin };
 }
 
 function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {

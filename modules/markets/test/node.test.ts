@@ -10,7 +10,7 @@ import { findError } from "../../../test/node/rpc/described.ts";
 import { appOf, call, fakeCore, isFailure, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
 import { hostedWith } from "../../../test/support/modules.ts";
 import { Height } from "../../../types/ids.ts";
-import { leastOrderIn } from "../commands/text.ts";
+import { leastOrderIn } from "../commands/raw_text.ts";
 import { eventJson, streamedEvents } from "../node/event_json.ts";
 import { type MarketBlock, MarketEvents } from "../node/event_store.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";

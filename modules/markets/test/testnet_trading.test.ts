@@ -1,4 +1,5 @@
-/** Markets of a testnet, with its own traders, and beside them somebody who does what docs/trading.md says, word by word. */
+/** Markets of a testnet with its own traders. Beside them run the bot and the commands of release 0.2.0, which count in ticks and lots, and a
+ *  venue and traders that use symbols and decimals. */
 
 import { execFile, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,10 +16,11 @@ import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { perform } from "../panel/trading.ts";
 import { checkTrading } from "./market_page_journey.ts";
+import { checkVenue } from "./venue_journey.ts";
 
 t.setTimeout(240_000);
 
-const PAGE = readFileSync(join(PROJECT_ROOT, "docs", "trading.md"), "utf8");
+const BOT = readFileSync(new URL("tick_bot.txt", import.meta.url), "utf8");
 const CLIENT = pathToFileURL(join(PROJECT_ROOT, "client", "index.ts")).href;
 
 interface Told {
@@ -40,7 +42,7 @@ function run(script: string, words: readonly string[], own: NodeJS.ProcessEnv): 
   });
 }
 
-t.test("testnet: --markets, traders trade, a bot of the manual as well, and no money is missing", async (t) => {
+t.test("testnet: --markets, traders trade, a bot as well, and no money is missing", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "sealstone-trading-"));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const data = join(folder, "venue");
@@ -59,17 +61,20 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   };
   while (urlOf() === undefined || !(await isTrading())) await pause(200);
 
-  const { accounts } = JSON.parse(readFileSync(join(data, "accounts.json"), "utf8")) as {
+  const { accounts, issuer } = JSON.parse(readFileSync(join(data, "accounts.json"), "utf8")) as {
     readonly accounts: readonly { readonly seed: string }[];
+    readonly issuer: { readonly seed: string };
   };
   const own = { SEALSTONE_NODE: urlOf(), SEALSTONE_SEED: accounts[0]?.seed };
 
-  const [, program = ""] = /```js\n([\s\S]*?)```/.exec(PAGE) ?? [];
   const bot = join(folder, "bot.mjs");
-  writeFileSync(bot, program.replace('"sealstone"', JSON.stringify(CLIENT)));
+  writeFileSync(bot, BOT.replace('"sealstone"', JSON.stringify(CLIENT)));
   t.match(await run(bot, [], own), /^height \d+: ok, ok\nheight \d+: ok\nheight \d+: ok\nbought \d+ at \d+\nproven\n$/);
 
   await t.test("the trade page: a first deposit that fails", (t) => checkFirstDeposit(t, urlOf() ?? "", accounts[4]?.seed ?? ""));
+
+  const seeds = { venue: issuer.seed, maker: accounts[5]?.seed ?? "", taker: accounts[6]?.seed ?? "", agent: accounts[7]?.seed ?? "" };
+  await t.test("use(markets): a venue opens a market, and others trade on it", (t) => checkVenue(t, urlOf() ?? "", seeds));
 
   // What the commands print is the same on both, and each takes a second to start.
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
@@ -109,24 +114,19 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
 }
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
-  const typed = PAGE.split("\n").flatMap((line) => /^sealstone ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
-  const expected: readonly (readonly [start: string, printed: RegExp])[] = [
-    ["markets", /open\n/],
-    ["deposit", /^ok at height/],
-    ["book", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
-    ["place buy", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
-    ["fills --prove", /bought 2000 at \d+ {2}proven\n/],
-    ["place buy", /^ok at height \d+; order \d+ is open, 0 filled/],
-    ["orders", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
+  const expected: readonly (readonly [line: string, printed: RegExp])[] = [
+    ["markets --raw", /open\n/],
+    ["deposit --asset 1 --grains 500000000", /^ok at height/],
+    ["book 1 --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["place buy --market 1 --size 2000 --raw", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
+    ["fills --prove --raw", /bought 2000 at \d+ {2}proven\n/],
+    ["place buy --market 1 --size 2000 --price 9500", /^ok at height \d+; order \d+ is open: 2.000 ETH rests in the book/],
+    ["orders --raw", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
     ["cancel", /^ok at height/],
-    ["withdraw", /^ok at height/],
+    ["withdraw --asset 1 --grains 1000000", /^ok at height/],
   ];
-  t.equal(typed.length, expected.length);
-  for (const [index, [start, printed]] of expected.entries()) {
-    const line = typed[index] ?? "";
-    t.ok(line.startsWith(start));
-    t.match(await run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(/\s+/), own), printed, line);
-  }
+  for (const [line, printed] of expected)
+    t.match(await run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), own), printed, line);
   const tooMuch = run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["withdraw", "--asset", "1", "--grains", "999999999999999"], own);
   await t.rejects(tooMuch, { message: /freeTooLow at height \d+\nThe subaccount has less free than this needs\. Deposit/ });
   const stranger = { ...own, SEALSTONE_SEED: "11".repeat(32) };
@@ -150,7 +150,7 @@ async function checkAgent(t: Test, { url, seeds }: { readonly url: string; reado
   await createTrader({ rpc, chainId, account: owner }).send([setAgent({ key: agent.id, rights: "trade" })]);
   const sealstone = (line: string) =>
     run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
-  t.match(await sealstone("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"), /; order 77 is open, 0 filled/);
-  t.match(await sealstone("orders"), /77 +1 +buy +2000 +9000\n$/);
+  t.match(await sealstone("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77 --raw"), /; order 77 is open, 0 filled/);
+  t.match(await sealstone("orders"), /77 +ETH\/USD +buy +2.000 +9.000 +20[\d-]+T[\d:]+Z\n$/);
   await createTrader({ rpc, chainId, account: agent }).send([cancelAllOrders({})]);
 }

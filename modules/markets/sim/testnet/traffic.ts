@@ -3,7 +3,15 @@
 
 import { followEvents } from "../../../../client/events.ts";
 import type { Account } from "../../../../client/keys.ts";
-import { cancelAfter, deposit, openSubaccount, placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
+import {
+  admitAsset,
+  cancelAfter,
+  deposit,
+  openMarket,
+  openSubaccount,
+  placeOrder,
+  quoteLayer,
+} from "../../../../client/market_operations.ts";
 import { type PreparedTransaction, signOpen } from "../../../../client/open.ts";
 import { transfer } from "../../../../client/operations.ts";
 import { createRpc, type Rpc } from "../../../../client/rpc.ts";
@@ -19,7 +27,6 @@ import { retryAfterStandstill, runningMs } from "../../../../testnet/running_tim
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
-import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 import type { SealingKey } from "../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
@@ -74,10 +81,10 @@ export async function openMarkets({ files, markets, makers, takers, targets, sui
     });
   const numbers = Array.from({ length: markets }, (_, index) => index + 1);
   await send(operatorOf(files), [
-    encodeMarketOperation({ type: "assetAdmit", asset: FEE_ASSET, grainDigits: 0, unit: UNIT }),
+    admitAsset({ asset: FEE_ASSET, grainDigits: 0, unit: UNIT }),
     ...numbers.flatMap((market) => [
-      encodeMarketOperation({ type: "assetAdmit", asset: baseAssetOf(market), grainDigits: 0, unit: 0 }),
-      encodeMarketOperation({ type: "marketOpen", market, base: baseAssetOf(market), quote: FEE_ASSET, lot: LOT, tickValue: TICK_VALUE }),
+      admitAsset({ asset: baseAssetOf(market), grainDigits: 0, unit: UNIT }),
+      openMarket({ market, base: baseAssetOf(market), quote: FEE_ASSET, lot: LOT, tickValue: TICK_VALUE }),
     ]),
   ]);
   const assets = [FEE_ASSET, ...numbers.map(baseAssetOf)];

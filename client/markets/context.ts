@@ -1,0 +1,106 @@
+/** What the methods of `client.markets` share: the cached catalog, the subaccount that an account trades for, and sending. */
+
+import type { AccountId } from "../../types/ids.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
+import { type Catalog, findMarket, type MarketInfo } from "../catalog.ts";
+import { type Answer, isNotFound } from "../http.ts";
+import type { SubaccountAnswer } from "../market_answers.ts";
+import { asInput } from "../modules/assets.ts";
+import type { Client } from "../modules/client.ts";
+import { inputError, show } from "../modules/errors.ts";
+import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import { InputError } from "../units.ts";
+
+/** A symbol such as "ETH/USD" in any case, or the market's number. */
+export type MarketName = string | number;
+
+export interface OfSubaccount {
+  /** From 0 to 65,535; default: 0. */
+  readonly subaccount?: number | undefined;
+}
+
+export const SEND_KEYS = ["sealed", "prove", "expiresAfter", "onSigned", "signal"] as const satisfies (keyof OperationOptions)[];
+
+const CODES = Object.fromEntries(
+  Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),
+);
+
+export class MarketsContext {
+  readonly client: Client;
+  #catalog: Catalog | undefined;
+
+  constructor(client: Client) {
+    this.client = client;
+  }
+
+  /** Throws ClientError "badInput" for a client that only reads. */
+  get account(): AccountId {
+    if (this.client.account !== undefined) return this.client.account;
+    throw inputError("This needs an account. Pass one to createClient, as in createClient({ url, account }).");
+  }
+
+  async readCatalog(): Promise<Catalog> {
+    this.#catalog = await this.client.read((rpc) => rpc.catalog());
+    return this.#catalog;
+  }
+
+  forgetCatalog(): void {
+    this.#catalog = undefined;
+  }
+
+  /** Looks in the cached catalog, since terms never change (X2), and in a new one if `find` throws InputError there. */
+  async lookUp<T>(find: (catalog: Catalog) => T): Promise<T> {
+    try {
+      if (this.#catalog !== undefined) return find(this.#catalog);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+    }
+    const catalog = await this.readCatalog();
+    return asInput(() => find(catalog));
+  }
+
+  market(name: MarketName): Promise<MarketInfo> {
+    return this.lookUp((catalog) => findMarket(catalog, name));
+  }
+
+  /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */
+  async tradedFor(given: OfSubaccount): Promise<SubaccountId> {
+    const own = this.own(given);
+    const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)));
+    return agent?.serves ?? own;
+  }
+
+  own({ subaccount = 0 }: OfSubaccount): SubaccountId {
+    return { owner: this.account, number: wholeNumberOf(subaccount, "subaccount", 2 ** 16) };
+  }
+
+  /** Undefined if it is not open. */
+  subaccount(id: SubaccountId): Promise<SubaccountAnswer | undefined> {
+    return this.client.read(async (rpc) => orUndefined(await rpc.subaccount(id)));
+  }
+
+  /** Sends the operations atomically. They are not sealed unless `options` has the key `sealed`. */
+  async send(operations: Parameters<Client["send"]>[0], options: OperationOptions): Promise<Receipt> {
+    try {
+      return await this.client.send(operations, { sealed: false, ...options, codes: CODES });
+    } catch (error) {
+      // The venue may have replaced a market by a later one with the same symbol.
+      this.forgetCatalog();
+      throw error;
+    }
+  }
+}
+
+export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);
+
+/** A number is refused, because 2000 could be meant as lots or as whole units. */
+export function decimalOf(value: string, name: string): string {
+  if (typeof value === "string") return value;
+  throw inputError(`\`${name}\` must be a decimal in a string, such as "12.5", not ${show(value)}.`);
+}
+
+export function wholeNumberOf(value: number, name: string, end: number): number {
+  if (Number.isInteger(value) && value >= 0 && value < end) return value;
+  throw inputError(`\`${name}\` must be a whole number from 0 to ${end - 1}, not ${show(value)}.`);
+}

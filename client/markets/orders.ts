@@ -1,0 +1,206 @@
+/** Orders in decimals, and the deposits and withdrawals that go with them. */
+
+import type { OrderMode } from "../../types/markets/market_operation.ts";
+import { ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { findTradedAsset, formatAmount, formatGrains, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
+import type { SubaccountAnswer } from "../market_answers.ts";
+import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../market_operations.ts";
+import { type OrderPreview, previewOrder } from "../market_preview.ts";
+import { asInput } from "../modules/assets.ts";
+import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
+import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import { openAccount } from "../operations.ts";
+import { parsePercent } from "../units.ts";
+import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS, wholeNumberOf } from "./context.ts";
+import { type OrderView, orderViewOf } from "./views.ts";
+
+export interface OrderTerms extends OfSubaccount {
+  readonly market: MarketName;
+  /** In the base asset, such as "0.5". */
+  readonly size: string;
+  /** The limit price. Left out: a market order, which takes what the book has within `slippage` and never rests. */
+  readonly price?: string | undefined;
+  /** How far beyond the best price a market order may trade; default: "1%". */
+  readonly slippage?: string | undefined;
+}
+
+export interface OrderRequest extends OrderTerms, OperationOptions {
+  /** Only with a price; default: "limit". All modes but "postOnly" are sealed by default. */
+  readonly mode?: OrderMode | undefined;
+  /** Below 2^52, and unlike that of any other open order of the subaccount. Default: the time in ms. */
+  readonly id?: number | undefined;
+  /** The block time at which the order expires, in ms since 1970. */
+  readonly tillMs?: number | undefined;
+  /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. */
+  readonly deposit?: boolean | undefined;
+}
+
+export type OrderResult = (OrderView | UnindexedOrder) & {
+  /** What was moved from the account into the subaccount for this order, such as "50.02 USD". */
+  readonly deposited: string | undefined;
+  /** It proves that the order was accepted. The status and the fills are one node's word. */
+  readonly receipt: Receipt;
+};
+
+/** The order was accepted, but no node said in time what became of it. `order` may say it later. */
+type UnindexedOrder = Pick<OrderView, "market" | "symbol" | "id" | "side"> & { readonly status: "accepted" } & {
+  readonly [K in Exclude<keyof OrderView, "market" | "symbol" | "id" | "side" | "status">]?: undefined;
+};
+
+export interface CancelRequest extends OfSubaccount, OperationOptions {
+  /** Left out: all orders. */
+  readonly id?: number | undefined;
+  readonly market?: MarketName | undefined;
+}
+
+export interface Movement extends OfSubaccount, OperationOptions {
+  readonly asset: string | number;
+  readonly amount: string;
+}
+
+export const ORDER_MODES: readonly OrderMode[] = ["limit", "immediateOrCancel", "fillOrKill", "postOnly"];
+const TERMS_KEYS = ["market", "size", "price", "slippage", "subaccount"];
+const ORDER_KEYS = [...TERMS_KEYS, "mode", "id", "tillMs", "deposit", ...SEND_KEYS];
+/** The results of an order whose deposit was computed before another order of the same account was executed. */
+const RACES = ["subaccountExists", "freeTooLow"];
+const ATTEMPTS_MAX = 3;
+const PREVIEW_DEPTH = 100;
+const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
+
+let lastId = 0;
+
+export async function preview(context: MarketsContext, terms: OrderTerms & { readonly side: Side }): Promise<OrderPreview> {
+  checkKeys(terms, [...TERMS_KEYS, "side"], 'preview({ market: "ETH/USD", side: "buy", size: "0.5" })');
+  const held = context.client.account === undefined ? undefined : await context.subaccount(await context.tradedFor(terms));
+  return previewIn(context, await context.market(terms.market), { ...terms, held, depth: PREVIEW_DEPTH });
+}
+
+export async function placeDecimalOrder(context: MarketsContext, side: Side, request: OrderRequest): Promise<OrderResult> {
+  checkKeys(request, ORDER_KEYS, `${side}({ market: "ETH/USD", size: "0.5", price: "99.50" })`);
+  const { market: name, size, price, slippage, subaccount, mode: given, id: chosen, tillMs = 0, deposit: mayDeposit, ...how } = request;
+  const mode = modeOf(request);
+  lastId = Math.max(lastId + 1, Date.now());
+  const order = { side, mode, id: wholeNumberOf(chosen ?? lastId, "id", ORDER_ID_MAX), tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53) };
+  const [market, owner] = await Promise.all([context.market(name), context.tradedFor({ subaccount })]);
+  // X10: an agent never moves money.
+  const isFunding = mayDeposit !== false && owner.owner === context.account;
+  for (let attempt = 1; ; attempt++) {
+    const held = await context.subaccount(owner);
+    const { ticks, lots, reserve } = await previewIn(context, market, { side, size, price, slippage, held, depth: 1 });
+    const missing = isFunding ? reserve.grains - (holdingIn(held, reserve.asset)?.free ?? 0) : 0;
+    const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
+    const placing = placeOrder({ ...order, subaccount: owner.number, market: market.market, price: ticks, size: lots });
+    try {
+      const receipt = await context.send([...funding, placing], {
+        ...how,
+        sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
+      });
+      const deposited = missing > 0 ? `${formatGrains(reserve.asset, missing)} ${reserve.asset.symbol}` : undefined;
+      return { ...(await outcomeOf(context, market, { ...owner, ...order, height: receipt.height })), deposited, receipt };
+    } catch (error) {
+      // The transaction is final and did nothing, so another one cannot place the order twice.
+      const isRace = error instanceof ClientError && error.type === "executed" && RACES.includes(error.reason);
+      if (!isRace || !isFunding || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
+export async function cancel(context: MarketsContext, request: CancelRequest = {}): Promise<Receipt> {
+  checkKeys(request, ["id", "market", "subaccount", ...SEND_KEYS], "cancel({ id })");
+  const { id, market: name, subaccount: given, ...how } = request;
+  // An `id` that is undefined by mistake must not cancel everything.
+  if ("id" in request) wholeNumberOf(id as number, "id", ORDER_ID_MAX);
+  const owner = await context.tradedFor({ subaccount: given });
+  const named = name === undefined ? undefined : (await context.market(name)).market;
+  if (id === undefined)
+    return context.send([cancelAllOrders({ subaccount: owner.number, ...(named === undefined ? {} : { market: named }) })], how);
+  const market = named ?? (await context.subaccount(owner))?.orders.find((order) => order.id === id)?.market;
+  if (market === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
+  return context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
+}
+
+export async function move(context: MarketsContext, direction: "deposit" | "withdraw", request: Movement): Promise<Receipt> {
+  checkKeys(request, ["asset", "amount", "subaccount", ...SEND_KEYS], `${direction}({ amount: "500", asset: "USD" })`);
+  const { asset: name, amount, subaccount: given, ...how } = request;
+  const own = context.own({ subaccount: given });
+  const asset = await context.lookUp((catalog) => findTradedAsset(catalog, name));
+  const grains = asInput(() => parseGrains(asset, decimalOf(amount, "amount")));
+  const held = await context.subaccount(own);
+  if (direction === "deposit") return context.send(await fundingOf(context, { asset, grains, held, subaccount: own.number }), how);
+  const free = holdingIn(held, asset)?.free ?? 0;
+  if (free < grains) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, free)} ${asset.symbol} free.`);
+  const opening = (await availableIn(context, asset)) === undefined ? [openAccount({ account: own.owner, asset: asset.asset })] : [];
+  return context.send([...opening, withdraw({ subaccount: own.number, asset: asset.asset, grains })], how);
+}
+
+function modeOf({ mode, price, slippage }: OrderRequest): OrderMode {
+  if (mode !== undefined && !ORDER_MODES.includes(mode))
+    throw inputError(`\`mode\` must be one of ${ORDER_MODES.join(", ")}, not ${show(mode)}.`);
+  if (price === undefined && mode !== undefined) throw inputError("A mode needs a price. Without both, the order takes what the book has.");
+  if (price !== undefined && slippage !== undefined) throw inputError("Slippage is for an order without a price. Give only one of them.");
+  return price === undefined ? "immediateOrCancel" : (mode ?? "limit");
+}
+
+async function previewIn(
+  { client }: MarketsContext,
+  market: MarketInfo,
+  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly depth: number },
+): Promise<OrderPreview> {
+  const { side, size, price, slippage, held, depth } = given;
+  const book = await client.read((rpc) => rpc.book({ market: market.market, depth }));
+  return asInput(() =>
+    previewOrder(market, {
+      side,
+      size: decimalOf(size, "size"),
+      price: price === undefined ? undefined : decimalOf(price, "price"),
+      slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
+      book,
+      holding: holdingIn(held, market.quote),
+    }),
+  );
+}
+
+/** The deposit, after the operation that opens the subaccount if it is new. */
+async function fundingOf(
+  context: MarketsContext,
+  given: { readonly asset: TradedAsset; readonly grains: number; readonly held: SubaccountAnswer | undefined; readonly subaccount: number },
+): Promise<readonly Operation[]> {
+  const { asset, grains, held, subaccount } = given;
+  const needed = BigInt(grains) * 10n ** BigInt(asset.grainDigits);
+  const available = (await availableIn(context, asset)) ?? 0n;
+  // L7: an issuer may overdraw its account.
+  if (available < needed && asset.issuer !== context.account)
+    throw notSent(
+      "fundsTooLow",
+      `This needs a deposit of ${formatAmount(asset, needed)}, and the account has ${formatAmount(asset, available)}.`,
+    );
+  return [...(held === undefined ? [openSubaccount({ subaccount })] : []), deposit({ subaccount, asset: asset.asset, grains })];
+}
+
+/** The node indexes an order a moment after its block. Until then it may report an earlier order with the same id. */
+async function outcomeOf(
+  { client }: MarketsContext,
+  market: MarketInfo,
+  order: SubaccountId & { readonly id: number; readonly side: Side; readonly height: number },
+): Promise<OrderView | UnindexedOrder> {
+  const { id, side } = order;
+  for (let count = 0; count < INDEX_POLLING.countMax; count++) {
+    // The order is placed, so a read that fails must not look like an order that failed.
+    const status = await client.read(async (rpc) => orUndefined(await rpc.order(order))).catch(() => null);
+    if (status === null) break;
+    if (status !== undefined && status.height >= order.height) return orderViewOf(market, id, status);
+    await new Promise((resolve) => setTimeout(resolve, INDEX_POLLING.pauseMs));
+  }
+  return { market: market.market, symbol: market.symbol, id, side, status: "accepted" };
+}
+
+const holdingIn = (held: SubaccountAnswer | undefined, { asset }: TradedAsset) => held?.holdings.find((each) => each.asset === asset);
+
+/** Undefined if the account is not open in the asset. */
+async function availableIn({ client, account }: MarketsContext, { asset }: TradedAsset): Promise<bigint | undefined> {
+  return (await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }))).available;
+}
+
+/** With the name of the result code that the ledger would have returned. */
+const notSent = (reason: string, advice: string): ClientError => new ClientError(advice, { type: "notSent", reason, advice });

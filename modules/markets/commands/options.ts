@@ -1,0 +1,65 @@
+/** What the commands of markets share: their options, and the choice between decimals and the ledger's whole numbers. */
+
+import process from "node:process";
+import type { Command } from "commander";
+import { type Catalog, findMarket } from "../../../client/index.ts";
+import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
+import { fromOption, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { integerOf } from "../../../node/command/options.ts";
+import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { InputError } from "../../../types/assets/units.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+
+export interface Reading extends NodeChoice, JsonChoice {
+  readonly raw?: true;
+}
+
+export interface Trading extends Reading, SignerChoice {
+  readonly subaccount?: string;
+}
+
+export const withSigner = (command: Command): Command =>
+  command.option("--seed-file <file>", "your account, as `sealstone keys` makes it; default: SEALSTONE_SEED").addOption(fromOption());
+
+export const withSubaccount = (command: Command): Command =>
+  withSigner(command).option("--subaccount <number>", "the subaccount to trade with; default: 0");
+
+/** For the commands whose JSON counts in ticks, lots and grains. */
+export const withRaw = (command: Command): Command =>
+  command
+    .option("--raw", "show ticks, lots and grains in place of decimals")
+    .option("--json", "print one JSON object, in ticks, lots and grains")
+    .addOption(nodeOption());
+
+export const readCatalog = async (choice: NodeChoice): Promise<Catalog> => answered(await rpcOf(choice).catalog(), choice);
+
+/** The catalog by which to print decimals, or undefined to print whole numbers. On a chain without symbols a pipe gets whole numbers, which
+ *  scripts for release 0.2.0 may parse. */
+export async function catalogToShow(options: Reading): Promise<Catalog | undefined> {
+  if (options.json === true || options.raw === true) return undefined;
+  const catalog = await readCatalog(options);
+  return process.stdout.isTTY || catalog.assets.some(({ isNamed }) => isNamed) ? catalog : undefined;
+}
+
+export const print = ({ json }: JsonChoice, value: unknown, text: string): void => printResult(value, { json, text, pipe: "text" });
+
+/** Turns the InputError of a lookup or conversion into CommandFailure "usage". */
+export function asUsage<T>(convert: () => T): T {
+  try {
+    return convert();
+  } catch (error) {
+    throw error instanceof InputError ? usageFailure(error.message) : error;
+  }
+}
+
+/** A market that is given by its symbol or its number. `name` is the argument, for the error message. */
+export async function marketNumberOf(text: string, { name, node }: NodeChoice & { readonly name: string }): Promise<number> {
+  if (!/[a-z/]/i.test(text)) return integerOf(text, { name, min: 1, max: ALL_MARKETS - 1, fallback: 0 });
+  const catalog = await readCatalog({ node });
+  return asUsage(() => findMarket(catalog, text)).market;
+}
+
+export const numberOf = (text: string, name: string): number => integerOf(text, { name, min: 0, max: 999_999_999_999_999, fallback: 0 });
+export const subaccountOf = ({ subaccount }: Trading): number =>
+  integerOf(subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 0 });

@@ -1,0 +1,85 @@
+/** Sends operations that are given in ticks, lots and grains, and prints their result codes. A failed operation is a result, not an error. */
+
+import { isNotFound } from "../../../client/http.ts";
+import {
+  type AccountId,
+  type Answer,
+  createTrader,
+  type MarketInfo,
+  type SubaccountAnswer,
+  type TradeResult,
+  type Trader,
+} from "../../../client/index.ts";
+import { orderViewOf } from "../../../client/markets/views.ts";
+import type { Ending } from "../../../node/cli/commands.ts";
+import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
+import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
+import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import type { SubaccountId } from "../../../types/markets/markets.ts";
+import { catalogToShow, print, subaccountOf, type Trading } from "./options.ts";
+import * as raw from "./raw_text.ts";
+import { describeOutcome } from "./text.ts";
+
+interface Sending {
+  readonly by: (trader: Trader, account: AccountId) => Promise<TradeResult>;
+  /** A new order, whose outcome is printed too. */
+  readonly order?: { readonly id: number; readonly market: number };
+}
+
+const NOT_FOUND_POLLING = { countMax: 40, pauseMs: 50 };
+
+export async function send(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
+  const account = await readSigner(options);
+  const rpc = rpcOf(options);
+  const { chainId, genesis } = answered(await rpc.genesis(), options);
+  const { feeAsset: asset } = genesis.parameters;
+  // The trader would try until its transaction expires, since the account may still be opened.
+  if (answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options).nonces === undefined)
+    throw usageFailure(`not sent: account ${account.id} is not open in asset ${asset}, in which fees are paid; check the seed, or fund it`);
+  // Read before sending, so that a failure here cannot hide a result.
+  const market = order && (await catalogToShow(options))?.markets.find((each) => each.market === order.market);
+  const result = await by(createTrader({ rpc, chainId, account, checkpoint: "genesis" }), account.id);
+  if (result.type !== "executed") throw raw.failureOfTrade(result, options.node);
+  const { height, code, codeName, operationCodeNames } = result.status;
+  ending.exitCode = exitCodeOfStatus({ code });
+  const own = { owner: account.id, number: subaccountOf(options) };
+  const name = order && code === 0 ? { ...((await servedBy(account.id, options)) ?? own), id: order.id } : undefined;
+  // Until the node has indexed this block, it may return an earlier order with the same id.
+  const isOfThisBlock = (status: { readonly height: number }): boolean => status.height >= height;
+  const outcome = name && (await found(() => rpc.order(name), isOfThisBlock));
+  const described =
+    name && outcome && (market ? describeOutcome(market, orderViewOf(market, name.id, outcome)) : raw.describeOutcome(name.id, outcome));
+  const became = name === undefined ? "" : `; ${described ?? `order ${name.id} was accepted`}`;
+  const advice = operationCodeNames.flatMap((each) => (each === "ok" || each === "linkedOperationFailed" ? [] : `\n${raw.adviceOn(each)}`));
+  const minimum = order && operationCodeNames.includes("orderTooSmall") ? await describeMinimum(market ?? order.market, options) : "";
+  const reported = { height, code, codeName, operationCodeNames, ...(order === undefined ? {} : { id: order.id, order: outcome ?? null }) };
+  print(options, reported, `${operationCodeNames.join(", ") || codeName} at height ${height}${became}${advice.join("")}${minimum}`);
+}
+
+/** The node indexes an order a moment after its block, and can prove a trade a few blocks later. */
+export async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = (_: Value): boolean => true): Promise<Value | undefined> {
+  const isDone = (answer: Answer<Value>): boolean => answer.ok && isMeant(answer.value);
+  const answer = await poll(ask, { isDone, ...NOT_FOUND_POLLING });
+  return answer.ok && isDone(answer) ? answer.value : undefined;
+}
+
+/** X10: the subaccount that an agent trades for. Undefined if the account is not an agent, or the node does not report it. */
+export async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
+  const answer = await rpcOf(options).agent(account);
+  return answer.ok ? answer.value.serves : undefined;
+}
+
+/** Undefined if it is not open. */
+export async function findSubaccount(id: SubaccountId, options: NodeChoice): Promise<SubaccountAnswer | undefined> {
+  const answer = await rpcOf(options).subaccount(id);
+  return isNotFound(answer) ? undefined : answered(answer, options);
+}
+
+async function describeMinimum(market: MarketInfo | number, options: NodeChoice): Promise<string> {
+  if (typeof market !== "number")
+    return ` In ${market.symbol} the minimum is ${market.minimum} ${market.quote.symbol}, and --size counts lots of ${market.lotSize} ${market.base.symbol}.`;
+  const listed = await rpcOf(options).markets();
+  const terms = listed.ok ? listed.value.markets.find((each) => each.market === market) : undefined;
+  return terms === undefined ? "" : ` ${raw.leastOrderIn(terms)}`;
+}

@@ -1,0 +1,101 @@
+/** `createClient(…).use(markets)` against a running testnet: from new assets to a trade, with the refusals on the way. */
+
+import type { Test } from "tap";
+import { createClient, markets, serve, setAgent } from "../../../client/index.ts";
+
+type Seeds = Readonly<Record<"venue" | "maker" | "taker" | "agent", string>>;
+
+const FAST = { prove: false } as const;
+const market = "SOL/EUR";
+
+export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<void> {
+  const [venue, maker, taker, agent] = [seeds.venue, seeds.maker, seeds.taker, seeds.agent].map((account) =>
+    createClient({ url, account }).use(markets),
+  );
+  const refuses = (call: Promise<unknown>, reason: string, message: RegExp) => t.rejects(call, { name: "ClientError", reason, message });
+
+  await refuses(maker.markets.createAsset({ symbol: "SOL", decimals: 9, ...FAST }), "notRegistrar", /Only the registrar/);
+  const sol = await venue.markets.createAsset({ symbol: "sol", decimals: 9, ...FAST });
+  const eur = await venue.markets.createAsset({ decimals: 18, ...FAST });
+  t.match([sol, eur], [{ asset: 3, symbol: "SOL" }, { symbol: "asset 4" }]);
+  await refuses(venue.markets.nameAsset({ asset: 4, symbol: "S0L", ...FAST }), "symbolTaken", /looks like it/);
+  await venue.markets.nameAsset({ asset: 4, symbol: "EUR", ...FAST });
+  await venue.pay({ to: maker.account, asset: sol.asset, amount: 10n * 10n ** 9n, ...FAST });
+  await venue.pay({ to: taker.account, asset: eur.asset, amount: 200n * 10n ** 18n, ...FAST });
+
+  const terms = { symbol: market, tick: "0.01", lot: "0.001", ...FAST };
+  await refuses(maker.markets.open(terms), "notVenue", /Only the venue/);
+  await refuses(venue.markets.open({ ...terms, tick: "0.0125" }), "badInput", /the nearest are 0.012 and 0.013/);
+  t.match(await venue.markets.open({ ...terms, minimum: "5", state: "noTakers" }), {
+    market: 2,
+    symbol: market,
+    tick: "0.01",
+    minimum: "5",
+    state: "noTakers",
+  });
+  await refuses(venue.markets.open(terms), "badInput", /open already, as market 2/);
+
+  // Both orders find no subaccount and open it, so one of them has to try again.
+  const asks = await Promise.all(
+    ["99.43", "99.50"].map((price) => maker.markets.sell({ market, size: "0.5", price, mode: "postOnly", ...FAST })),
+  );
+  t.match(
+    asks,
+    [0, 1].map(() => ({ status: "open", remaining: "0.500", deposited: "0.5 SOL", placedMs: Number })),
+  );
+  await refuses(taker.markets.buy({ market, size: "0.6", ...FAST }), "takersRefused", /only orders that rest/);
+  await venue.markets.setState({ market, state: "open", ...FAST });
+  await refuses(
+    taker.markets.buy({ market, size: "0.01" }),
+    "badInput",
+    /the minimum in SOL\/EUR is 5 EUR: at 100.43 that takes at least 0.050 SOL/,
+  );
+  await refuses(taker.markets.buy({ market, size: "5" }), "fundsTooLow", /the account has 200 EUR/);
+  await refuses(taker.markets.buy({ market, size: 2 as never }), "badInput", /in a string/);
+  await refuses(taker.markets.sell({ market: "SOL/EURO", size: "1" }), "badInput", /did you mean "SOL\/EUR"/);
+  await refuses(taker.markets.sell({ market, size: "1" }), "badInput", /Nobody buys in SOL\/EUR now/);
+
+  const { immediate, reserve } = await taker.markets.preview({ market, side: "buy", size: "0.6" });
+  const bought = await taker.markets.buy({ market: "sol-eur", size: "0.6" });
+  t.match(bought, {
+    status: "filled",
+    filled: "0.600",
+    averagePrice: "99.4417",
+    receipt: { proven: "result", status: { lane: "sealed" } },
+  });
+  t.same(
+    [bought.fee, bought.averagePrice, bought.deposited],
+    [immediate?.fee, immediate?.averagePrice, `${reserve.amount} EUR`],
+    "as previewed",
+  );
+  t.match(await taker.markets.ticker(market), {
+    last: "99.50",
+    open: "99.43",
+    change: "0.07",
+    changePercent: "0.07",
+    volume: "0.600",
+    ask: "99.50",
+  });
+  t.match(await taker.markets.book(market), { timeMs: Number, bids: { length: 0 }, asks: [{ price: "99.50", size: "0.400" }] });
+  t.match(await taker.markets.fills(), [{ side: "buy", price: "99.50", size: "0.100" }, { price: "99.43" }]);
+  t.match((await taker.markets.candles(market, { span: "1d" })).at(-1), { high: "99.50", volume: "0.600" });
+  t.match(await maker.markets.orders(), [{ id: asks[1].id, size: "0.400", placedMs: asks[1].placedMs }]);
+
+  await refuses(taker.markets.withdraw({ asset: "SOL", amount: "1" }), "freeTooLow", /only 0.6 SOL free/);
+  await taker.markets.withdraw({ asset: "SOL", amount: "0.6", ...FAST });
+  t.equal((await taker.read((rpc) => rpc.account({ account: taker.account, asset: sol.asset }))).available, 600_000_000n);
+
+  await agent.send([serve({ owner: maker.account })], { sealed: false, ...FAST });
+  await maker.send([setAgent({ key: agent.account, rights: "trade" })], { sealed: false, ...FAST });
+  await refuses(agent.markets.cancel({ id: undefined }), "badInput", /`id` must be a whole number/);
+  await agent.markets.cancel({ id: asks[1].id, ...FAST });
+  t.match(await agent.markets.balances(), [{ symbol: "SOL", free: "0.4", reserved: "0" }, { symbol: "EUR" }], "X10: those of the maker");
+  await refuses(agent.markets.sell({ market, size: "1", price: "100", ...FAST }), "freeTooLow", /less free/);
+
+  await venue.markets.setState({ market, state: "cancelsOnly", ...FAST });
+  await venue.markets.open({ ...terms, tick: "0.05" });
+  t.same(
+    (await maker.markets.list()).map(({ symbol }) => symbol),
+    ["ETH/USD", "SOL/EUR#2", "SOL/EUR"],
+  );
+}
