@@ -1,5 +1,5 @@
-/** The one reader of faults (vocabulary.ts), for scenario files, the command line and code. It accepts every former spelling, and its
- *  result has the present names, with times in milliseconds. */
+/** SC8: the one reader of faults (vocabulary.ts), for scenario files, the command line and code. It accepts every former spelling, and
+ *  its result has the present names, with times in milliseconds. */
 
 import * as z from "zod";
 import {

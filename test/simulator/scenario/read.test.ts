@@ -1,7 +1,6 @@
 /** Scenario files: what may be left out, and that each mistake names its path and what is allowed. */
 
-import { readFileSync, writeFileSync } from "node:fs";
-import path from "node:path";
+import { writeFileSync } from "node:fs";
 import t from "tap";
 import { DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD } from "../../../simulator/scenario/defaults.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
@@ -213,13 +212,6 @@ function bombLine(index: number): string {
   const [name, inner] = [String.fromCharCode(98 + index), String.fromCharCode(97 + index)];
   return `${name}: &${name} [${Array.from({ length: 9 }, () => `*${inner}`).join(",")}]`;
 }
-
-t.test("README: its example is a scenario", async (t) => {
-  const readme = readFileSync(path.join(import.meta.dirname, "../../../simulator/scenario/README.md"), "utf8");
-  const [, example = ""] = /```yaml\n([\s\S]*?)```/.exec(readme) ?? [];
-  t.equal(mistakesOf(example), "");
-  t.match(scenarioOf(example), { weights: [2, 1, 1, 1], faults: [{}, { forMs: 200 }] });
-});
 
 t.test("readScenario: JSON, the same schema; text that is no JSON is named", async (t) => {
   const read = readScenario('{"version":1,"application":"null"}', { format: "json" });

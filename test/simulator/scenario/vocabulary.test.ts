@@ -67,7 +67,7 @@ const FAULTS: readonly (readonly [string, FaultInput, string])[] = [
   ),
 ];
 
-t.test("every fault: the command line, code, a scenario file and its former spelling agree", async (t) => {
+t.test("SC8: every fault: the command line, code, a scenario file and its former spelling agree", async (t) => {
   for (const [line, fault, former] of FAULTS) {
     const command = liveCommandOf(fault, 4);
     t.strictSame(unlabelled(typed(line)), unlabelled(command), line);
