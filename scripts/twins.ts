@@ -1,4 +1,4 @@
-/** Command line of Twins: `npm run twins`, see simulator/twins/README.md. The only clock is the one that measures the speed. */
+/** Command line of Twins: `npm run twins`, see simulator/twins/MODEL.md. The only clock is the one that measures the speed. */
 
 import { readFile } from "node:fs/promises";
 import process from "node:process";

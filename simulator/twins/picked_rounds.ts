@@ -1,6 +1,6 @@
 /** All scenarios whose rounds come from a short list, designed for an epoch boundary of four validators with one twin. Few partitions of
  *  six instances contain a quorum, so a uniform sample seldom builds a tail block and never certifies two closing blocks. Letters name
- *  the schedules of `../epochs/README.md`. */
+ *  the schedules of `../epochs/catalog.ts`. */
 
 import { assert } from "../../types/assert.ts";
 import type { TwinsRound } from "./scenario.ts";

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
 import { writeApplication } from "./applications.ts";
@@ -44,7 +45,8 @@ t.test("DM4: simulate --application fails in the first seed on a clock, and its 
 });
 
 t.test("simulate --module: the verdict comes first, without the consensus cases that were not reached", async (t) => {
-  const { exitCode, stdout } = await run("simulate", ["--module", "lockers", "--seeds", "2"]);
+  const block = blocksOf("docs/chaos/simulator.md").find(({ text }) => text.includes("--module"));
+  const { exitCode, stdout } = await run("simulate", block?.text.trim().split(" ").slice(3) ?? ["--no-such-block"]);
   t.equal(exitCode, 0);
   t.match(stdout, /^2 passed, 0 failed.*\nResults of operations:/m);
   t.notMatch(stdout, "never reached");
