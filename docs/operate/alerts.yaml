@@ -31,7 +31,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has stopped signing for safety."
-          action: Read its log and "Restored, emptied and copied directories" in docs/operate/node.md before you restart it.
+          action: Read its log and "Signing again" in docs/operate/restore.md before you restart it.
       - alert: StateDiverged
         expr: sealstone_diverged == 1
         labels: { severity: page }
