@@ -50,6 +50,6 @@ async function fund(words: readonly string[], options: FaucetOptions) {
     throw new CommandFailure("environment", `nothing answers at ${nameOf(node)}; start a testnet with "sealstone testnet up"`);
   if (failure?.type === "refused" && failure.code === "notExecuted") throw new CommandFailure("liveness", failure.message);
   if (failure?.type === "refused" && [404, 405].includes(failure.httpStatus))
-    throw usageFailure(`${nameOf(node)} has no faucet; only the RPC address that "sealstone testnet up" prints has one`);
+    throw usageFailure(`${nameOf(node)} has no faucet; a testnet with accounts has one at the address that "sealstone testnet up" prints`);
   return answered(answer, options);
 }
