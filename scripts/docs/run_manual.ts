@@ -11,6 +11,7 @@ import { actionOf, type Page, parsePage } from "./blocks.ts";
 import { linkPackage } from "./project.ts";
 import { runPage } from "./run_page.ts";
 import { createSandbox, portReplacer, type Sandbox } from "./sandbox.ts";
+import type { Terminal } from "./terminal.ts";
 
 export interface ManualRun {
   /** The executable on which every command runs. */
@@ -39,53 +40,53 @@ export async function runManual(pages: readonly Page[], { node, packed, print, i
     npm_config_yes: "false",
     PATH: `${tools}${delimiter}${process.env.PATH ?? ""}`,
   };
-  const open = new Set<{ close(): Promise<void> }>();
+  const terminals = new Set<Terminal>();
+  let isInterrupted = false;
   let failed = 0;
-
-  async function using<Resource extends { close(): Promise<void> }>(resource: Resource, use: (resource: Resource) => Promise<unknown>) {
-    open.add(resource);
-    await use(resource).finally(() => resource.close());
-    open.delete(resource);
-  }
 
   async function run(page: Page, sandbox: Sandbox): Promise<void> {
     const startedMs = performance.now();
     const replacePorts = await portReplacer(page.ports, sandbox);
     const localize = (text: string): string => replacePorts(text).replace(/\S*sealstone-\S*\.tgz/g, (shown) => packed ?? shown);
-    await using(sandbox.open(), async (terminal) => {
-      const failure = await runPage(page, { terminal, localize, trace: isVerbose === true ? print : undefined });
-      const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1).padStart(6);
-      print(`${failure === undefined ? "ok    " : "not ok"} ${seconds} s  ${page.path}`);
-      if (failure === undefined) return;
-      failed++;
-      print(failure.trimEnd().replace(/^/gm, "         "));
-    });
+    if (isInterrupted) return;
+    const terminal = sandbox.open();
+    terminals.add(terminal);
+    const failure = await runPage(page, { terminal, localize, trace: isVerbose === true ? print : undefined }).finally(terminal.close);
+    terminals.delete(terminal);
+    if (isInterrupted) return;
+    const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1).padStart(6);
+    print(`${failure === undefined ? "ok    " : "not ok"} ${seconds} s  ${page.path}`);
+    if (failure === undefined) return;
+    failed++;
+    print(failure.trimEnd().replace(/^/gm, "         "));
   }
 
   async function runGroup(group: readonly Page[]): Promise<void> {
-    await using(await createSandbox(folder, variables), async (sandbox) => {
+    if (isInterrupted) return;
+    const sandbox = await createSandbox(folder, variables);
+    try {
       for (const page of group) await run(page, sandbox);
-    });
+    } finally {
+      await sandbox.close();
+    }
   }
 
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  async function interrupt(): Promise<void> {
-    for (const resource of [...open].reverse()) await resource.close();
-    remove();
-    process.exit(INTERRUPTED_EXIT_CODE);
+  /** The running pages then fail, and their testnets are stopped as usual. */
+  function interrupt(): void {
+    isInterrupted = true;
+    for (const terminal of terminals) void terminal.close();
   }
-  const onSignal = (): void => void interrupt();
-  for (const signal of END_SIGNALS) process.once(signal, onSignal);
+
+  for (const signal of END_SIGNALS) process.on(signal, interrupt);
   try {
-    await runBounded(
-      groupsOf(pages).map((group) => () => runGroup(group)),
-      PAGES_AT_A_TIME,
-    );
-    return failed;
+    const jobs = groupsOf(pages).map((group) => () => runGroup(group));
+    await runBounded(jobs, PAGES_AT_A_TIME);
   } finally {
-    for (const signal of END_SIGNALS) process.off(signal, onSignal);
-    remove();
+    for (const signal of END_SIGNALS) process.off(signal, interrupt);
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+  if (isInterrupted) process.exit(INTERRUPTED_EXIT_CODE);
+  return failed;
 }
 
 /** The pages of one group share a sandbox. */

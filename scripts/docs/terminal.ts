@@ -31,7 +31,7 @@ export interface Terminal {
   position(): number;
   printedSince(position: number): string;
   /** Ends every process that was started here and has not left its process group. */
-  close(): Promise<void>;
+  readonly close: () => Promise<void>;
 }
 
 /** A statement at which a script waits for `resume`. */
@@ -64,6 +64,7 @@ export function openTerminal(place: { readonly cwd: string; readonly scratch: st
   const children: ChildProcess[] = [bash];
   const jobs: Job[] = [];
   let hasEnded = false;
+  let closing: Promise<void> | undefined;
   const endJobs = (exitCode: number | null): void => {
     hasEnded = true;
     for (const job of jobs) job.exitCode ??= exitCode || 1;
@@ -115,17 +116,22 @@ export function openTerminal(place: { readonly cwd: string; readonly scratch: st
     return started;
   }
 
+  async function close(): Promise<void> {
+    for (const child of children) signalGroup(child, "SIGTERM");
+    await waitUntil(() => !children.some((child) => signalGroup(child, 0)), SHUTDOWN_MS);
+    for (const child of children) signalGroup(child, "SIGKILL");
+    closeSync(output);
+  }
+
   return {
     shell,
     script,
     directory: async () => (await environment()).PWD ?? place.cwd,
     position: () => statSync(transcript).size,
     printedSince: (position) => readFileSync(transcript).subarray(position).toString(),
-    async close() {
-      for (const child of children) signalGroup(child, "SIGTERM");
-      await waitUntil(() => !children.some((child) => signalGroup(child, 0)), SHUTDOWN_MS);
-      for (const child of children) signalGroup(child, "SIGKILL");
-      closeSync(output);
+    close() {
+      closing ??= close();
+      return closing;
     },
   };
 }
