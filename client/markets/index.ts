@@ -57,6 +57,7 @@ export interface MarketsClient {
   nameAsset(naming: { readonly asset: string | number; readonly symbol: string } & OperationOptions): Promise<venue.Sent<AssetInfo>>;
 }
 
+/** The extension for trading and for running a venue: `createClient(options).use(markets)`. */
 export const markets: ClientExtension<"markets", MarketsClient> = {
   name: "markets",
   extend(client) {
