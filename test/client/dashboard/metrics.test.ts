@@ -26,7 +26,7 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
   const metric = (name: string): number => samples.get(name) ?? Number.NaN;
   const grown = (name: string): number => metric(name) - (first.get(name) ?? Number.NaN);
   const ms = (name: string): string => `${Math.round(1_000 * metric(name))} ms`;
-  const money = (name: string): string => `${metric(name) / 100} of asset 1`;
+  const money = (name: string): string => `${metric(name) / 100} of asset 0`;
   const percent = (share: number): string => `${Math.round(100 * share)} %`;
   const quantile = (name: string, share: number): string => {
     const [bucket] =

@@ -78,7 +78,7 @@ export function nodeAfter(looks: number) {
     finality: histogramOf([31, 63, 63, 255], looks),
     opening: histogramOf([15.5], 29),
     views: latestViews(),
-    assets: () => [{ asset: 1, decimals: 2, issuer: HASH }],
+    assets: () => [{ asset: genesis.parameters.feeAsset, decimals: 2, issuer: HASH }],
     peers,
   });
   addDashboard(app);
