@@ -1,13 +1,13 @@
 /** Keeps the chain's assets and markets up to date while a component shows them. */
 
 import { useEffect } from "preact/hooks";
-import { type Catalog, fetchCatalog } from "../catalog.ts";
+import { type Catalog, catalogOf, fetchCatalog } from "../catalog.ts";
 import { createRouteCaller } from "../route_caller.ts";
 import { after, whileSeen } from "./attention.ts";
 import { createStore, useStore } from "./store.ts";
 
 const EVERY_MS = 5_000;
-const EMPTY: Catalog = { feeAsset: 0, assets: [], traded: [], markets: [] };
+const EMPTY = catalogOf({ feeAsset: 0, assets: [] }, undefined);
 
 /** All nodes of a page have one chain. The last catalog stays while they are down. */
 const known = createStore<Catalog | undefined>(undefined);

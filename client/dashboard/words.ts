@@ -48,3 +48,13 @@ export const capitalized = (text: string): string => `${text.slice(0, 1).toUpper
 export const shortHash = (hash: string): string => (hash.length <= 16 ? hash : `${hash.slice(0, 8)}…${hash.slice(-6)}`);
 
 export const countOf = (count: number, one: string, many = `${one}s`): string => `${numberText(count)} ${count === 1 ? one : many}`;
+
+/** How the explorer describes an operation. */
+export interface Wording {
+  /** What was requested: "Payment of 5.00 USD". */
+  readonly request: string;
+  /** What happened if it succeeded: "Paid 5.00 USD". */
+  readonly done: string;
+  /** The other account, and how it takes part: "to", "from". */
+  readonly party?: { readonly role: string; readonly account: string } | undefined;
+}

@@ -2,9 +2,8 @@
 
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Units } from "../units.ts";
-import { dateText, numberText } from "../words.ts";
+import { dateText, numberText, type Wording } from "../words.ts";
 import type { Operation } from "./answers.ts";
-import type { Wording } from "./wording.ts";
 
 export const MARKET_STATE_WORDS: Readonly<Record<string, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 

@@ -2,19 +2,10 @@
  *  `linesOf` chooses between them, and it takes the sentence only for the result code 0. */
 
 import type { Units } from "../units.ts";
-import { shortHash } from "../words.ts";
+import { shortHash, type Wording } from "../words.ts";
 import type { Details, Operation } from "./answers.ts";
 import { marketWordingOf } from "./market_wording.ts";
 import { isCause, reasonOf } from "./reasons.ts";
-
-export interface Wording {
-  /** What was requested: "Payment of 5.00 USD". */
-  readonly request: string;
-  /** What happened if it succeeded: "Paid 5.00 USD". */
-  readonly done: string;
-  /** The other account, and how it takes part: "to", "from". */
-  readonly party?: { readonly role: string; readonly account: string } | undefined;
-}
 
 /** One line of an account's history. */
 export interface Line {
