@@ -68,7 +68,7 @@ class LibP2pNetwork implements Network {
   readonly #dialer: Dialer;
   readonly #contacts: Contacts;
   readonly #addresses: AddressExchange;
-  readonly #isNoPeersDue: ReturnType<typeof createIsolationWatch>;
+  readonly #isNoPeersDue = createIsolationWatch();
   readonly #gossip: Gossip;
   readonly #requests: Requests;
   readonly #batcher: TransactionBatcher;
@@ -81,8 +81,7 @@ class LibP2pNetwork implements Network {
   #ticker: ReturnType<typeof setInterval> | undefined;
   #isStopping = false;
 
-  constructor(parts: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
-    const { options, host, scores } = parts;
+  constructor({ options, host, scores }: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
     const { limits, self, nowMs, isCutOff } = options;
     this.#options = options;
     this.#host = host;
@@ -150,9 +149,7 @@ class LibP2pNetwork implements Network {
       report: (code, detail) => this.#report(code, detail, undefined),
     });
     this.#contacts = createContacts({ addresses: options.contacts ?? [], peers: this.#peers, sessions: this.#sessions });
-    const [peers, sessions, dialer] = [this.#peers, this.#sessions, this.#dialer];
-    this.#addresses = createAddressExchange({ network: options, host, peers, sessions, dialer, penalize });
-    this.#isNoPeersDue = createIsolationWatch(limits);
+    this.#addresses = createAddressExchange(options, { ...shared, host, sessions: this.#sessions, dialer: this.#dialer, penalize });
   }
 
   get addresses(): readonly string[] {
@@ -385,7 +382,7 @@ class LibP2pNetwork implements Network {
     this.#contacts.tick(nowMs);
     this.#addresses.tick(nowMs);
     const isIsolated = this.#peers.count === 0 && this.#options.peers.length > 0;
-    if (this.#isNoPeersDue({ isIsolated, nowMs })) this.#report("noPeers", "connected with nobody; dialing goes on", undefined);
+    if (this.#isNoPeersDue({ isIsolated, nowMs, limits })) this.#report("noPeers", "connected with nobody; dialing goes on", undefined);
   }
 
   /** Closes the connection gracefully before the cipher's nonces run out. The dial loop reconnects at once. */

@@ -2,7 +2,7 @@
 /** The package's one command. A large command, such as `testnet`, is a script with its own options; `program.ts` has the others. */
 
 import process from "node:process";
-import { exitIfUnsupported } from "../node/command/platform.ts";
+import { exitIfUnsupported } from "../node/operator/platform.ts";
 
 // Everything else is imported after this check, because it may not even load on an unsupported platform.
 await exitIfUnsupported();

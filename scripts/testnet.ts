@@ -2,8 +2,10 @@
  *  than starting four validators without one. */
 
 import { prebuildDirectory, runProgram } from "../node/command/prebuild.ts";
+import { exitIfUnsupported } from "../node/operator/platform.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
+await exitIfUnsupported();
 const place = prebuildDirectory();
 await providePrebuild(place);
 await runProgram("scripts/programs/testnet.ts", () => import("./programs/testnet.ts"), place);

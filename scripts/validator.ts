@@ -2,6 +2,8 @@
 
 import { runProgram } from "../node/command/prebuild.ts";
 import { ignoreStraySignals } from "../node/command/signals.ts";
+import { exitIfUnsupported } from "../node/operator/platform.ts";
 
+await exitIfUnsupported();
 ignoreStraySignals();
 await runProgram("scripts/programs/validator.ts", () => import("./programs/validator.ts"));

@@ -160,8 +160,6 @@ export function choiceOf<Choice extends string>(
   throw usage(`${name} must be one of ${allowed.join(", ")}, not ${JSON.stringify(text)}`);
 }
 
-export { printResult } from "./result.ts";
-
 /** An error message quotes the bad argument, which may be an address with `user:password@`. */
 export const withoutPasswords = (message: string): string => message.replace(/([a-z]+:\/\/)?[^\s"'=:]*:\S*@/gi, "$1");
 

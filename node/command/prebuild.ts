@@ -9,7 +9,6 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { moduleFile } from "./module_file.ts";
 import { CACHE, OWN_RUNTIME, PROJECT_ROOT } from "./paths.ts";
-import { exitIfUnsupported } from "./platform.ts";
 
 export const PREBUILT_PROGRAMS = [
   "scripts/programs/validator.ts",
@@ -92,13 +91,12 @@ export function findPrebuilt(program: string, directory: string | undefined): st
   return file !== undefined && existsSync(file) ? file : undefined;
 }
 
-/** Checks the platform, and runs a program from the prebuild, or else by `fromSources`. */
+/** Runs a program from the prebuild, or else by `fromSources`. */
 export async function runProgram(
   program: PrebuiltProgram,
   fromSources: () => Promise<unknown>,
   directory = prebuildDirectory(),
 ): Promise<void> {
-  await exitIfUnsupported();
   const file = findPrebuilt(program, directory);
   await (file === undefined ? fromSources() : import(pathToFileURL(file).href));
 }

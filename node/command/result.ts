@@ -17,7 +17,7 @@ export interface ResultFormat extends JsonChoice {
 }
 
 /** Prints JSON with `--json`, text on a terminal, and otherwise what `pipe` says. Amounts in JSON are decimal strings. */
-export function printResult(value: unknown, format: ResultFormat = { json: true }, stream: TextStream = process.stdout): void {
+export function printResult(value: unknown, format: ResultFormat, stream: TextStream = process.stdout): void {
   const isText = format.json !== true && (stream.isTTY === true || format.pipe === "text");
   stream.write(escapeControls(`${isText ? (format.text ?? describeValue(value)) : jsonOf(value)}\n`));
 }

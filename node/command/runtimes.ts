@@ -6,8 +6,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
-import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
-import { MAJOR_VERSION_MIN } from "./platform.ts";
+import { CACHE, MAJOR_VERSION_MIN, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 
 export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };

@@ -29,7 +29,6 @@ export interface AddressExchange {
 }
 
 interface Parts {
-  readonly network: NetworkOptions;
   readonly host: Host;
   readonly peers: Pick<PeerTable, "all">;
   readonly sessions: Pick<Sessions, "peerOf">;
@@ -51,8 +50,8 @@ const ACKNOWLEDGEMENT = Uint8Array.of(1);
 /** The lists that a validator may send at once, since those of an honest one can bunch up in transit. */
 const BURST = 4;
 
-export function createAddressExchange(parts: Parts): AddressExchange {
-  const { network, host, dialer } = parts;
+export function createAddressExchange(network: NetworkOptions, parts: Parts): AddressExchange {
+  const { host, dialer } = parts;
   if (network.exchangesAddresses !== true || network.self === undefined)
     return { start: async () => undefined, setPeers: (peers) => dialer.setPeers(peers), tick: () => undefined };
   const configured = network.peers.flatMap(({ addresses }) => addresses).map(withoutPeerId);
@@ -83,7 +82,7 @@ export function createAddressExchange(parts: Parts): AddressExchange {
   return {
     async start() {
       book.publish(host.getMultiaddrs().map(String), (network.wallMs ?? Date.now)());
-      await host.handle(ADDRESSES_PROTOCOL, createReceiver(parts, book), { maxInboundStreams: 1 });
+      await host.handle(ADDRESSES_PROTOCOL, createReceiver(network, parts, book), { maxInboundStreams: 1 });
     },
     setPeers(peers) {
       known = peers;
@@ -120,7 +119,7 @@ async function send(connection: Connection, records: readonly AddressRecord[]): 
 }
 
 /** libp2p's handler of inbound streams. Never rejects. */
-function createReceiver({ network, sessions, penalize }: Parts, book: AddressBook) {
+function createReceiver(network: NetworkOptions, { sessions, penalize }: Parts, book: AddressBook) {
   const { limits, nowMs } = network;
   /** By validator, so that reconnecting does not reset the limit. */
   const limiters = new Map<ValidatorIndex, RateLimiter>();

@@ -1,6 +1,6 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them. */
 
-import { requireSupportedPlatform } from "../../node/command/platform.ts";
+import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 
 export type { FaultInput as Fault } from "../../simulator/scenario/vocabulary.ts";

@@ -67,7 +67,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/p2p/address_exchange.test.ts",
   "test/p2p/addresses.test.ts",
   "test/scripts/network_init.test.ts",
-  "test/node/command/platform.test.ts",
+  "test/node/operator/platform.test.ts",
   "test/p2p/builders.test.ts",
   "test/p2p/builders_hostile.test.ts",
   "test/p2p/builders_shared.test.ts",

@@ -21,7 +21,6 @@ export const TAGS = {
   proposal: tag("sls/proposal/1"),
   handshake: tag("sls/handshake/1"),
   builderHandshake: tag("sls/hs-builder/1"),
-  addresses: tag("sls/addresses/1"),
   transaction: tag("sls/tx/1"),
   header: tag("sls/header/1"),
   validatorSet: tag("sls/set/1"),
@@ -43,6 +42,7 @@ export const TAGS = {
   report: tag("sls/report/1"),
   seatAnswer: tag("sls/answer/1"),
   upgradePlan: tag("sls/upgrade/1"),
+  addresses: tag("sls/addresses/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

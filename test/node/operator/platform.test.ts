@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { type Platform, requireSupportedPlatform } from "../../../node/command/platform.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { type Platform, requireSupportedPlatform } from "../../../node/operator/platform.ts";
 
 const GOOD: Platform = {
   runtime: "node",

@@ -2,10 +2,9 @@
  *  file and its static imports must also run on old versions of Node. */
 
 import process from "node:process";
-import { CommandFailure, messageOf, reportFailure } from "./failure.ts";
-import { OWN_RUNTIME, type RuntimeName } from "./paths.ts";
+import { CommandFailure, messageOf, reportFailure } from "../command/failure.ts";
+import { MAJOR_VERSION_MIN, OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
 
-export const MAJOR_VERSION_MIN = { node: 24, deno: 2 } as const;
 const RUNTIME_TITLES = { node: "Node", deno: "Deno" } as const;
 /** The prebuilt libsodium addon needs it. */
 const GLIBC_MIN = { major: 2, minor: 33 } as const;
