@@ -115,8 +115,8 @@ t.test("L29: query: an application without fees, bidders or candidates gives emp
   t.same([nothing.query("fees", transaction), nothing.query("spending", transaction)], [{ fee: 0n, offered: 0n }, 0n]);
   t.equal(world.ledger.query("spending", transaction), 5n);
   for (const application of [nothing, world.ledger]) {
-    const { fromHeight, all, convictions, epochDigest } = application.query("candidates");
-    t.strictSame([fromHeight, all, convictions, epochDigest], [undefined, [], [], undefined]);
+    const { activation, all, convictions, epochDigest } = application.query("candidates");
+    t.strictSame([activation, all, convictions, epochDigest], [undefined, [], [], undefined]);
     t.equal(application.query("bidder", ALICE), undefined);
   }
 });
