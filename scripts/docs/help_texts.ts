@@ -47,12 +47,12 @@ function helpOf(command: Command): string {
   return text.trim();
 }
 
-/** A script has no tree of commands to ask, so this follows each `NAME SUBCOMMAND --help` that its help mentions. */
+/** A script has no tree of commands to ask, so this asks each `sealstone NAME SUBCOMMAND` that its help mentions. */
 async function ofScript(name: string): Promise<Omit<HelpText, "group">[]> {
   const found = [{ words: [name], text: await printedBy([name, "--help"]) }];
   const asked = new Set<string>();
   for (const { text: mentioning } of found) {
-    for (const [, word = ""] of mentioning.matchAll(new RegExp(`\\b${name} (?:-- )?([a-z][a-z-]*) --help`, "g"))) {
+    for (const [, word = ""] of mentioning.matchAll(new RegExp(`\\bsealstone ${name} ([a-z][a-z-]*)`, "g"))) {
       if (asked.has(word)) continue;
       asked.add(word);
       const text = await printedBy([name, word, "--help"]);

@@ -7,8 +7,8 @@ import { code, fenced, pageOf, prose, requireDescriptions, sentence, table } fro
 const INTRODUCTION = `The package has one program. Run it as \`npx sealstone COMMAND\`. Every command prints the text below with
   \`--help\`.`;
 
-/** The heading of the first column, for the lists that Commander prints. */
-const COLUMNS: Readonly<Record<string, string>> = { "Options:": "Option", "Arguments:": "Argument" };
+/** The heading of the first column, for lists that need no other label. */
+const COLUMNS: Readonly<Record<string, string>> = { "Options:": "Option", "Arguments:": "Argument", "Exit codes:": "Exit code" };
 
 /** A break that the author made, as opposed to one that wraps a long line. */
 const LINE_BREAK = /(?<=^.{0,119})\n(?=[A-Z])/m;

@@ -67,7 +67,7 @@ function writeSources(folder: string): Staged {
     ...staged.files,
     ...settings,
     // Without these two, Vite would read the project's.
-    ["tsconfig.json", "{}"],
+    ["../tsconfig.json", "{}"],
     ["package.json", JSON.stringify({ type: "module" })],
     [".vitepress/manual.json", JSON.stringify({ sidebar, version: readManifest().version })],
   ]);
