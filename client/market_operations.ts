@@ -134,7 +134,7 @@ export const admitAsset = ({ asset, grainDigits, unit }: Admission): Operation =
  *  `quote`. */
 export const openMarket = (terms: Listing & { readonly market: number }): Operation => encode({ ...terms, type: "marketOpen" });
 
-/** For the venue: sets a market's state, for example to halt trading. */
+/** For the venue: opens a market for trading, or restricts it to resting orders or to cancels. */
 export const setMarketState = (change: { readonly market: number; readonly state: MarketState }): Operation =>
   encode({ ...change, type: "marketSet" });
 

@@ -7,6 +7,7 @@ const { sidebar, version } = JSON.parse(readFileSync(new URL("manual.json", impo
 export default {
   title: "Sealstone",
   description: "A BFT consensus cluster for trading venues",
+  head: [["link", { rel: "icon", href: "/icon.svg" }]],
   // The site is read on loopback, and the long gate builds it.
   vite: { build: { minify: false, reportCompressedSize: false } },
   markdown: {

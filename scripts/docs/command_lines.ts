@@ -4,7 +4,7 @@ import type { Page } from "./blocks.ts";
 import type { HelpText } from "./help_texts.ts";
 
 /** `sealstone` in the position of a command, up to the end of that command. */
-const COMMAND = /(?:\bnpx +|\/|(?:^|[|;&(]) *(?:\w+=\S+ +)*)sealstone +([^\n|;&)#>]*)/gm;
+const COMMAND = /(?:\bnpx +|bin\/|(?:^|[|;&(]) *(?:\w+=\S+ +)*)sealstone +([^\n|;&)#>]*)/gm;
 const SUBCOMMAND = /^[a-z][a-z-]*$/;
 
 /** Returns `path:line message` for each unknown command, subcommand or flag. */

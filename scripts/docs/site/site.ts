@@ -22,8 +22,14 @@ const [SERVED, BUILT] = [join(HOME, "served"), join(HOME, "built")];
 export const SITE = join(HOME, "site");
 const SETTINGS = ["config.js", "theme/index.js", "theme/theme.css"];
 
-/** What people in this field search for. Each must lead to a page of the manual. */
-const SEARCH_TERMS = ["MEV", "front-running", "slashing", "DKG", "state sync"];
+/** What people in this field search for. Each term must find the page that explains it. */
+const SEARCH_TERMS = {
+  MEV: "concepts/encrypted-mempool",
+  "front-running": "concepts/encrypted-mempool",
+  slashing: "operate/slashing",
+  DKG: "protocol/sealing",
+  "state sync": "operate/state-sync",
+};
 
 /** Runs until it is interrupted. An edit of a page shows at once. */
 export async function serveSite(node: string, port: number): Promise<void> {
@@ -42,7 +48,7 @@ export async function serveSite(node: string, port: number): Promise<void> {
   await run(node, [join(VITEPRESS, "bin", "vitepress.js"), "dev", SERVED, "--host", "127.0.0.1", "--port", String(port)]);
 }
 
-/** Writes static files to SITE. Returns the dead links, and the search terms that find nothing. */
+/** Writes static files to SITE. Returns the dead links, and the search terms that miss their page. */
 export async function buildSite(node: string): Promise<string[]> {
   await provideVitePress(node);
   rmSync(BUILT, { recursive: true, force: true });
@@ -66,6 +72,7 @@ function writeSources(folder: string): Staged {
   const files = new Map<string, string | Uint8Array>([
     ...staged.files,
     ...settings,
+    ["public/icon.svg", readFileSync(join(PROJECT_ROOT, "scripts", "dashboard", "public", "icon.svg"))],
     // Without these two, Vite would read the project's.
     ["../tsconfig.json", "{}"],
     ["package.json", JSON.stringify({ type: "module" })],
@@ -111,8 +118,10 @@ async function checkSearch(): Promise<string[]> {
   const index = (library as { loadJSON(json: unknown, options: object): SearchIndex }).loadJSON(json, {
     fields: ["title", "titles", "text"],
   });
-  const isFound = (term: string): boolean => index.search(term, { combineWith: "AND" }).some(({ id }) => !id.startsWith("/source/"));
-  return SEARCH_TERMS.filter((term) => !isFound(term)).map((term) => `a search for "${term}" finds no page of the manual`);
+  return Object.entries(SEARCH_TERMS).flatMap(([term, page]) => {
+    const isFound = index.search(term, { combineWith: "AND" }).some(({ id }) => id.startsWith(`/${page}.html`));
+    return isFound ? [] : [`a search for "${term}" does not find docs/${page}.md`];
+  });
 }
 
 /** Passes on the signals that end this process. Throws CommandFailure if the program fails by itself. */

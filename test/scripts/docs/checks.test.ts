@@ -74,7 +74,7 @@ t.test("checkCommandLines: finds unknown commands and flags, also in blocks that
     "npx sealstone --version",
     'A=1 npx sealstone pay --to "a --b" \\\n  --amount=5 | jq --raw-output  # --later',
     "npx sealstone testnet logs 2 -f && npx sealstone testnet --duration 3",
-    "npm install sealstone --save-dev; systemctl enable sealstone --now",
+    "npm install sealstone --save-dev; systemctl enable sealstone --now; cd /opt/sealstone && ls",
   ])
     t.equal(check(line), "", line);
   t.match(check("ID=$(npx sealstone pai)"), /no command "pai"/);
