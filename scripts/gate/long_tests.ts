@@ -19,6 +19,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/client/key_proof.test.ts",
   "test/client/light_client.test.ts",
   "test/client/modules.test.ts",
+  "test/client/payments.test.ts",
   "test/client/trader.test.ts",
   "test/client/trust_period.test.ts",
   "test/client/validator_sets.test.ts",

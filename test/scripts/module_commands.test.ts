@@ -4,10 +4,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
+import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { runRegistration } from "../../modules/builders/commands/registration.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
+import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { joinUpgradedChain, jsonOf, makeKeys, said, until } from "../released/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
@@ -49,6 +51,24 @@ t.test("module: sends operations, and reads tables, queries and events", async (
   t.hasStrict((await shop("total", "--item", "tea", "--times", "2")).json, { output: { total: "24" } });
   await until("the events are written", async () => (await shop("events", "given")).json.events.length > 0);
   t.hasStrict((await shop("events", "offered", "--item", "tea")).json.events, [{ transaction: sent.json.hash, fields: { price: "12" } }]);
+});
+
+t.test("CL14: module: with --chain it signs only by a declaration that a proof covers", async (t) => {
+  const offer = (item: string) => shop(...OFFER, "--item", item, "--chain", chainId);
+  t.match(await offer("rice"), { code: 0, json: { result: "ok" } });
+  // The node swaps the names of two operations, and reports the hash that fits.
+  const honest = globalThis.fetch;
+  t.teardown(() => Object.assign(globalThis, { fetch: honest }));
+  globalThis.fetch = async (url, init) => {
+    const response = await honest(url, init);
+    if (!String(url).endsWith("/v1/modules")) return response;
+    const list = await response.json();
+    const [active] = list.modules;
+    active.declaration.operations.reverse();
+    active.declarationHash = declarationHashOf(declarationFromJson(active.declaration).api);
+    return Response.json(list);
+  };
+  t.match(await offer("salt"), { code: 1, stderr: /^otherDeclaration/, stdout: /^$/ });
 });
 
 t.test("module: each mistake is named", async (t) => {

@@ -12,7 +12,7 @@ import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
-import { writeNetworkFiles } from "../../testnet/network_files.ts";
+import { type NetworkPlan, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { startLocal } from "../released/local_nodes.ts";
 import { MODULES } from "./modules.ts";
@@ -20,8 +20,8 @@ import { shop } from "./shop_application.ts";
 
 export const SHOP_FILE = join(PROJECT_ROOT, "test", "support", "shop_application.ts");
 
-/** `start` starts the validator again after `stop`, on the same port. */
-export async function startShopChain(t: Test) {
+/** `start` starts the validator again after `stop`, on the same port. `changes` make another chain. */
+export async function startShopChain(t: Test, changes: Partial<NetworkPlan> = {}) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-shop-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
@@ -36,6 +36,7 @@ export async function startShopChain(t: Test) {
     parameters: { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 100, sealingSuite: sealing.suite },
     bls,
     sealing,
+    ...changes,
   });
   const configFile = files.validators[0]?.configPath ?? "";
   const modules = await withApplication(MODULES, SHOP_FILE);
