@@ -27,7 +27,7 @@ export type BundleStatus =
   /** It can no longer be included. */
   | { readonly type: "notIncluded"; readonly reason: NotIncludedReason };
 
-/** Why a bundle is not, or not yet, in a block; EXAMPLES.md says what to do. `message` is the builder's text. */
+/** Why a bundle is not, or not yet, in a block; the manual says what to do. `message` is the builder's text. */
 export type NotIncludedReason = ReasonDetails & { readonly message: string };
 /** "other" is a reason that this version does not know, with the builder's name for it. */
 export type ReasonDetails = Without<Infer<typeof notIncludedReason>, "message"> | { readonly type: "other"; readonly name: string };

@@ -1,6 +1,7 @@
-/** The examples of client/EXAMPLES.md, taken from its text and run against the fake node: what users copy works. */
+/** The low-level examples of docs/build/transfers.md and docs/build/bundles.md, taken from their text
+ *  and run against the fake node: what users copy works. */
 
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,6 +10,7 @@ import type { FollowBundleResult, FollowResult } from "../../client/follow.ts";
 import type { Fetch } from "../../client/http.ts";
 import { type Account, accountFromSeed } from "../../client/keys.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import { createFakeNode } from "./fake_node.ts";
 
@@ -36,21 +38,15 @@ interface BundleExample {
   }): Promise<FollowBundleResult | string>;
 }
 
-const CLIENT = path.resolve(import.meta.dirname, "../../client");
+const SDK = new URL("../../client/index.ts", import.meta.url).href;
 
-/** The imports of an example are relative to its folder; it is loaded from another one, so that the test writes nothing there. */
 async function loadExample<Example>(t: Test, { exporting }: { readonly exporting: string }): Promise<Example> {
   const folder = await mkdtemp(path.join(tmpdir(), "client-example-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
-  const examples = await readFile(path.join(CLIENT, "EXAMPLES.md"), "utf8");
-  const code = [...examples.matchAll(/```ts\n([\s\S]*?)```/g)].map((match) => match[1] ?? "").find((each) => each.includes(exporting));
-  if (code === undefined) throw new Error("EXAMPLES.md has the example");
-  const absolute = code.replace(
-    /from "(\.[^"]+)"/g,
-    (_, relative: string) => `from "${pathToFileURL(path.resolve(CLIENT, relative)).href}"`,
-  );
-  const file = path.join(folder, "example.ts");
-  await writeFile(file, absolute);
+  const code = ["docs/build/transfers.md", "docs/build/bundles.md"].flatMap(blocksOf).find(({ text }) => text.includes(exporting))?.text;
+  if (code === undefined) throw new Error("the manual has the example");
+  const file = path.join(folder, "example.mjs");
+  await writeFile(file, code.replace('"sealstone"', JSON.stringify(SDK)));
   return (await import(pathToFileURL(file).href)) as Example;
 }
 
@@ -59,7 +55,7 @@ const alice = accountFromSeed(seed)?.id as AccountId;
 const bob = accountFromSeed(new Uint8Array(32).fill(2))?.id as AccountId;
 const carol = accountFromSeed(new Uint8Array(32).fill(3)) as Account;
 
-t.test("CL1 CL6: the first example: pays under seal, and stops at a node of another chain or without a key", async (t) => {
+t.test("CL1 CL6: paySealed: pays under seal, and stops at a node of another chain or without a key", async (t) => {
   const { paySealed } = await loadExample<SealedExample>(t, { exporting: "paySealed" });
   const node = createFakeNode({ accounts: [alice, bob] });
   const given = { baseUrl: "http://node.test", chainId: chainIdOf(node.genesis), seed, to: bob, amount: 250n, fetch: node.fetch };
@@ -73,7 +69,7 @@ t.test("CL1 CL6: the first example: pays under seal, and stops at a node of anot
   t.equal(await paySealed({ ...given, fetch: young.fetch }), "the validators make their key: 2 of 4 deals");
 });
 
-t.test("the first example: payments of one account at once are all paid", async (t) => {
+t.test("paySealed: payments of one account at once are all paid", async (t) => {
   const { paySealed } = await loadExample<SealedExample>(t, { exporting: "paySealed" });
   const node = createFakeNode({ accounts: [carol.id, bob] });
   const given = {
@@ -88,7 +84,7 @@ t.test("the first example: payments of one account at once are all paid", async 
   t.equal(node.ledger.query("feeBalance", bob), 10_321n);
 });
 
-t.test("CL7: the second example: pays both and the builder, or nobody; stops at a node that is no builder's", async (t) => {
+t.test("CL7: payBoth: pays both and the builder, or nobody; stops at a node that is no builder's", async (t) => {
   const { payBoth } = await loadExample<BundleExample>(t, { exporting: "payBoth" });
   const node = createFakeNode({ accounts: [alice, bob, carol.id], builder: carol });
   const balances = () => [alice, bob, carol.id].map((id) => node.ledger.query("feeBalance", id));

@@ -120,3 +120,9 @@ t.test("createGateway: a body that breaks off is refused, and not thrown", async
   const body = new ReadableStream<Uint8Array>({ pull: (controller) => controller.error(new Error("reset")) });
   t.match(await gatewayOf([{}])("transactions", { method: "POST", body, duplex: "half" } as RequestInit), { http: 400 });
 });
+
+t.test("createGateway: a request whose Host header makes no URL, as Deno passes it on, gets 400", async (t) => {
+  const gateway = createGateway({ nodes: ["http://node"], chainId: "11".repeat(32), fetch: () => Promise.reject(t.fail("no request")) });
+  for (const host of ["a b", "[", "a:99999"])
+    t.equal((await gateway.fetch({ method: "GET", url: `http://${host}/v1/status` })).status, 400);
+});

@@ -1,4 +1,4 @@
-/** What `workerd.test.ts` bundles and runs in workerd: a gateway as GATEWAY.md makes it, and the SDK's own requests under `/sdk/`. */
+/** What `workerd.test.ts` bundles and runs in workerd: a gateway as the manual makes it, and the SDK's own requests under `/sdk/`. */
 
 import {
   accountFromSeed,

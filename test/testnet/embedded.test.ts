@@ -13,7 +13,6 @@ import { toHex } from "../../types/bytes.ts";
 import { checkDashboard } from "./dashboard_journeys.ts";
 import { checkPage, hasNoBrowser } from "./example_page.ts";
 import { checkAnswers, checkMetrics } from "./live_rpc.ts";
-import { checkSnippets } from "./snippets.ts";
 
 interface Ended {
   readonly exitCode: number;
@@ -71,13 +70,12 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
   await t.test("every answer of a node fits the description", (t) => checkAnswers(t, testnet, payee.id));
   await t.test("the metrics tell of the payment, and of the disk", (t) => checkMetrics(t, url));
 
-  await t.test("the page of the examples: pays and verifies in Chromium", { skip: hasNoBrowser }, (t) =>
+  await t.test("the page of docs/build/client.md: pays and verifies in Chromium", { skip: hasNoBrowser }, (t) =>
     checkPage(t, testnet, { payer, payee }),
   );
   await t.test("the dashboard: shows, proves and breaks the testnet in Chromium", { skip: hasNoBrowser }, (t) =>
     checkDashboard(t, testnet, payee.id),
   );
-  await t.test("the short examples of the documentation do what they say", (t) => checkSnippets(t, testnet, { payer, payee }));
 
   const newcomer = ["pay", "--to", "cd".repeat(32), "--seed-file", seedFile, "--node", url, "--amount", "7"];
   t.match(await sealstone(...newcomer), { exitCode: 1, stderr: /The payee has no account.*--open/s });

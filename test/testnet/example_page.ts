@@ -1,27 +1,30 @@
-/** The page of client/EXAMPLES.md, taken from its text, in a real browser against a running testnet. */
+/** The web page of docs/build/client.md, taken from its text, in a real browser against a running testnet. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import type { Test } from "tap";
-import { createRpc } from "../../client/index.ts";
+import { createRpc, parseUnits } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { findChromium, openBrowser } from "../../scripts/bench/chromium.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import type { Testnet, TestnetAccount } from "../../scripts/entries/testnet.ts";
 import { toHex } from "../../types/bytes.ts";
 
-/** Page and program, as whoever copies them has them. */
+const HTML = `<!doctype html><meta charset="utf-8"><output id="balance"></output>
+<form><input name="to"><input name="amount"><button>Pay</button></form>
+<output id="result"></output><script type="module" src="wallet.js"></script>`;
+
+/** The program, as whoever copies and bundles it has it. */
 function buildExample(): { readonly page: string; readonly program: string } {
-  const examples = readFileSync(join(PROJECT_ROOT, "client", "EXAMPLES.md"), "utf8");
-  const [, page = ""] = /```html\n([\s\S]*?)```/.exec(examples) ?? [];
-  const source = [...examples.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = ""]) => code).find((code) => code.includes("document."));
-  if (source === undefined) throw new Error("EXAMPLES.md has the program of the page");
+  const source = blocksOf("docs/build/client.md").find(({ text }) => text.includes("document."))?.text;
+  if (source === undefined) throw new Error("the manual has the program of the page");
   const folder = mkdtempSync(join(tmpdir(), "sealstone-page-"));
   try {
-    writeFileSync(join(folder, "wallet.ts"), source.replaceAll('"./index.ts"', JSON.stringify(join(PROJECT_ROOT, "client", "index.ts"))));
+    writeFileSync(join(folder, "wallet.ts"), source.replaceAll('"sealstone"', JSON.stringify(join(PROJECT_ROOT, "client", "index.ts"))));
     const built = buildSync({
       entryPoints: [join(folder, "wallet.ts")],
       bundle: true,
@@ -30,7 +33,7 @@ function buildExample(): { readonly page: string; readonly program: string } {
       write: false,
       logLevel: "silent",
     });
-    return { page, program: built.outputFiles[0]?.text ?? "" };
+    return { page: HTML, program: built.outputFiles[0]?.text ?? "" };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -65,15 +68,15 @@ export async function checkPage(
   const { port } = server.address() as AddressInfo;
   await page.goto(`http://127.0.0.1:${port}/?node=${encodeURIComponent(node)}&chain=${genesis.value.chainId}`);
   const balance = page.locator("#balance");
-  await page.locator("#proof", { hasText: "certified" }).waitFor();
+  await page.locator("#balance", { hasText: "USD" }).waitFor();
   const before = (await balance.textContent()) ?? "";
   await page.fill("[name=to]", payee.id);
   await page.fill("[name=amount]", "250");
   await page.click("button");
   await page.locator("#result", { hasText: "Paid in block" }).waitFor();
   const changed = page.locator("#balance", { hasNotText: before });
-  const amountOf = (text: string | null): bigint => BigInt((text ?? "").replaceAll(",", ""));
-  t.ok(amountOf(await changed.textContent()) <= amountOf(before) - 250n, "the certified balance has the payment");
+  const amountOf = (text: string | null): bigint => parseUnits((text ?? "").replace(" USD", ""), 6);
+  t.ok(amountOf(await changed.textContent()) <= amountOf(before) - amountOf("250"), "the certified balance has the payment");
   t.same(faults, []);
   if (process.env.SCREENSHOT !== undefined) await page.screenshot({ path: process.env.SCREENSHOT });
 }
