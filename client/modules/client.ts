@@ -55,6 +55,10 @@ export interface ClientExtension<Name extends string = string, Members = unknown
 
 /** Creates the client that pays, reads and watches a chain. Makes no request until a method is called. Throws ClientError "badInput" for an
  *  invalid option. */
+export function createClient(
+  options: ClientOptions & { readonly account: NonNullable<ClientOptions["account"]> },
+): Client & { readonly account: AccountId };
+export function createClient(options?: ClientOptions): Client;
 export function createClient(options: ClientOptions = {}): Client {
   const session = createSession(options);
   const transactions = createTransactions(session);

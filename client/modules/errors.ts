@@ -2,8 +2,9 @@
 
 import type { Height } from "../../types/ids.ts";
 import { meantHint } from "../../types/near.ts";
+import type { OperationCodeName, TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import type { PreparedTransaction } from "../open.ts";
-import type { Failure } from "./failures.ts";
+import type { Failure, FailureReason } from "./failures.ts";
 import type { OperationResult, Receipt, WaitOptions } from "./interface.ts";
 
 type Retry = (options?: WaitOptions) => Promise<Receipt>;
@@ -22,8 +23,16 @@ export class ClientError extends Error {
   /** notSent: no node has the transaction. executed: it is final and failed. unfinished: it was submitted and has no proven result.
    *  read: the call was no transaction. */
   readonly type: "notSent" | "executed" | "unfinished" | "read";
-  /** A result code such as "insufficientFunds", the code of a node's refusal, or a `FailureReason`. */
-  readonly reason: string;
+  /** Any other string is a module's error or the code of a node's refusal. */
+  readonly reason:
+    | OperationCodeName
+    | TransactionCodeName
+    | FailureReason
+    | "unanswered"
+    | "deadline"
+    | "aborted"
+    | "unproven"
+    | (string & {});
   readonly advice: string;
   /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect. */
   readonly mayHappenUntil: Height | "never";
