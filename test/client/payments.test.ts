@@ -145,6 +145,21 @@ t.test("pay: more equal payments at once than there are nonces to reserve, to a 
   t.equal(await unitsOf(to), 300n);
 });
 
+t.test("X60: the results of sealed transactions that share a block are proven, in whatever order the lane ran", async (t) => {
+  // They are submitted together, once all are signed. The chance that LN8 keeps the block order of ten is negligible.
+  const allSigned = Promise.withResolvers<void>();
+  let unsigned = 10;
+  const onSigned = () => (--unsigned === 0 ? allSigned.resolve() : allSigned.promise);
+  const receipts = await Promise.all(Array.from({ length: unsigned }, () => client.pay({ to: bob.id, amount: 1n, onSigned })));
+  t.ok(new Set(receipts.map(({ height }) => height)).size < receipts.length, "some share a block");
+  t.strictSame(new Set(receipts.map(({ proven }) => proven)), new Set(["result"]));
+});
+
+t.test("X60: a message of the key generation has no proof of a result, and its inclusion is proven", async (t) => {
+  const [hash] = (await jsonOf(node, "blocks/1")).transactions;
+  t.match(await createLightClient({ rpc: node.rpc, chainId }).receipt(hash), { ok: true, value: { height: 1, codes: undefined } });
+});
+
 t.test("CL17: after a time-out the error says until when it may happen, and retry and resume pay once", async (t) => {
   let isHiding = true;
   const hiding = changing(STATUS, (json) => (isHiding ? { hash: json.hash, status: "pending", expiryHeight: 1 } : json));

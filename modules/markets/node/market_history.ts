@@ -1,7 +1,9 @@
 /** Reads the history of the markets: events, candles, the status of orders, an account's trades, and proofs. */
 
-import { receiptPairs } from "../../../ledger/tables/merkle_list.ts";
+import { receiptPairs, rootOfPairs } from "../../../ledger/tables/merkle_list.ts";
+import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
@@ -39,9 +41,9 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   placedTimes(places: readonly number[]): readonly (number | undefined)[];
   /** Proves an event against a state whose history has `historyCount` entries. Undefined: there is no such event, or this node lacks heights. */
   prove(position: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
-  /** The same for a receipt. `receipts` are all of that height, in the order of execution. */
+  /** The same for a receipt. `orders` has all receipts of that height in each order in which they may have been executed. */
   proveReceipt(
-    position: EventPosition & { readonly receipts: readonly TransactionReceipt[] },
+    given: { readonly height: Height; readonly receipt: TransactionReceipt; readonly orders: readonly (readonly TransactionReceipt[])[] },
     historyCount: number,
   ): Omit<ReceiptProof, "stateSiblings"> | undefined;
 }
@@ -134,6 +136,9 @@ function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<Ma
   };
 }
 
+const receiptsRootOf = (receipts: readonly TransactionReceipt[]): Uint8Array =>
+  rootOfPairs(receiptPairs(receipts), { depth: RECEIPTS_DEPTH, hasher: wasmPairHasher });
+
 function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
   function entryAt(height: Height, historyCount: number) {
     // The proof needs the queued blocks too.
@@ -158,10 +163,11 @@ function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketH
         eventSiblings: siblingsOfPair(block.events, { index, depth: EVENTS_DEPTH }),
       };
     },
-    proveReceipt({ height, index, receipts }, historyCount) {
+    proveReceipt({ height, receipt, orders }, historyCount) {
       const entry = entryAt(height, historyCount);
-      const receipt = receipts[index];
-      if (entry === undefined || receipt === undefined) return undefined;
+      const receipts = entry && orders.find((order) => bytesEqual(receiptsRootOf(order), entry.block.receiptsRoot));
+      if (entry === undefined || receipts === undefined) return undefined;
+      const index = receipts.indexOf(receipt);
       return {
         ...entry.inHistory,
         index,

@@ -4,6 +4,8 @@ import type { CertifiedState } from "../../../node/modules/service.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
+import { executionOrdersOf } from "../../../node/rpc/readers/execution_order.ts";
+import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
@@ -51,14 +53,12 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certifie
   if (status.status !== "final" || stored?.operation === undefined)
     return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);
-  // X59: the bundle runs between the two lanes.
-  const { sealedCount } = stored.block.header;
-  const { receipts: ofLanes, bundleReceipts } = stored.operation;
-  const receipts = [...ofLanes.slice(0, sealedCount), ...bundleReceipts, ...ofLanes.slice(sealedCount)];
-  const { lane, position } = status.place;
-  const index = { sealed: 0, bundle: sealedCount, open: sealedCount + bundleReceipts.length }[lane] + position;
+  const receipt = receiptAt(stored.operation, status.index);
+  const orders = executionOrdersOf(stored.block, stored.operation, core.genesis);
+  if (receipt === undefined || orders[0]?.includes(receipt) !== true)
+    return failureResponse(notFound("the ledger does not execute messages of the protocol", "its block proves that it is final"));
   const { historySiblings: stateSiblings, height } = certified.frozen;
-  const proof = history.proveReceipt({ height: status.height, index, receipts }, height + 1);
+  const proof = history.proveReceipt({ height: status.height, receipt, orders }, height + 1);
   if (proof !== undefined) return withHeader(receiptProofCodec.encode({ ...proof, stateSiblings }), certified);
   return failureResponse(notFound("this node cannot prove receipts of that height", `it can from height ${history.first} on`));
 }
