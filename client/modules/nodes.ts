@@ -9,6 +9,7 @@ import { withoutCredentials } from "../node_address.ts";
 import { type CallRoute, createRouteCaller } from "../route_caller.ts";
 import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
 import { type Failure, type FailureReason, fail, unanswered } from "./failures.ts";
+import { createLimiter } from "./limiter.ts";
 
 export interface NodesOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax"> {
   /** At least one. */
@@ -48,11 +49,14 @@ export interface Nodes {
 }
 
 const PAUSE_MS = { min: 20, max: 250 } as const;
+/** Each request in flight takes a connection, and a node serves a limited number. */
+const QUESTIONS_MAX = 32;
 /** Failures that end by themselves as the chain goes on. */
 const PASSING: readonly string[] = ["behind", "notCertified", "generating", "replacedKey"] satisfies FailureReason[];
 
 export function createNodes(options: NodesOptions): Nodes {
   const endpoints = createEndpoints(options);
+  const inTurn = createLimiter(QUESTIONS_MAX);
   let current = 0;
   const inOrder = (): readonly Endpoint[] => [...endpoints.slice(current), ...endpoints.slice(0, current)];
   const prefer = (endpoint: Endpoint): void => {
@@ -68,7 +72,7 @@ export function createNodes(options: NodesOptions): Nodes {
         const round = inOrder();
         for (const endpoint of round) {
           const node = await endpoint.connect();
-          const result = node.ok ? await question(node) : node;
+          const result = node.ok ? await inTurn(() => question(node)) : node;
           if (signal?.aborted === true) return unanswered({ type: "aborted" });
           if (result.ok) {
             prefer(endpoint);

@@ -9,6 +9,7 @@ import type { PreparedTransaction } from "../open.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
+import { createLimiter } from "./limiter.ts";
 import type { Node } from "./nodes.ts";
 import { createRelay, EXPIRES_AFTER_MAX } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveResult, whyUnfinished } from "./results.ts";
@@ -148,21 +149,4 @@ async function awaitResult(
   }
   session.writtenHeight = Math.max(session.writtenHeight, outcome.status.height);
   return executedResult({ hash: transaction.hash, nonce }, outcome, how);
-}
-
-/** Runs at most `countMax` tasks at a time, in the order of the calls. */
-function createLimiter(countMax: number): <T>(task: () => Promise<T>) => Promise<T> {
-  const waiting: (() => void)[] = [];
-  let running = 0;
-  return async (task) => {
-    if (running < countMax) running += 1;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      return await task();
-    } finally {
-      const next = waiting.shift();
-      if (next === undefined) running -= 1;
-      else next();
-    }
-  };
 }
