@@ -130,6 +130,6 @@ function mostInformative(failures: readonly Failure[], urls: readonly string[]):
     return each.reason === "otherChain" ? 1 : 3;
   };
   const best = failures.toSorted((left, right) => rankOf(right) - rankOf(left))[0] as Failure;
-  if (rankOf(best) > 0) return best;
+  if (best.reason !== "unanswered") return best;
   return { ...best, advice: `${best.advice} Tried ${urls.map(withoutCredentials).join(", ")}.` };
 }
