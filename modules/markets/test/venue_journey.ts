@@ -1,19 +1,31 @@
 /** `createClient(…).use(markets)` against a running testnet: from new assets to a trade, with the refusals on the way. */
 
 import type { Test } from "tap";
-import { createClient, markets, serve, setAgent } from "../../../client/index.ts";
+import { type Client, createClient, type MarketsClient, markets, serve, setAgent } from "../../../client/index.ts";
 
 type Seeds = Readonly<Record<"venue" | "maker" | "taker" | "agent", string>>;
+type World = Readonly<Record<keyof Seeds, Client & { readonly markets: MarketsClient }>> & {
+  refuses(call: Promise<unknown>, reason: string, message: RegExp): Promise<unknown>;
+};
 
 const FAST = { prove: false } as const;
 const market = "SOL/EUR";
+const terms = { symbol: market, tick: "0.01", lot: "0.001", ...FAST };
 
 export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<void> {
-  const [venue, maker, taker, agent] = [seeds.venue, seeds.maker, seeds.taker, seeds.agent].map((account) =>
-    createClient({ url, account }).use(markets),
-  );
-  const refuses = (call: Promise<unknown>, reason: string, message: RegExp) => t.rejects(call, { name: "ClientError", reason, message });
+  const clientOf = (account: string) => createClient({ url, account }).use(markets);
+  const world = {
+    venue: clientOf(seeds.venue),
+    maker: clientOf(seeds.maker),
+    taker: clientOf(seeds.taker),
+    agent: clientOf(seeds.agent),
+    refuses: (call: Promise<unknown>, reason: string, message: RegExp) => t.rejects(call, { name: "ClientError", reason, message }),
+  };
+  await checkOpening(t, world);
+  await checkTrades(t, world);
+}
 
+async function checkOpening(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
   await refuses(maker.markets.createAsset({ symbol: "SOL", decimals: 9, ...FAST }), "notRegistrar", /Only the registrar/);
   const sol = await venue.markets.createAsset({ symbol: "sol", decimals: 9, ...FAST });
   const eur = await venue.markets.createAsset({ decimals: 18, ...FAST });
@@ -23,7 +35,6 @@ export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<vo
   await venue.pay({ to: maker.account, asset: sol.asset, amount: 10n * 10n ** 9n, ...FAST });
   await venue.pay({ to: taker.account, asset: eur.asset, amount: 200n * 10n ** 18n, ...FAST });
 
-  const terms = { symbol: market, tick: "0.01", lot: "0.001", ...FAST };
   await refuses(maker.markets.open(terms), "notVenue", /Only the venue/);
   await refuses(venue.markets.open({ ...terms, tick: "0.0125" }), "badInput", /the nearest are 0.012 and 0.013/);
   t.match(await venue.markets.open({ ...terms, minimum: "5", state: "noTakers" }), {
@@ -34,7 +45,9 @@ export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<vo
     state: "noTakers",
   });
   await refuses(venue.markets.open(terms), "badInput", /open already, as market 2/);
+}
 
+async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: World): Promise<void> {
   // Both orders find no subaccount and open it, so one of them has to try again.
   const asks = await Promise.all(
     ["99.43", "99.50"].map((price) => maker.markets.sell({ market, size: "0.5", price, mode: "postOnly", ...FAST })),
@@ -83,7 +96,7 @@ export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<vo
 
   await refuses(taker.markets.withdraw({ asset: "SOL", amount: "1" }), "freeTooLow", /only 0.6 SOL free/);
   await taker.markets.withdraw({ asset: "SOL", amount: "0.6", ...FAST });
-  t.equal((await taker.read((rpc) => rpc.account({ account: taker.account, asset: sol.asset }))).available, 600_000_000n);
+  t.equal((await taker.read((rpc) => rpc.account({ account: taker.account, asset: 3 }))).available, 600_000_000n);
 
   await agent.send([serve({ owner: maker.account })], { sealed: false, ...FAST });
   await maker.send([setAgent({ key: agent.account, rights: "trade" })], { sealed: false, ...FAST });
