@@ -24,20 +24,18 @@ import type { Load } from "../load.ts";
 import type { GivenParameters } from "../modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
 import type { ApplicationName, GivenChain, NetworkFiles } from "../network_files.ts";
-import { describeDivergence } from "../observed_agreement.ts";
 import { describeExit, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
-import { createRecentLatency } from "../recent_latency.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
-import { createHealth } from "./health.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModulesOptions } from "./live_modules.ts";
+import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
 import { performProcessAct } from "./process_acts.ts";
-import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
+import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
 export interface LiveOptions extends LiveModulesOptions {
@@ -113,9 +111,6 @@ export interface LiveTestnet {
 }
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
-const LOOK_INTERVAL_MS = 250;
-/** The window for recent measurements. */
-const RECENT_MS = 1_000;
 const PAYLOAD_BYTES = 512;
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
@@ -128,13 +123,10 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
   const faults = createLiveFaults({ count, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
-  let lastFinal = { height: 0, atMs: nowMs() };
   let load: Load | undefined;
   let loadPerSecond = options.load;
   let networkFiles: NetworkFiles | undefined;
   const shutdown = new AbortController();
-  const health = createHealth();
-
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
   const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
@@ -151,52 +143,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const runtime = runtimeOf(options.runtime, 0);
   const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, runtime, applicationFile });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
-  const recentFinality = createRecentLatency(RECENT_MS);
+  const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
+  const { look, watch, finalHeight, isHealthy } = createObserver(options, observed);
 
   function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
     states["validator" in name ? name.validator : count + name.builder] = "up";
     if (pid !== undefined) onProcess(pid);
-  }
-
-  const isOpen = (from: number, to: number): boolean => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false;
-
-  async function look(): Promise<LiveStatus> {
-    const sample = await monitor.sample();
-    if (sample.finalHeight > lastFinal.height) lastFinal = { height: sample.finalHeight, atMs: nowMs() };
-    const shown = states.slice(0, count).map((state, validator) => (state === "up" && faults.isByzantine(validator) ? "byzantine" : state));
-    const status = statusOf({
-      name: options.name,
-      sample: { ...sample, finalHeight: lastFinal.height },
-      states: shown,
-      weights: chaos?.presentWeights?.() ?? chaos?.chain?.weights ?? shown.map(() => 1),
-      rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
-      isOpen,
-      lastFinalMs: lastFinal.atMs,
-      nowMs: nowMs(),
-      faults: [...faults.all, ...(connections?.all ?? [])],
-      loadPerSecond,
-      traffic: options.modulePlans?.flatMap(({ traffic }) => traffic ?? []),
-      transactionsFinal: monitor.agreement.transactions,
-      finalityMs: recentFinality(monitor.finality, nowMs()),
-      conflicts: [
-        ...monitor.agreement.divergences.map(describeDivergence),
-        ...[...sample.statuses].flatMap(([validator, { hasDiverged }]) =>
-          hasDiverged ? [`validator ${validator} says that its state root differs from a certified one`] : [],
-        ),
-      ],
-    });
-    health.note(status, nowMs());
-    options.onLook?.(status);
-    return status;
-  }
-
-  /** Polls for as long as the testnet runs, so that it knows when finality stopped. */
-  async function watch(): Promise<void> {
-    while (!shutdown.signal.aborted) {
-      await look();
-      await monitor.takeBlocks();
-      await pause(LOOK_INTERVAL_MS);
-    }
   }
 
   /** Clients use only honest validators, since a Byzantine one may drop transactions. */
@@ -222,7 +174,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     options.onProgress("starting and registering the builders");
     const { startBuilders } = await import("../builders.ts");
     const wait = (ms: number): Promise<void> => pause(ms, undefined, { signal: shutdown.signal });
-    await startBuilders({ files, cluster, client, finalHeight: () => lastFinal.height, nowMs: runningMs, pause: wait });
+    await startBuilders({ files, cluster, client, finalHeight, nowMs: runningMs, pause: wait });
   }
 
   async function start(): Promise<LiveStatus> {
@@ -235,9 +187,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     for (;;) {
       const status = await look();
       if (status.finalHeight > 0) {
-        void watch();
+        void watch(shutdown.signal);
         if (builders > 0 && chaos === undefined) await registerBuilders(files);
-        await modules.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
+        await modules.begin({ files, targets: honest, finalHeight });
         return status;
       }
       if (shutdown.signal.aborted) throw new CommandFailure("usage", `${options.name} was ended before it was up`);
@@ -246,6 +198,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         throw new CommandFailure("liveness", [head, ...describeWaiting(await monitor.sample())].join("\n  "));
       }
       options.onProgress("waiting for the first final block");
+      await pause(LOOK_INTERVAL_MS);
     }
   }
 
@@ -276,8 +229,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
           throw new CommandFailure("usage", "the connections of this testnet are direct: only one that was started with up can break them");
         return { done: connections.perform(command) };
       case "add": {
-        const { guest, finalHeight, rpc } = await guests.addFullNode();
-        return { done: `full node ${guest} has joined at height ${finalHeight ?? 0}: ${rpc}/v1/status`, guest, rpc };
+        const { guest, finalHeight: height, rpc } = await guests.addFullNode();
+        return { done: `full node ${guest} has joined at height ${height ?? 0}: ${rpc}/v1/status`, guest, rpc };
       }
       case "twin": {
         requireState("twin", { name: `validator ${command.validator}`, state: states[command.validator] as ValidatorState });
@@ -314,8 +267,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       assert(networkFiles !== undefined, "the testnet has started");
       return networkFiles;
     },
-    // A fault or a kill counts at once, before the next poll shows it.
-    isHealthy: (validator) => states[validator] === "up" && !faults.isByzantine(validator) && health.isHealthy(validator, isOpen),
+    isHealthy,
     get serving() {
       return cluster.serving();
     },
@@ -349,6 +301,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
   };
 }
+
+const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined => chaos?.presentWeights?.() ?? chaos?.chain?.weights;
 
 const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));

@@ -1,0 +1,98 @@
+/** Polls the validators of a live testnet, and derives its status and the health of each validator. */
+
+import { setTimeout as pause } from "node:timers/promises";
+import type { Cluster } from "../cluster.ts";
+import type { ModulePlan } from "../module_testnet.ts";
+import type { Monitor } from "../monitor.ts";
+import { describeDivergence } from "../observed_agreement.ts";
+import type { createConnections } from "../proxy/connections.ts";
+import { createRecentLatency } from "../recent_latency.ts";
+import { createHealth } from "./health.ts";
+import type { createLiveFaults } from "./live_faults.ts";
+import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
+
+export interface Observer {
+  look(): Promise<LiveStatus>;
+  /** Polls until the signal is aborted, so that the status knows when finality stopped. */
+  watch(signal: AbortSignal): Promise<void>;
+  readonly finalHeight: () => number;
+  /** A fault or a kill counts at once, before the next poll shows it. */
+  readonly isHealthy: (validator: number) => boolean;
+}
+
+interface ObserverOptions {
+  readonly name: string;
+  readonly validators: number;
+  readonly modulePlans?: readonly ModulePlan[];
+  readonly onLook?: ((status: LiveStatus) => void) | undefined;
+}
+
+interface ObservedParts {
+  readonly cluster: Cluster;
+  readonly monitor: Monitor;
+  readonly states: readonly ValidatorState[];
+  readonly faults: ReturnType<typeof createLiveFaults>;
+  readonly connections: ReturnType<typeof createConnections> | undefined;
+  /** Undefined if all validators weigh the same. */
+  readonly weights: () => readonly number[] | undefined;
+  readonly loadPerSecond: () => number;
+}
+
+export const LOOK_INTERVAL_MS = 250;
+/** The window for recent measurements. */
+const RECENT_MS = 1_000;
+
+export function createObserver(options: ObserverOptions, parts: ObservedParts): Observer {
+  const { cluster, monitor, states, faults, connections } = parts;
+  const count = options.validators;
+  const nowMs = (): number => performance.now();
+  const health = createHealth();
+  const recentFinality = createRecentLatency(RECENT_MS);
+  let lastFinal = { height: 0, atMs: nowMs() };
+  const isOpen = (from: number, to: number): boolean => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false;
+
+  async function look(): Promise<LiveStatus> {
+    const sample = await monitor.sample();
+    if (sample.finalHeight > lastFinal.height) lastFinal = { height: sample.finalHeight, atMs: nowMs() };
+    const shown = states.slice(0, count).map((state, validator) => (state === "up" && faults.isByzantine(validator) ? "byzantine" : state));
+    const status = statusOf({
+      name: options.name,
+      sample: { ...sample, finalHeight: lastFinal.height },
+      states: shown,
+      weights: parts.weights() ?? shown.map(() => 1),
+      rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
+      isOpen,
+      lastFinalMs: lastFinal.atMs,
+      nowMs: nowMs(),
+      faults: [...faults.all, ...(connections?.all ?? [])],
+      loadPerSecond: parts.loadPerSecond(),
+      traffic: options.modulePlans?.flatMap(({ traffic }) => traffic ?? []),
+      transactionsFinal: monitor.agreement.transactions,
+      finalityMs: recentFinality(monitor.finality, nowMs()),
+      conflicts: [
+        ...monitor.agreement.divergences.map(describeDivergence),
+        ...[...sample.statuses].flatMap(([validator, { hasDiverged }]) =>
+          hasDiverged ? [`validator ${validator} says that its state root differs from a certified one`] : [],
+        ),
+      ],
+    });
+    health.note(status, nowMs());
+    options.onLook?.(status);
+    return status;
+  }
+
+  async function watch(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await look();
+      await monitor.takeBlocks();
+      await pause(LOOK_INTERVAL_MS);
+    }
+  }
+
+  return {
+    look,
+    watch,
+    finalHeight: () => lastFinal.height,
+    isHealthy: (validator) => states[validator] === "up" && !faults.isByzantine(validator) && health.isHealthy(validator, isOpen),
+  };
+}
