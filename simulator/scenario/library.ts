@@ -17,13 +17,14 @@ export interface LibraryEntry {
 
 /** Chaos scenarios first, then the corpus; each in code unit order. */
 export function listLibrary(modules: readonly ScenarioHooks[]): readonly LibraryEntry[] {
-  const files = [...listScenarioFiles("drills", modules), ...listScenarioFiles("corpus", modules)];
-  return files.map(({ name, file }) => ({ name, file, purpose: purposeOf(file) }));
+  return filesOf(modules).map(({ name, file }) => ({ name, file, purpose: purposeOf(file) }));
 }
+
+const filesOf = (modules: readonly ScenarioHooks[]) => [...listScenarioFiles("drills", modules), ...listScenarioFiles("corpus", modules)];
 
 /** A scenario by its name here, or by its file. */
 export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks[]): ScenarioFileResult {
-  const library = listLibrary(modules);
+  const library = filesOf(modules);
   const known = library.find(({ name }) => name === nameOrFile);
   if (known !== undefined) return readScenarioFile(known.file);
   if (path.extname(nameOrFile) !== "" || nameOrFile.includes("/")) return readScenarioFile(nameOrFile);
@@ -41,7 +42,7 @@ export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks
 
 /** What the scenario is for, by its name or file; empty where its file does not say. */
 export function purposeIn(nameOrFile: string, modules: readonly ScenarioHooks[]): string {
-  return listLibrary(modules).find(({ name }) => name === nameOrFile)?.purpose ?? purposeOf(nameOrFile);
+  return purposeOf(filesOf(modules).find(({ name }) => name === nameOrFile)?.file ?? nameOrFile);
 }
 
 /** Comment lines that are for editors and maintainers: the schema, and the rules of the specifications that a scenario tests. */

@@ -245,7 +245,7 @@ function topologySchema(readText: TextReader) {
 function fileSchema(readText: TextReader) {
   return strict(
     {
-      version: z.literal(1, { error: "must be 1, the version of this format" }),
+      version: z.literal(1, { error: "must be 1, the version of this format, without quotes" }),
       name: text(200).default(DEFAULT_NAME).describe("The name in reports."),
       seed: integer(0, SEED_MAX).default(DEFAULT_SEED).describe("Seeds every random choice of the run."),
       validators: integer(1, VALIDATORS_MAX).optional().describe("The number of validators, each with weight 1. Default: 4."),

@@ -9,6 +9,7 @@ import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";
+import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
 import { assert } from "../../types/assert.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
@@ -63,7 +64,7 @@ export async function runCase(
   const about =
     each.type === "story"
       ? { name, purpose, replayCommand, validators: each.scripted.validators }
-      : { name: each.scenario.name, purpose, replayCommand, validators: each.scenario.weights.length, expect: each.scenario.expect };
+      : { name: titleOf(each), purpose, replayCommand, validators: each.scenario.weights.length, expect: each.scenario.expect };
   const wholeMs = each.type === "scenario" && each.plan.ok ? each.plan.plan.healMs : undefined;
   const recorder = createProcessRecorder({
     ...{ validators: about.validators, faults: each.type === "scenario" ? each.scenario.faults : [] },
@@ -124,8 +125,12 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & Loaded
   return (await runProcesses({ ...run, plan: each.plan.plan })).findings;
 }
 
-function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
-  const about = { name: scenario.name, purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
+/** A scenario without a name goes by its file. */
+const titleOf = ({ name, scenario }: ScenarioCase): string => (scenario.name === DEFAULT_NAME ? name : scenario.name);
+
+function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
+  const { name, purpose, scenario, replayCommand } = each;
+  const about = { name: titleOf(each), purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
   const recorder = createSimulatedRecorder(about.validators);
   try {
     const { violation, violatingFact } = runScenario(scenario, { modules, tally, observers: [recorder.observe] });
@@ -136,7 +141,7 @@ function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modu
       result: { name, ok: violation === undefined, recoveryMs: recorded.recoveryMs ?? null, violations, ...operationsOf(tally) },
       record: {
         ...{ ...about, ...recorded, driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
-        violations: violations.map((each) => ({ ...each, atMs: each.atUs / 1_000, event })),
+        violations: violations.map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
       },
     };
   } catch (error) {

@@ -101,7 +101,7 @@ function drawMoments({ healedMs, endMs, violations }: RunRecord, { x, height }: 
   // A violation without a time was found by the checks at the end of the run.
   const firstMs = Math.min(...violations.map(({ atMs = endMs }) => atMs));
   return [
-    ...(healedMs === undefined ? [] : moment(healedMs, "all faults healed", 0, "heal")),
     ...(violations.length === 0 ? [] : moment(firstMs, "first violation", 1, "violation")),
+    ...(healedMs === undefined ? [] : moment(healedMs, "all faults healed", 0, "heal")),
   ];
 }
