@@ -124,8 +124,8 @@ function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Rec
   ]);
 }
 
-/** A fault without its timing. */
-export const faultSchema = faultsWith({});
+/** A fault without its timing. Building all variants takes a noticeable time, so commands that read no fault skip it. */
+export const faultSchema = z.lazy(() => faultsWith({}));
 export type ReadFault = z.output<typeof faultSchema>;
 
 const time = duration(TIME_MS_MAX).meta({ id: "time" });
@@ -135,10 +135,12 @@ const timing = {
   for: time.optional().describe("How long the fault lasts. Default: until the fault phase ends."),
 };
 
-const flatSchema = faultsWith(timing, { at: "atMs", for: "forMs" })
-  .refine(({ at, when }) => at === undefined || when === undefined, { error: 'give either "at" or "when", not both', path: ["at"] })
-  .meta({ not: { required: ["at", "when"] } })
-  .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, ...fault }) => ({ when, fault: fault as ReadFault, forMs }));
+const flatSchema = z.lazy(() =>
+  faultsWith(timing, { at: "atMs", for: "forMs" })
+    .refine(({ at, when }) => at === undefined || when === undefined, { error: 'give either "at" or "when", not both', path: ["at"] })
+    .meta({ not: { required: ["at", "when"] } })
+    .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, ...fault }) => ({ when, fault: fault as ReadFault, forMs })),
+);
 
 const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: timing.for }, { for: "forMs" })
   .meta({ description: "The former layout of a fault.", doNotSuggest: true })
