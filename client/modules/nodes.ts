@@ -67,6 +67,7 @@ export function createNodes(options: NodesOptions): Nodes {
     prefer,
     async ask(question, signal) {
       const endMs = performance.now() + options.deadlineMs;
+      let hasReconnected = false;
       for (let pauseMs: number = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
         const failures: Failure[] = [];
         const round = inOrder();
@@ -81,6 +82,11 @@ export function createNodes(options: NodesOptions): Nodes {
           failures.push(result);
         }
         const passing = failures.find(({ reason }) => PASSING.includes(reason));
+        // A server may close an idle connection just as it is reused, so a broken connection gets one more round.
+        if (passing === undefined && !hasReconnected && failures.some(isBroken)) {
+          hasReconnected = true;
+          continue;
+        }
         if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures, options.urls);
         // The next round begins with a node that answered.
         prefer(round[failures.indexOf(passing)] as Endpoint);
@@ -89,6 +95,8 @@ export function createNodes(options: NodesOptions): Nodes {
     },
   };
 }
+
+const isBroken = (each: Failure): boolean => each.reason === "unanswered" && each.failure.type === "unreachable";
 
 function createEndpoints(options: NodesOptions): readonly Endpoint[] {
   const knowledge = createChainKnowledge();

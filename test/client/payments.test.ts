@@ -249,6 +249,11 @@ t.test("Signer: a WebCrypto key signs open and sealed transactions, and one that
   }
 });
 
+t.test("CL13: one broken connection to the only node does not fail a call", async (t) => {
+  let count = 0;
+  t.equal((await behind((_, ask) => (count++ === 0 ? down() : ask())).chain()).chainId, chainId);
+});
+
 t.test("CL13: watch: skips nodes that are down or refuse, and throws if none is left", async (t) => {
   const { hash, height } = await client.pay({ to: bob.id, amount: 1n, prove: false });
   const filter = { account: bob.id, from: height, types: ["receipt"] } as const;
