@@ -74,7 +74,7 @@ function writeSources(folder: string): Staged {
     ...settings,
     ["public/icon.svg", readFileSync(join(PROJECT_ROOT, "scripts", "dashboard", "public", "icon.svg"))],
     // Without these two, Vite would read the project's.
-    ["../tsconfig.json", "{}"],
+    ["tsconfig.json", "{}"],
     ["package.json", JSON.stringify({ type: "module" })],
     [".vitepress/manual.json", JSON.stringify({ sidebar, version: readManifest().version })],
   ]);
