@@ -190,7 +190,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
         <canvas ref={canvas} style={{ width: `${width}px`, height: `${height}px` }} />
       </div>
       <p class="told">
-        {reported === undefined ? "Hover over a view, or select it with the arrow keys, to see its outcome." : upper(reported.why)}
+        {reported === undefined ? "Hover over a view, or use the arrow keys, for details." : upper(reported.why)}
         {reported?.executed !== undefined && reported.height !== undefined && (
           <a href={`#/block/${reported.height}`}>Block {reported.height}</a>
         )}

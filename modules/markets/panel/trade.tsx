@@ -2,6 +2,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { type Catalog, type MarketInfo, parseGrains, type TradedAsset } from "../../../client/catalog.ts";
+import { ask } from "../../../client/dashboard/ask.ts";
+import { accountOf } from "../../../client/dashboard/explorer/answers.ts";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -134,6 +136,9 @@ async function startWithTestAccount(node: string, { base, quote }: MarketInfo, t
   if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
   const failures: string[] = [];
   for (const [asset, amount] of [[quote, FIRST_DEPOSIT.quote] as const, [base, FIRST_DEPOSIT.base] as const]) {
+    // Some testnets lend accounts that own only the quote asset.
+    const owned = accountOf(await ask(`${node}/v1/accounts/${lent.account}?asset=${asset.asset}`))?.available;
+    if (asset === base && !owned) continue;
     const { isDone, text } = await moveFunds(node, { type: "deposit", seed: lent.seed, asset, amount });
     if (!isDone) failures.push(`No ${asset.symbol} was deposited. ${text}`);
   }

@@ -38,6 +38,7 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   const [size, price, buy] = [page.getByLabel("Size (ETH)"), page.getByLabel("Price (USD)"), page.getByRole("button", { name: "Buy ETH" })];
   await page.getByRole("button", { name: "Use a test account" }).click();
   await buy.waitFor();
+  t.equal(await page.locator(".trade .failed").count(), 0, "an account without ETH deposits only USD");
   await size.fill("0.001");
   await page.getByText(/the minimum in ETH\/USD is 10 USD: at [\d.]+ that takes at least [\d.]+ ETH/).waitFor();
   t.equal(await buy.getAttribute("aria-disabled"), "true");
@@ -47,7 +48,8 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await page.getByText(/Filled 2\.0+ ETH at [\d.]+ USD\./).waitFor();
   await page.locator(".fills .seal.proven").first().waitFor();
   t.match(await page.locator(".fills").textContent(), /Bought [\d.]+ ETH at [\d.]+ USD\s+verified in your browser/);
-  await page.locator(".holdings", { hasText: "102 ETH" }).locator(".seal.proven").waitFor();
+  await page.locator(".holdings li", { hasText: /^2 ETH/ }).waitFor();
+  await page.locator(".holdings .seal.proven").waitFor();
 
   // The book moves, so the price is read at the moment of the click.
   await page.evaluate(`addEventListener("click", ({ target }) => (globalThis.clicked = target.textContent), true)`);
