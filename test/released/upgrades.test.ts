@@ -152,7 +152,7 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<Network> {
   const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
   const entry = { name: "ada", url: "https://example.org" };
   t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });
-  const again = await names.claim(entry);
+  const again = await names.claim(entry, { sealed: false });
   t.hasStrict(again, { reason: "taken" });
   t.hasStrict(await names.entries.prove(entry), { ok: true, value: { owner: buyer.id } });
   await t.test(
