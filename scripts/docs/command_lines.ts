@@ -26,6 +26,8 @@ function findError(words: readonly string[], helpTexts: readonly HelpText[]): st
   const own = helpTexts.findLast((help) => help.words.every((word, index) => word === words[index]));
   if (own === undefined || first === "help") return undefined;
   if (own.words.length === 0 && !first.startsWith("-")) return `sealstone has no command "${first}"`;
+  // A module's flags come from its declaration on the chain, so only running the block can check them.
+  if (first === "module" && words.length > 2 && words[1] !== "list") return undefined;
   const name = ["sealstone", ...own.words].join(" ");
   const next = words[own.words.length] ?? "";
   const below = helpTexts.filter((help) => own.words.length > 0 && own.words.every((word, index) => word === help.words[index]));

@@ -66,12 +66,14 @@ t.test("checkCommandLines: finds unknown commands and flags, also in blocks that
   const helpTexts = [
     { words: [], text: "--version pay testnet" },
     { words: ["pay"], text: "--to <id> --amount <n>" },
+    { words: ["module"], text: "--json" },
     { words: ["testnet"], text: "--duration; testnet up --help" },
     { words: ["testnet", "up"], text: "up --port; logs -f" },
   ].map((help) => ({ ...help, group: "" }));
   const check = (line: string) => checkCommandLines(pageOf(block("sh", line, "skip: why")), helpTexts).join();
   for (const line of [
     "npx sealstone --version",
+    "npx sealstone module names claim --name ada",
     'A=1 npx sealstone pay --to "a --b" \\\n  --amount=5 | jq --raw-output  # --later',
     "npx sealstone testnet logs 2 -f && npx sealstone testnet --duration 3",
     "npm install sealstone --save-dev; systemctl enable sealstone --now; cd /opt/sealstone && ls",
@@ -79,6 +81,7 @@ t.test("checkCommandLines: finds unknown commands and flags, also in blocks that
     t.equal(check(line), "", line);
   t.match(check("ID=$(npx sealstone pai)"), /no command "pai"/);
   t.match(check("sealstone pay --to a \\\n --amoun 5"), /pay has no option --amoun$/);
+  t.match(check("npx sealstone module list --name"), /module has no option --name/);
   t.match(check("npx sealstone testnet log"), /no subcommand "log"/);
   t.match(check("npx sealstone testnet up --duration 3"), /testnet up has no option --duration/);
 });
