@@ -63,13 +63,13 @@ function hasAnchor({ lines }: MarkdownFile, anchor: string): boolean {
   return anchor === "top" || lines.some((text) => text.startsWith("#") && anchorOf(text) === anchor);
 }
 
-/** Prose has to be broken where it can be: tables, code and headings cannot, nor can a link or a code span. */
+/** Prose has to be broken where it can be: tables, code, headings and markers cannot, nor can a link or a code span. */
 function checkColumns(file: MarkdownFile): Finding[] {
   let isFenced = false;
   return file.lines.flatMap((text, index): Finding[] => {
     const isFence = text.trimStart().startsWith("```");
     if (isFence) isFenced = !isFenced;
-    if (isFence || isFenced || /^\s*[|#]/.test(text) || [...text].length <= PROSE_COLUMNS_MAX) return [];
+    if (isFence || isFenced || /^\s*([|#]|<!--.*-->$)/.test(text) || [...text].length <= PROSE_COLUMNS_MAX) return [];
     const unbroken = text
       .replace(/^\s*([-*]|\d+\.)?\s*/, "")
       .replace(LINK, "link")

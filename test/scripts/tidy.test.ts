@@ -367,7 +367,7 @@ check([
   {
     title: "tables, code, headings and what cannot be broken may be longer",
     files: {
-      "docs/a.md": `| ${LONG}|\n# ${LONG}\n\`\`\`\n${LONG}\n\`\`\`\n- [${LONG}](a.md)\n\`${LONG}\`\nhttps://example.org/${"x".repeat(99)}\n`,
+      "docs/a.md": `| ${LONG}|\n<!-- ${LONG}-->\n# ${LONG}\n\`\`\`\n${LONG}\n\`\`\`\n- [${LONG}](a.md)\n\`${LONG}\`\nhttps://example.org/${"x".repeat(99)}\n`,
     },
     findings: [],
   },
