@@ -7,8 +7,10 @@ import { description, findError } from "../node/rpc/described.ts";
 
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
-/** Of builders' nodes, of chains with markets, and of chains whose validators change. */
+/** Of builders' nodes, of open markets, and of chains whose validators change. */
 const NOT_THERE = /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries/;
+/** A testnet has markets enabled, so it serves these before any market is open. */
+const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
 
 const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1" };
 
@@ -28,7 +30,7 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
     const response = await fetch(`${url}${address}${path === "/v1/views" ? `?height=${height}` : ""}`);
     const error = findError({ method: "GET", path: address }, { status: response.status, body: await response.json() });
     t.equal(error, undefined, path);
-    t.equal(response.status, NOT_THERE.test(path) ? 404 : 200, path);
+    t.equal(response.status, NOT_THERE.test(path) && !THERE.includes(path) ? 404 : 200, path);
   }
 }
 
