@@ -1,7 +1,9 @@
 /** The rejections that ingress produces itself, and which rejections are the fault of the peer that sent the transaction. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
+import { MEMBERS_NOT_YET } from "../../engine/replica/epochs/before_members.ts";
 import type { Refusal } from "../../types/application.ts";
+import { MEMBERS_OFF } from "../../types/members/members.ts";
 
 export const BUSY: Refusal = {
   code: "busy",
@@ -29,4 +31,12 @@ export const FAULT_CODES: ReadonlySet<string> = new Set([
   SEALED_REFUSALS.gasLimitOutOfRange.code,
   // Only sealed transactions are checked for this, since their fee is in the envelope. The required fee is fixed in genesis.
   "feeTooLow",
+]);
+
+/** E45: rejections that we may excuse, but that a node of an earlier release, or one that knows of no members, penalizes. A message that
+ *  holds such a transaction is not forwarded, or its sender could have us banned. */
+export const UNFORWARDED_CODES: ReadonlySet<string> = new Set([
+  MEMBERS_OFF.code,
+  MEMBERS_NOT_YET.code,
+  SEALED_REFUSALS.wrongSealingKey.code,
 ]);

@@ -21,7 +21,7 @@ import type { TransactionIngressLimits } from "../limits.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
 import type { Submission } from "./client_queue.ts";
-import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING } from "./refusals.ts";
+import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
@@ -91,8 +91,8 @@ interface Checked {
 
 type PeerCheck = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
 
-/** The verdict on a peer's transactions together. `wrong`: one is the peer's fault or was not validated. `useless`: all were rejected for
- *  local reasons. */
+/** The verdict on a peer's transactions together. `wrong`: one is the peer's fault, was not validated, or must not be forwarded.
+ *  `useless`: all were rejected for local reasons. */
 type PeerVerdict = "wrong" | "useful" | "useless";
 
 function together(left: PeerVerdict, right: PeerVerdict): PeerVerdict {
@@ -301,7 +301,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         else if (outcome !== undefined && (!parsed.ok || isPeersFault(outcome, parsed.transaction))) {
           penalizeSource(source);
           verdict = "wrong";
-        }
+        } else if (outcome !== undefined && UNFORWARDED_CODES.has(outcome.code)) verdict = "wrong";
       }
       const first = verdict;
       verdicts.push(checkSlice(source, candidates).then((second) => together(first, second)));

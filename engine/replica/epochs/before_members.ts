@@ -8,7 +8,7 @@ import { MEMBERS_OFF } from "../../../types/members/members.ts";
 type Chain = Pick<Application, "query" | "height">;
 type BlockPosition = Pick<BlockHeader, "height" | "executedHeight">;
 
-const MEMBERS_NOT_YET: Refusal = {
+export const MEMBERS_NOT_YET: Refusal = {
   code: "membersNotYet",
   canRetry: false,
   advice: 'The validators of this chain cannot change yet. Ask again after the height of the upgrade plan, or of "members.fromHeight".',

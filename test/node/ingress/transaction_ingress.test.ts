@@ -1,11 +1,13 @@
 /** The way of transactions into the machine, with a parser, workers and a machine that the test plays. */
 
 import t from "tap";
+import { MEMBERS_NOT_YET } from "../../../engine/replica/epochs/before_members.ts";
 import { isSealCheck, VALID } from "../../../node/ingress/signature_ring.ts";
 import type { TransactionIngressOptions } from "../../../node/ingress/transaction_ingress.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../../types/limits.ts";
+import { MEMBERS_OFF } from "../../../types/members/members.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { bench, bytesOf, hashOf, KEY, parse, peer, settle } from "./ingress_bench.ts";
 
@@ -157,6 +159,17 @@ t.test("what is being checked: brought again by peers, a request or a client, ch
   t.same(new Set(hashes().flat()), new Set([hashOf(1), hashOf(2), hashOf(3)]));
   ingress.onAdmitted(hashOf(2), undefined);
   t.match(await results, [{ hash: hashOf(2), refusal: undefined }]);
+});
+
+t.test("E45: what other nodes may penalize is not forwarded beside a valid transaction, and costs its sender nothing", async (t) => {
+  for (const code of [MEMBERS_OFF.code, MEMBERS_NOT_YET.code, "wrongSealingKey"]) {
+    const refusal: Refusal = { code, canRetry: false, advice: "" };
+    const { ingress, hashes, penalties } = bench({
+      refusalOf: ({ hash }) => (hash === hashOf(9) ? refusal : undefined),
+      canKeyChange: true,
+    });
+    t.same([await ingress.fromGossip(peer, bytesOf(1, 9)), hashes(), penalties], [false, [[hashOf(1)]], []], code);
+  }
 });
 
 t.test("fromGossip: workers full, the batch is dropped and counted", async (t) => {

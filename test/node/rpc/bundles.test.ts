@@ -8,6 +8,7 @@ import { chainIdOf } from "../../../crypto/hashes.ts";
 import { BUILDER_LIMITS, createBuilder } from "../../../engine/builder/builder.ts";
 import { BUNDLE_REFUSALS, type BundleId, type BundleStatus, type NotIncludedReason } from "../../../engine/builder/bundle.ts";
 import { STRATEGIES } from "../../../engine/builder/strategies.ts";
+import { createParser } from "../../../engine/replica/blocks/parse.ts";
 import type { BuilderCore } from "../../../node/builder/interface.ts";
 import { lastingRefusal } from "../../../node/builder/setup.ts";
 import { standingOf } from "../../../node/builder/standing.ts";
@@ -28,6 +29,7 @@ import {
   ValidatorIndex,
   type ValidatorSetHash,
 } from "../../../types/ids.ts";
+import { signedReadinessProofCodec } from "../../../types/members/member_request.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import { createFakeNode } from "../../client/fake_node.ts";
 import { describeCode } from "../../support/codes.ts";
@@ -347,6 +349,31 @@ t.test("lastingRefusal: a used nonce, another chain or too low a fee can never r
   t.equal(codeOf(parsed({ chainId: hex("77") as ChainId })), "wrongChain");
   t.equal(codeOf(parsed({ feeMax: 1n })), "feeTooLow");
   for (const hopeful of [parsed({ nonce: 4 }), parsed({ nonce: 5_000 }), parsed({}, STRANGER)]) t.equal(codeOf(hopeful), undefined);
+});
+
+t.test("E45: a readiness proof parses on every chain, and a bundle with one is refused", async (t) => {
+  const { ledger } = createFakeNode({ accounts: [ALICE.id] });
+  const answer = {
+    chainId: ledger.chainId,
+    epoch: Epoch.ZERO,
+    nextSetHash: domain.validatorSetHash,
+    cutMs: TimestampMs.of(1),
+    key: ALICE.id,
+  };
+  const ingress = createBundleIngress({
+    parse: createParser({ application: ledger, keygen: undefined }),
+    lastingRefusal: (transaction) => lastingRefusal(ledger, transaction),
+    workers: { verify: () => false },
+    builder: newBuilder(),
+    rules: () => LATEST_RULES,
+    onTaken: () => undefined,
+    limiter: createRateLimiter({ perSecond: 1, burst: 1, nowMs: 0 }),
+    elapsedMs: () => 0,
+    checkingMax: 1,
+  });
+  const transactions = [signedReadinessProofCodec.encode({ answer, signature: new Uint8Array(64) })];
+  const result = await ingress.submit({ transactions, from: Height.of(1), to: Height.of(9), tip: 1n });
+  t.match(result, { ok: false, refusal: { code: "notOpen" }, position: 0 });
 });
 
 t.test("createBundleIngress: bounded under way and a second, and busy when the workers are", async (t) => {
