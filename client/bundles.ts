@@ -65,8 +65,8 @@ export type PrepareBundleResult =
  *  reported to this program, or 1. */
 export function prepareBundle(given: BundleContents & { readonly rules?: ProtocolRules | undefined }): PrepareBundleResult {
   const { from, to, tip } = given;
-  const flaw = findError(given);
-  if (flaw !== undefined) return { ok: false, reason: flaw, position: undefined };
+  const error = findError(given);
+  if (error !== undefined) return { ok: false, reason: error, position: undefined };
   const transactions = signedTogether(given);
   const lastNonces = new Map<AccountId, number>();
   let lastHeight = to;

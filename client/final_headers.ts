@@ -31,8 +31,8 @@ export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: Validato
   async function isCertified({ header, certificate }: Decoded): Promise<true | HeaderRefusal> {
     const known = await sets.of(header, certificate);
     if (!known.ok) return known;
-    const flaw = findCertificateError(certificate, header, known.trust);
-    return flaw === undefined ? true : { ok: false, reason: flaw };
+    const error = findCertificateError(certificate, header, known.trust);
+    return error === undefined ? true : { ok: false, reason: error };
   }
 
   async function childOf(parent: BlockHeader): Promise<Decoded | HeaderRefusal> {

@@ -43,8 +43,8 @@ export function verifyKeyProof(proof: KeyProof, trust: KeyTrust): KeyProofResult
   if (header.value.keyId !== proof.key.keyId) return { ok: false, reason: "otherKeyInHeader" };
   const certificate = certificateCodec.decode(proof.certificate);
   if (!certificate.ok) return { ok: false, reason: "malformedCertificate" };
-  const flaw = findCertificateError(certificate.value, header.value, trust);
-  return flaw === undefined ? { ok: true, key: proof.key, header: header.value } : { ok: false, reason: flaw };
+  const error = findCertificateError(certificate.value, header.value, trust);
+  return error === undefined ? { ok: true, key: proof.key, header: header.value } : { ok: false, reason: error };
 }
 
 /** The threshold for n validators must be n − f, with f = ⌊(n − 1) / 3⌋. A lower one would let Byzantine validators decrypt, and a higher

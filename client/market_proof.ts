@@ -100,8 +100,8 @@ export function verifyHoldings(
   return verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
     const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
     if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings }, root))) return "wrongRoot";
-    const flaw = findSubaccountError({ owner, number }, proof, root);
-    if (flaw !== undefined) return flaw;
+    const error = findSubaccountError({ owner, number }, proof, root);
+    if (error !== undefined) return error;
     const { record, slot } = proof.subaccount;
     let next = uint32At(record, AT.holding);
     for (const leaf of holdings) {
@@ -150,8 +150,8 @@ export function verifyOpenOrder(
   return verify<OrderProof, OpenOrder>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
     const { order, orderCount: count, ordersSiblings: siblings } = proof;
     if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings }, root)) return "wrongRoot";
-    const flaw = findSubaccountError(name, proof, root);
-    if (flaw !== undefined) return flaw;
+    const error = findSubaccountError(name, proof, root);
+    if (error !== undefined) return error;
     const { record } = order;
     if (uint32At(record, 0) !== proof.subaccount.slot) return "wrongSubaccount";
     if (integerAt(record, ORDER_AT.id) !== name.id || uint32At(record, AT.status) !== OPEN) return "otherEvent";

@@ -71,8 +71,8 @@ export function signOpen(given: {
   readonly group?: GroupHash | undefined;
 }): PrepareResult<OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange"> {
   const { account, chainId, nonce, expiryHeight, feeMax, operations, group } = given;
-  const flaw = findOperationsError(operations, TRANSACTION_OPERATIONS_MAX);
-  if (flaw !== undefined) return { ok: false, reason: flaw };
+  const error = findOperationsError(operations, TRANSACTION_OPERATIONS_MAX);
+  if (error !== undefined) return { ok: false, reason: error };
   const isFeeInRange = feeMax >= 0n && feeMax < 2n ** 64n;
   if (!isFeeInRange || !isUnsigned(nonce, 53) || !isUnsigned(expiryHeight, 53)) return { ok: false, reason: "fieldOutOfRange" };
   const late = expiryError(expiryHeight, { finalHeight: given.finalHeight, aheadMax: undefined });

@@ -51,8 +51,8 @@ const RANDOMNESS_BYTES = 64;
 
 /** Encrypts operations to the validators' sealing key, and signs the envelope. */
 export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
-  const flaw = findError(options);
-  if (flaw !== undefined) return { ok: false, reason: flaw };
+  const error = findError(options);
+  if (error !== undefined) return { ok: false, reason: error };
   const { account, chainId, key, nonce, expiryHeight, gasLimit, fee, finalHeight } = options;
   const outside = expiryError(expiryHeight, { finalHeight, aheadMax: SEALED_EXPIRY_HEIGHTS_MAX });
   if (outside !== undefined) return outside;
@@ -98,8 +98,8 @@ export function nobleSealing(): SealingSuite {
 }
 
 function findError({ nonce, expiryHeight, gasLimit, fee, operations }: SealOptions): SealFlaw | undefined {
-  const flaw = findOperationsError(operations, SEALED_OPERATIONS_MAX);
-  if (flaw !== undefined) return flaw;
+  const error = findOperationsError(operations, SEALED_OPERATIONS_MAX);
+  if (error !== undefined) return error;
   if (!isUnsigned(nonce, 53) || !isUnsigned(expiryHeight, 53) || !isUnsigned(fee, 53)) return "fieldOutOfRange";
   const isGasEnough = Number.isSafeInteger(gasLimit) && gasLimit >= operations.length && gasLimit <= TRANSACTION_OPERATIONS_MAX;
   return isGasEnough ? undefined : "gasLimitOutOfRange";

@@ -20,7 +20,7 @@ import { onOwnVote } from "./vote_flow.ts";
 export function createDoubleSignCheck({ self, validators, harness }: ConsensusOptions): Machine["doubleSignCheck"] {
   const own = self === undefined ? undefined : validators.set.validators[self]?.weight;
   const isAlone = own === undefined || isQuorum(own, validators.totalWeight);
-  return { responses: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.isHeard === true };
+  return { responses: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.skipsDoubleSignCheck === true };
 }
 
 /** `held` is undefined if the peer runs an older release without this check. Its report still counts, or a rolling upgrade would be

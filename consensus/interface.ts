@@ -167,7 +167,7 @@ export interface ConsensusHarness {
   /** Another instance signs with our key on purpose, so what it signed does not stop us (failure 10). */
   readonly isKeyShared?: boolean;
   /** Skips the startup double-sign check (R16), because no peer could answer it. */
-  readonly isHeard?: boolean;
+  readonly skipsDoubleSignCheck?: boolean;
 }
 
 /** A certificate that is still incomplete, and who has voted for it. */

@@ -6,7 +6,7 @@ import type { Builder, BuiltBlock } from "./blocks/builder.ts";
 import type { Brand } from "./brand.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { Report } from "./members/member_report.ts";
-import type { SignedSeatAnswer } from "./members/member_request.ts";
+import type { SignedReadinessProof } from "./members/member_request.ts";
 import type { SlashRecord } from "./members/member_table.ts";
 import type { Member, MembersParameters } from "./members/members.ts";
 import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
@@ -19,7 +19,7 @@ import type { Chunk } from "./sync/chunk.ts";
 import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
-export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7, handover: 9 } as const;
+export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, readinessProof: 6, report: 7, handover: 9 } as const;
 
 /** A transaction as the ordering side sees it; its meaning stays with the application. */
 export interface ParsedTransaction {
@@ -39,7 +39,7 @@ export interface ParsedTransaction {
   /** Set when it asks to change the candidates for the validator set (E13). A block holds only a few of these. */
   readonly changesCandidates?: true | undefined;
   /** Set when this is the readiness proof of a validator of the next set (E2). */
-  readonly seatAnswer?: SignedSeatAnswer | undefined;
+  readonly readinessProof?: SignedReadinessProof | undefined;
   /** Set when a validator submits evidence of double signing (E21), or of its own return after downtime (E23). */
   readonly evidence?: Report | undefined;
   /** What `parse` decoded and the application needs again later. The engine never reads it. */

@@ -197,8 +197,8 @@ function faultOf({ from, to, tip, transactions }: BundleContents, transactionsMa
   if (bundleMessageBytes([transactions.map(({ bytes }) => bytes)]) > messageBytesOf(SEALED_SIZE_CLASS_MAX)) return "oversize";
   const lastNonces = new Map<string, number>();
   for (const transaction of transactions) {
-    const { sealed, keygen, changesCandidates, seatAnswer, evidence } = transaction;
-    if ((sealed ?? keygen ?? changesCandidates ?? seatAnswer ?? evidence) !== undefined) return "notOpen";
+    const { sealed, keygen, changesCandidates, readinessProof, evidence } = transaction;
+    if ((sealed ?? keygen ?? changesCandidates ?? readinessProof ?? evidence) !== undefined) return "notOpen";
     const key = transaction.sender === "" ? transaction.hash : transaction.sender;
     if (transaction.nonce <= (lastNonces.get(key) ?? -1)) return "nonceOrder";
     lastNonces.set(key, transaction.nonce);

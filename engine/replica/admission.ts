@@ -68,7 +68,7 @@ function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBa
     if (refusal !== undefined) return refusal;
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
-  if (transaction.seatAnswer !== undefined) return admitAnswer(context, transaction);
+  if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
   for (const evicted of added.evicted) {

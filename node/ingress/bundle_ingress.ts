@@ -92,7 +92,7 @@ export function createBundleIngress(options: {
       const result = options.parse(bytes);
       if (!result.ok) return { ok: false, refusal: result.refusal, position };
       // The application cannot check a readiness proof. The builder's pool refuses the other kinds that are not open.
-      const isOtherKind = result.seal !== undefined || result.transaction.seatAnswer !== undefined;
+      const isOtherKind = result.seal !== undefined || result.transaction.readinessProof !== undefined;
       if (result.signature === undefined || isOtherKind) return { ok: false, refusal: NOT_OPEN, position };
       const lasting = options.lastingRefusal(result.transaction);
       if (lasting !== undefined) return { ok: false, refusal: lasting, position };

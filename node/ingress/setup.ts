@@ -137,8 +137,8 @@ function mayBeFinal(application: Application, transaction: ParsedTransaction): b
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. */
 function submissionOf(application: Application, transaction: ParsedTransaction, connection: string): Submission | undefined {
-  const { sender, bytes, sealed, keygen, seatAnswer } = transaction;
-  if (keygen !== undefined || seatAnswer !== undefined) return undefined;
+  const { sender, bytes, sealed, keygen, readinessProof } = transaction;
+  if (keygen !== undefined || readinessProof !== undefined) return undefined;
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined) return { client: sender, work: workOf("sealed", size), offer: 2 ** feeClassOf(sealed), isSealed: true };
   const { fee, offered } = application.query("fees", transaction);

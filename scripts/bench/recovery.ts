@@ -176,12 +176,12 @@ async function benchFlood(stage: Stage): Promise<readonly Figure[]> {
   const young = await observe(stage, hostile);
   await sleep(SETTLE_MS);
   for (let round = 0; round < FLOOD_ROUNDS; round++) {
-    await conduct(stage, { validator: hostile, strategy: "byteFlood", chance: 0 });
+    await setStrategy(stage, { validator: hostile, strategy: "byteFlood", chance: 0 });
     calm.push(await observe(stage, hostile));
-    await conduct(stage, { validator: hostile, strategy: "byteFlood", chance: 1 });
+    await setStrategy(stage, { validator: hostile, strategy: "byteFlood", chance: 1 });
     flooded.push(await observe(stage, hostile));
   }
-  await conduct(stage, undefined);
+  await setStrategy(stage, undefined);
   const latency = (windows: readonly Window[]): number => medianOf(windows.flatMap(({ latenciesMs }) => latenciesMs));
   const memory = (windows: readonly Window[]): number => Math.max(...windows.map(({ memoryBytes }) => memoryBytes));
   return [
@@ -217,7 +217,7 @@ async function observe({ look }: Stage, hostile: number): Promise<Window> {
 }
 
 /** Undefined makes the validator honest again. */
-async function conduct({ tell, all }: Stage, role: ByzantineRole | undefined): Promise<void> {
+async function setStrategy({ tell, all }: Stage, role: ByzantineRole | undefined): Promise<void> {
   const slot = `byzantine ${all.length - 1}`;
   await tell({ type: "fault", slot, label: slot, actions: role === undefined ? [] : [{ type: "byzantine", ...role }] });
 }

@@ -35,7 +35,7 @@ export function createQuorum(weights: readonly number[], seats?: readonly number
       }
       const last = signers.at(-1);
       if (last !== undefined && last >= (seats ?? weights).length) return undefined;
-      return seats === undefined ? signers : signers.map((seat) => seats[seat] as number);
+      return seats === undefined ? signers : signers.map((validatorIndex) => seats[validatorIndex] as number);
     },
   };
 }

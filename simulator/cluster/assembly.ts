@@ -99,8 +99,8 @@ export function assemble(parts: {
 export function isShareRevealed({ suite }: World, keygen: Keygen | undefined): boolean {
   if (keygen?.secretShare === undefined) return false;
   const own = suite.publicKeyOf(keygen.secretShare);
-  const seat = keygen.live?.key.shareKeys.findIndex((shareKey) => bytesEqual(shareKey, own));
-  return keygen.status.revealed.some((index) => index === seat);
+  const validatorIndex = keygen.live?.key.shareKeys.findIndex((shareKey) => bytesEqual(shareKey, own));
+  return keygen.status.revealed.some((index) => index === validatorIndex);
 }
 
 function listSignerOf(world: World, self: ValidatorIndex | undefined): ((message: Uint8Array) => Uint8Array) | undefined {

@@ -41,7 +41,7 @@ function fromClosing(
 function readyHeightsIn({ cluster }: Stage, node: number, { blocks, finality }: Durable): readonly number[] {
   const custody = cluster.nodes[node]?.keygen?.custody;
   if (custody !== undefined) return finality.flatMap(({ height }) => (custody.isPausedAt(height) ? [height + 16] : []));
-  const answering = blocks.filter(({ block }) => block.transactions.some(([kind]) => kind === TRANSACTION_KINDS.seatAnswer));
+  const answering = blocks.filter(({ block }) => block.transactions.some(([kind]) => kind === TRANSACTION_KINDS.readinessProof));
   return answering.map(({ block }) => block.header.height);
 }
 

@@ -16,7 +16,9 @@ const sleepThrough = (last: (stage: Stage) => void): Script =>
     }
     last(stage);
     yield () => stage.epochOf(0) === 3;
-    const keys = seen.sets.map(({ validators }) => validators.some((seat) => seat.ed25519PublicKey === stage.accountOf(SLEEPER)));
+    const keys = seen.sets.map(({ validators }) =>
+      validators.some((validatorIndex) => validatorIndex.ed25519PublicKey === stage.accountOf(SLEEPER)),
+    );
     demand(stage, "the sleeper's key is active until the third boundary.", keys.join() === "true,true,true,false");
     stage.start(SLEEPER);
     stage.expect("the sleeper votes in none of the epochs that it has missed.", signsIn(seen, SLEEPER, 0));

@@ -116,7 +116,7 @@ export const PLAN_SCENARIOS: readonly EpochScenario[] = [
       const proofs = new Set<string>();
       stage.onSave((_, { blocks }) => {
         for (const bytes of blocks.flatMap(({ block }) => block.transactions))
-          if (bytes[0] === TRANSACTION_KINDS.seatAnswer) proofs.add(bytes.join());
+          if (bytes[0] === TRANSACTION_KINDS.readinessProof) proofs.add(bytes.join());
       });
       stage.expect("A quorum of the next set has proved its readiness.", () => proofs.size >= 3);
     },

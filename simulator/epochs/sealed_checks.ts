@@ -29,9 +29,9 @@ export function checkSealing(stage: Stage, { isKeyReplaced = false }: { readonly
 }
 
 function sitsWithoutShare({ cluster: { nodes, world } }: Stage, node: number, { nextSet }: BoundaryProof): boolean {
-  const seat = nextSet.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === world.storeKeys[node]);
-  if (seat < 0) return false;
+  const validatorIndex = nextSet.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === world.storeKeys[node]);
+  if (validatorIndex < 0) return false;
   const keygen = nodes[node]?.keygen;
-  const [share, shareKey] = [keygen?.secretShare, keygen?.live?.key.shareKeys[seat]];
+  const [share, shareKey] = [keygen?.secretShare, keygen?.live?.key.shareKeys[validatorIndex]];
   return share === undefined || shareKey === undefined || toHex(world.suite.publicKeyOf(share)) !== toHex(shareKey);
 }

@@ -126,7 +126,7 @@ const twoHomes: Script = function* (stage, seen) {
   let hasAnswered = false;
   stage.hooks.intercept = (node, effect) => {
     const isAnswer =
-      node === 2 && effect.type === "gossipTransactions" && effect.transactions.some(([kind]) => kind === TRANSACTION_KINDS.seatAnswer);
+      node === 2 && effect.type === "gossipTransactions" && effect.transactions.some(([kind]) => kind === TRANSACTION_KINDS.readinessProof);
     hasAnswered ||= isAnswer;
     return isAnswer;
   };

@@ -132,7 +132,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
 
   return {
     effect(instance, effect, epoch = 0) {
-      const holderOf = (seat: number): number => activeValidatorsOf(scenario.validators, epoch)[seat] ?? seat;
+      const holderOf = (validatorIndex: number): number => activeValidatorsOf(scenario.validators, epoch)[validatorIndex] ?? validatorIndex;
       if (effect.type === "castProposal" && effect.header.end?.closingHash === ZERO_HASH)
         closings.set(effect.blockHash, closings.get(effect.blockHash) ?? false);
       if (effect.type === "finalize") isEndedByTail ||= effect.tail !== undefined;

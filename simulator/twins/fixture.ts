@@ -140,9 +140,9 @@ function epochOf(validators: number, epoch: Epoch): FixedEpoch {
   const validatorIndexOf = Array.from({ length: validators + 1 }, (_, validator) =>
     seats.includes(validator) ? ValidatorIndex.of(seats.indexOf(validator)) : undefined,
   );
-  const senders = validatorIndexOf.map((seat, validator): Sender => {
+  const senders = validatorIndexOf.map((validatorIndex, validator): Sender => {
     const peer = `validator ${validator}` as PeerKey;
-    return seat === undefined ? { type: "relay", peer } : { type: "validator", validator: seat, peer };
+    return validatorIndex === undefined ? { type: "relay", peer } : { type: "validator", validator: validatorIndex, peer };
   });
   return { seats, set, domain: { chainId: CHAIN_ID, epoch, validatorSetHash: set.hash }, validatorIndexOf, senders };
 }

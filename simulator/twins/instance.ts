@@ -71,7 +71,11 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
   const leaders = scenario.rounds.map(({ leader }) =>
     ValidatorIndex.of(seats.indexOf(seats.includes(leader) ? leader : scenario.validators)),
   );
-  const harness = { leaderOf: (view: number) => leaders[view - 1], isKeyShared: scenario.twins.includes(validator), isHeard: true };
+  const harness = {
+    leaderOf: (view: number) => leaders[view - 1],
+    isKeyShared: scenario.twins.includes(validator),
+    skipsDoubleSignCheck: true,
+  };
   return createConsensus(fixture.options(validator, harness, closing));
 }
 

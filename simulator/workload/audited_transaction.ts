@@ -40,8 +40,8 @@ export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: Ch
 
 /** True for the fee-less messages of a chain with changing validator sets: readiness proofs (E2), reports (E21) and key handovers (E17). */
 export function isOfChangingSets([kind]: Uint8Array): boolean {
-  const { seatAnswer, report, keygen, handover } = TRANSACTION_KINDS;
-  return [seatAnswer, report, keygen, handover].some((free) => free === kind);
+  const { readinessProof, report, keygen, handover } = TRANSACTION_KINDS;
+  return [readinessProof, report, keygen, handover].some((free) => free === kind);
 }
 
 /** Says why a transaction must not be in a final block, whatever its effect. */

@@ -32,8 +32,8 @@ t.test("head: the block whose certificate it is may not be shown yet", async (t)
 });
 
 t.test("E6: a closing block under the certificate of a tail block is proven before the next epoch has a block", async (t) => {
-  const seated = genesis.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as never, store: ANY_STORE } }));
-  const nextSet = { epoch: Epoch.next(genesis.epoch), validators: seated };
+  const active = genesis.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as never, store: ANY_STORE } }));
+  const nextSet = { epoch: Epoch.next(genesis.epoch), validators: active };
   const nextSetHash = validatorSetContext(nextSet).hash;
   const closing = childOf(FIRST, { end: { nextSetHash, closingHash: ZERO_HASH } });
   const tail = childOf(closing, { end: { nextSetHash, closingHash: hashHeader(closing) } });

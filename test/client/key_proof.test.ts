@@ -146,8 +146,8 @@ t.test("CL4: genesisOf: a missing field, a wrong type or a value out of range is
 
 t.test("E17: verifyKeyProof: a later set vouches for a key that a set of another size has made", async (t) => {
   const { set } = trust.validators;
-  const seated = set.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as AccountId, store: ANY_STORE } }));
-  const later = { ...trust, validators: { ...trust.validators, set: { ...set, validators: seated } } };
+  const active = set.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as AccountId, store: ANY_STORE } }));
+  const later = { ...trust, validators: { ...trust.validators, set: { ...set, validators: active } } };
   const shareKeys = [...sealingKey.shareKeys, sealingKey.publicKey];
   const ofFive = certified(keyWith({ shareKeys, threshold: 4 }));
   t.match(verifyKeyProof(ofFive, later), { ok: true });

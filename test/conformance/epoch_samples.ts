@@ -15,7 +15,7 @@ import {
   ZERO_HASH,
 } from "../../types/ids.ts";
 import type { Report } from "../../types/members/member_report.ts";
-import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from "../../types/members/member_request.ts";
+import type { KeyChange, MemberOperation, MemberRequest, SignedReadinessProof } from "../../types/members/member_request.ts";
 import type { MemberTable } from "../../types/members/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members/members.ts";
 import type { Message } from "../../types/message.ts";
@@ -86,27 +86,27 @@ export const memberRequests: readonly MemberRequest[] = operations.map((operatio
   operation,
 }));
 
-export const seatAnswer: SignedSeatAnswer = {
+export const readinessProof: SignedReadinessProof = {
   answer: { chainId: hex<ChainId>(10), epoch: Epoch.of(2), nextSetHash, cutMs: 1_700_000_000_000, key: hex<string>(5) },
   signature: samples.counting(64, 13),
 };
 
-const voices = [{ member, timeMs: TimestampMs.of(1_700_000_000_000) }];
-const seated: Member = {
+const votes = [{ member, timeMs: TimestampMs.of(1_700_000_000_000) }];
+const active: Member = {
   ...{ sinceMs: 3, isAdmitted: true, bond: 4n, weight: 5, unbonding: 6n, payableMs: 7 },
   ...{ convictedMs: 8, lostTurns: 2, lostHeight: 10, absentMs: 11 },
   ...{ id: member, owner: hex<AccountId>(14), keys, store, address: "", isSeated: true },
-  ...{ requestedMs: TimestampMs.of(1), leavingMs: TimestampMs.of(0), admitting: [], expelling: voices },
+  ...{ requestedMs: TimestampMs.of(1), leavingMs: TimestampMs.of(0), admitting: [], expelling: votes },
 };
 export const members: readonly Member[] = [
-  seated,
+  active,
   {
-    ...seated,
+    ...active,
     id: hex<AccountId>(0x72),
     address: "/ip4/10.0.0.5/tcp/4001",
     isSeated: false,
     leavingMs: TimestampMs.of(2),
-    admitting: voices,
+    admitting: votes,
   },
 ];
 

@@ -152,7 +152,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
     signedMemberRequestCodec,
     epochs.memberRequests.map((request, index) => ({ request, signature: samples.counting(64, 0x90 + index) })),
   ),
-  codecCases(signedReadinessProofCodec, [epochs.seatAnswer]),
+  codecCases(signedReadinessProofCodec, [epochs.readinessProof]),
   codecCases(upgradePlanCodec, modules.plans),
   codecCases(signedPlanCodec, modules.signedPlans),
   codecCases(tableProofCodec, [modules.tableProof]),

@@ -120,9 +120,9 @@ function transactionTargets(): readonly Target[] {
   const signature = samples.counting(64, 9);
   const requests = epochs.memberRequests.map((request) => signedMemberRequestCodec.encode({ request, signature }));
   const reports = epochs.reports.map((report) => reportCodec.encode({ ...report, chainId: samples.CHAIN_ID }));
-  const readiness = signedReadinessProofCodec.encode(epochs.seatAnswer);
+  const readiness = signedReadinessProofCodec.encode(epochs.readinessProof);
   const envelopes = sealed.envelopes.slice(0, 1).map((envelope) => sealedEnvelopeCodec.encode(envelope));
-  const parseReadiness = (bytes: Uint8Array): ParseResult => parseReadinessProof(bytes, epochs.seatAnswer.answer.chainId);
+  const parseReadiness = (bytes: Uint8Array): ParseResult => parseReadinessProof(bytes, epochs.readinessProof.answer.chainId);
   const parseOwnReport = (bytes: Uint8Array): ParseResult => parseReport(bytes, samples.CHAIN_ID);
   const checkEnvelope = parserCheck(parseSealedTransaction, sealedEnvelopeCodec);
   const open = signedTransactionCodec.encode(samples.signedTransaction);

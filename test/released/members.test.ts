@@ -119,12 +119,12 @@ t.test("E13: validator owner: a mistyped or keyless account is refused, and the 
 t.test(
   "E33, E40: the blocks of the release are pruned, all restart, and the chain goes on with a quorum that needs the newcomer",
   async (t) => {
-    const seated = ["v1", "v2", "v3", "v4"];
-    for (const name of seated.slice(1)) {
+    const active = ["v1", "v2", "v3", "v4"];
+    for (const name of active.slice(1)) {
       await until(`${name} has pruned`, async () => ((await stores.get(name)?.prune(0)) ?? 0) > recorded.finalHeight);
     }
-    await Promise.all(seated.map((name) => nodeOf(name).stop()));
-    for (const name of seated.slice(1)) {
+    await Promise.all(active.map((name) => nodeOf(name).stop()));
+    for (const name of active.slice(1)) {
       const { repairs, oldestHeight, finalHeight } = inspectStore(join(directory, name, "data"), { checksAll: true });
       t.same(repairs, []);
       await start(name, finalHeight - oldestHeight + 1);
@@ -132,6 +132,6 @@ t.test(
     await until("the chain goes on", async () => heightOf("v2") > nodeOf("v2").height + 2);
     t.match(await traderAt("v2").send(PAYMENT, { isSealed: true }), EXECUTED);
     t.match(await jsonOf(nodeOf("v2"), "blocks/1"), { error: { code: "pruned" } });
-    await Promise.all(seated.map((name) => nodeOf(name).stop()));
+    await Promise.all(active.map((name) => nodeOf(name).stop()));
   },
 );

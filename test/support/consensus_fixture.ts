@@ -95,7 +95,7 @@ export function createFixture(weights: readonly number[], epoch = Epoch.ZERO): F
       verifyEd25519: ed25519.verify,
       config: CONFIG,
       recovered: { ...GENESIS_STATE, ...recovered },
-      harness: { isHeard: true },
+      harness: { skipsDoubleSignCheck: true },
     }),
     vote,
     certificate(ballot, signers) {

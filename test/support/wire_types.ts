@@ -161,9 +161,9 @@ export const CODECS: readonly WireType[] = [
   wireType(memberRequestCodec, fc.constantFrom(...epochs.memberRequests)),
   wireType(
     signedMemberRequestCodec,
-    fc.constantFrom(...epochs.memberRequests).map((request) => ({ request, signature: epochs.seatAnswer.signature })),
+    fc.constantFrom(...epochs.memberRequests).map((request) => ({ request, signature: epochs.readinessProof.signature })),
   ),
-  wireType(signedReadinessProofCodec, fc.constant(epochs.seatAnswer)),
+  wireType(signedReadinessProofCodec, fc.constant(epochs.readinessProof)),
   wireType(upgradePlanCodec, fc.constantFrom(...modules.plans)),
   wireType(signedPlanCodec, fc.constantFrom(...modules.signedPlans)),
   wireType(tableProofCodec, fc.constant(modules.tableProof)),

@@ -6,7 +6,7 @@ import type { Machine } from "../../node/machine/machine.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { withInstead } from "../faults/instead.ts";
-import type { Conduct } from "./conduct.ts";
+import type { HookState } from "./hook_state.ts";
 import type { OwnKeys } from "./own_keys.ts";
 import type { Standpoint } from "./standpoint.ts";
 
@@ -15,32 +15,32 @@ interface Own {
   readonly standpoint: Pick<Standpoint, "enterEpoch">;
 }
 
-export function withMachineHooks(machine: Machine, conduct: Conduct, own: Own): Machine {
+export function withMachineHooks(machine: Machine, hookState: HookState, own: Own): Machine {
   const { signer, store, replica } = machine;
   return {
     ...machine,
-    signer: signer === undefined ? undefined : hookSigner(signer, conduct, own),
-    store: hookStore(store, conduct),
-    replica: hookReplica(replica, conduct),
+    signer: signer === undefined ? undefined : hookSigner(signer, hookState, own),
+    store: hookStore(store, hookState),
+    replica: hookReplica(replica, hookState),
   };
 }
 
 /** The machine's own requests go through the validator's signer. All other signatures bypass it. */
-function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own): Signer {
-  const { keptBack } = conduct;
+function hookSigner(signer: Signer, hookState: HookState, { keys, standpoint }: Own): Signer {
+  const { keptBack } = hookState;
   return {
     signVote(wanted) {
-      const ballots = conduct.strategies?.ballots(wanted) ?? [wanted];
-      for (const ballot of ballots) if (!isSame(ballot, wanted)) conduct.broadcast({ type: "vote", vote: keys.signVote(ballot) });
+      const ballots = hookState.strategies?.ballots(wanted) ?? [wanted];
+      for (const ballot of ballots) if (!isSame(ballot, wanted)) hookState.broadcast({ type: "vote", vote: keys.signVote(ballot) });
       const vote = signer.signVote(wanted);
       if (!ballots.some((ballot) => isSame(ballot, wanted))) keptBack.add(vote);
       return vote;
     },
     signProposal(wanted) {
       const { blockHash, ...unsigned } = wanted;
-      const proposals = conduct.strategies?.proposals(unsigned) ?? [unsigned];
+      const proposals = hookState.strategies?.proposals(unsigned) ?? [unsigned];
       const own = proposals.find(({ header }) => header === wanted.header);
-      for (const each of proposals) if (each !== own) conduct.broadcast({ type: "proposal", proposal: keys.signProposal(each) });
+      for (const each of proposals) if (each !== own) hookState.broadcast({ type: "proposal", proposal: keys.signProposal(each) });
       const proposal = signer.signProposal({ ...(own ?? unsigned), blockHash });
       if (own === undefined) keptBack.add(proposal);
       return proposal;
@@ -56,10 +56,10 @@ function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own)
 const isSame = (left: Ballot, right: Ballot): boolean =>
   left.kind === right.kind && left.view === right.view && left.blockHash === right.blockHash;
 
-function hookStore(store: Store, conduct: Conduct): Store {
+function hookStore(store: Store, hookState: HookState): Store {
   return withInstead(store, {
     async save(durable) {
-      const kept = conduct.strategies === undefined ? durable : conduct.strategies.persisted(durable);
+      const kept = hookState.strategies === undefined ? durable : hookState.strategies.persisted(durable);
       if (kept !== undefined) await store.save(kept);
     },
   });
@@ -68,16 +68,16 @@ function hookStore(store: Store, conduct: Conduct): Store {
 const NOTHING = { durable: undefined, effects: [] } as const;
 
 /** Keeps the machine from counting a withheld signature. */
-function hookReplica(replica: Replica, conduct: Conduct): Replica {
+function hookReplica(replica: Replica, hookState: HookState): Replica {
   return withInstead(replica, {
     step(input, moment) {
-      if (input.type === "signedVote" && conduct.keptBack.has(input.vote)) return NOTHING;
-      if (input.type === "signedProposal" && conduct.keptBack.has(input.proposal)) return NOTHING;
+      if (input.type === "signedVote" && hookState.keptBack.has(input.vote)) return NOTHING;
+      if (input.type === "signedProposal" && hookState.keptBack.has(input.proposal)) return NOTHING;
       const step = replica.step(input, moment);
-      if (conduct.strategies === undefined) return step;
+      if (hookState.strategies === undefined) return step;
       for (const effect of step.effects) {
         // Strategies act once the step is over.
-        if (effect.type === "enteredView") setImmediate(() => conduct.strategies?.viewEntered(effect.view));
+        if (effect.type === "enteredView") setImmediate(() => hookState.strategies?.viewEntered(effect.view));
       }
       return step;
     },

@@ -12,7 +12,7 @@ import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { OpenNetwork } from "../faults/faulty_network.ts";
 import type { FaultFeed, FaultInForce, RoleFault } from "../faults/in_force.ts";
-import { type Conduct, createConduct } from "./conduct.ts";
+import { createHookState, type HookState } from "./hook_state.ts";
 import { withMachineHooks } from "./machine_hooks.ts";
 import { withNetworkHooks } from "./network_hooks.ts";
 import { type OwnKeys, ownKeysOf } from "./own_keys.ts";
@@ -36,7 +36,7 @@ export interface MisbehaviourOptions {
 }
 
 export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions): Misbehaviour {
-  const conduct = createConduct();
+  const hookState = createHookState();
   let view = (): number => 0;
   let isReady: Promise<void> = Promise.resolve();
   let strategies: Strategies | undefined;
@@ -53,12 +53,12 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
       const keys = ownKeysOf(machine.identity, standpoint);
       view = () => machine.replica.status.view;
       // After a full disk, a node restarts within the same process.
-      strategies = createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell });
+      strategies = createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell });
       isReady = strategies.set(inForce);
-      return withMachineHooks(machine, conduct, { keys, standpoint });
+      return withMachineHooks(machine, hookState, { keys, standpoint });
     },
     wrapNetwork(open) {
-      const hooked = withNetworkHooks(open, { conduct, view: () => view(), onFailure: tell });
+      const hooked = withNetworkHooks(open, { hookState, view: () => view(), onFailure: tell });
       return async (options) => {
         await isReady;
         return hooked(options);
@@ -73,17 +73,17 @@ interface Parts {
   readonly self: ValidatorIndex;
   readonly standpoint: Standpoint;
   readonly keys: OwnKeys;
-  readonly conduct: Conduct;
+  readonly hookState: HookState;
   readonly conspire: Conspire;
   readonly tell: (detail: string) => void;
 }
 
 interface Strategies {
-  /** Makes the strategies of `conduct` match these faults. */
+  /** Makes the strategies of `hookState` match these faults. */
   set(faults: readonly FaultInForce[]): Promise<void>;
 }
 
-function createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell }: Parts): Strategies {
+function createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell }: Parts): Strategies {
   /** Link numbers. More validators may start colluding while a strategy runs. */
   let conspirators: readonly ValidatorIndex[] = [];
   let notifyOthers: ((entry: SharedEntry) => void) | undefined;
@@ -108,7 +108,7 @@ function createStrategies({ machine, self, standpoint, keys, conduct, conspire, 
     aggregate: machine.identity.bls.aggregate,
     send(to, message, delayMs) {
       const link = standpoint.linkOf(to);
-      if (link !== undefined) conduct.transmit(link, message, delayMs);
+      if (link !== undefined) hookState.transmit(link, message, delayMs);
     },
     onAct: (strategy, view, what) => tell(`${strategy} in view ${view}: ${what}`),
     onActs: () => undefined,
@@ -129,7 +129,7 @@ function createStrategies({ machine, self, standpoint, keys, conduct, conspire, 
       ids = wanted;
       const [first] = own;
       if (first === undefined) {
-        conduct.strategies = undefined;
+        hookState.strategies = undefined;
         return tell("is honest again");
       }
       const { createByzantineValidator } = await import("../../simulator/byzantine/byzantine_validator.ts");
@@ -137,7 +137,7 @@ function createStrategies({ machine, self, standpoint, keys, conduct, conspire, 
       // The requested strategies may have changed while these were loading.
       if (wanted !== ids) return;
       const strategies = createByzantineValidator(partsOf({ seed: first.id, roles: own.map(({ action }) => action) }));
-      conduct.strategies = byLinks(strategies, standpoint);
+      hookState.strategies = byLinks(strategies, standpoint);
       tell(`is Byzantine from now on: ${own.map(({ action }) => action.strategy).join(", ")}`);
     },
   };

@@ -15,10 +15,10 @@ import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { OpenNetwork } from "../faults/faulty_network.ts";
 import { withInstead } from "../faults/instead.ts";
-import type { Conduct } from "./conduct.ts";
+import type { HookState } from "./hook_state.ts";
 
 export interface NetworkHookParts {
-  readonly conduct: Conduct;
+  readonly hookState: HookState;
   readonly view: () => number;
   /** Reports an action of a strategy that could not be performed. */
   readonly onFailure: (detail: string) => void;
@@ -35,7 +35,7 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
     const encodeFrame = (message: Message): Uint8Array => {
       const frame = frames.get(message) ?? encodeMessage(message);
       // Caches the frame, since strategies send one message to each recipient separately, and often.
-      if (parts.conduct.strategies !== undefined) frames.set(message, frame);
+      if (parts.hookState.strategies !== undefined) frames.set(message, frame);
       return frame;
     };
     const claims = createClaims(others);
@@ -43,12 +43,12 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
     const indexOf = (peer: PeerKey): ValidatorIndex | undefined => network?.peers.find((other) => other.peer === peer)?.validator;
     const passage = createPassage(parts);
     network = await open({ ...options, encodeFrame, handlers: hookHandlers(handlers, { passage, indexOf, claims }) });
-    const { conduct } = parts;
-    conduct.transmit = createTransmitter(network, { frames, claims, onFailure: parts.onFailure });
-    conduct.broadcast = (message) => {
-      for (const to of others()) for (const each of passage.outgoing(message, to)) conduct.transmit(to, each.message, each.delayMs);
+    const { hookState } = parts;
+    hookState.transmit = createTransmitter(network, { frames, claims, onFailure: parts.onFailure });
+    hookState.broadcast = (message) => {
+      for (const to of others()) for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs);
     };
-    return hookNetwork(network, { conduct, passage, indexOf, others });
+    return hookNetwork(network, { hookState, passage, indexOf, others });
   };
 }
 
@@ -61,11 +61,11 @@ interface Passage {
   incoming(message: WireMessage, from: ValidatorIndex | undefined): readonly WireMessage[];
 }
 
-function createPassage({ conduct, view }: NetworkHookParts): Passage {
+function createPassage({ hookState, view }: NetworkHookParts): Passage {
   return {
     outgoing: (message, to) =>
-      conduct.strategies?.outgoing(message, { to, kind: kindOf(message), view: view() }) ?? [{ message, delayMs: 0 }],
-    incoming: (message, from) => (from === undefined ? undefined : conduct.strategies?.incoming(message, from)) ?? [message],
+      hookState.strategies?.outgoing(message, { to, kind: kindOf(message), view: view() }) ?? [{ message, delayMs: 0 }],
+    incoming: (message, from) => (from === undefined ? undefined : hookState.strategies?.incoming(message, from)) ?? [message],
   };
 }
 
@@ -153,7 +153,7 @@ function createTransmitter(
     claims,
     onFailure,
   }: { readonly frames: WeakMap<Message, Uint8Array>; readonly claims: Claims } & Pick<NetworkHookParts, "onFailure">,
-): Conduct["transmit"] {
+): HookState["transmit"] {
   function transmitNow(to: ValidatorIndex, message: WireMessage): void {
     if (isFrame(message)) return network.send(to, message);
     switch (message.type) {
@@ -166,7 +166,7 @@ function createTransmitter(
         return claims.claim(message.status);
       case "request": {
         const peer = network.peers.find(({ validator }) => validator === to)?.peer;
-        const bounds = { deadlineMs: UNHEARD_MS, signal: new AbortController().signal };
+        const bounds = { deadlineMs: UNANSWERED_MS, signal: new AbortController().signal };
         // No strategy reads the response.
         if (peer !== undefined) network.request(peer, message.request, bounds).catch(() => undefined);
         return;
@@ -190,33 +190,33 @@ function createTransmitter(
   };
 }
 
-const UNHEARD_MS = 2_000;
+const UNANSWERED_MS = 2_000;
 
 function hookNetwork(
   network: Network,
-  { conduct, passage, indexOf, others }: Around & { readonly conduct: Conduct; readonly others: Others },
+  { hookState, passage, indexOf, others }: Around & { readonly hookState: HookState; readonly others: Others },
 ): Network {
   const isKeptBack = (message: Message): boolean =>
-    (message.type === "vote" && conduct.keptBack.has(message.vote)) ||
-    (message.type === "proposal" && conduct.keptBack.has(message.proposal));
+    (message.type === "vote" && hookState.keptBack.has(message.vote)) ||
+    (message.type === "proposal" && hookState.keptBack.has(message.proposal));
   return withInstead(network, {
     broadcast(message) {
       if (isKeptBack(message)) return;
-      if (conduct.strategies === undefined) network.broadcast(message);
-      else conduct.broadcast(message);
+      if (hookState.strategies === undefined) network.broadcast(message);
+      else hookState.broadcast(message);
     },
     send(to, message) {
       if (isKeptBack(message)) return;
-      for (const each of passage.outgoing(message, to)) conduct.transmit(to, each.message, each.delayMs);
+      for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs);
     },
     publishTransactions(transactions) {
       const message = { type: "transactions", transactions } as const;
-      const wanted = conduct.strategies === undefined ? [] : others().map((to) => ({ to, outgoing: passage.outgoing(message, to) }));
+      const wanted = hookState.strategies === undefined ? [] : others().map((to) => ({ to, outgoing: passage.outgoing(message, to) }));
       const isUnchanged = wanted.every(
         ({ outgoing: [first, ...more] }) => first?.message === message && first.delayMs === 0 && more.length === 0,
       );
       if (isUnchanged) return network.publishTransactions(transactions);
-      for (const { to, outgoing } of wanted) for (const each of outgoing) conduct.transmit(to, each.message, each.delayMs);
+      for (const { to, outgoing } of wanted) for (const each of outgoing) hookState.transmit(to, each.message, each.delayMs);
     },
     async request(peer, request, bounds) {
       const to = indexOf(peer);

@@ -20,8 +20,8 @@ import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { createFactReader } from "../facts/fact_reader.ts";
 import { nowUs } from "../facts/now.ts";
+import { type Audit, createAudit, describeGuilty } from "./audit.ts";
 import { CLIENT_FACTS, type Clients, createClients } from "./clients.ts";
-import { type Conduct, createConduct, describeGuilty } from "./conduct.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { readMemberNodes } from "./member_nodes.ts";
 import { createPartitionCheck } from "./partition_check.ts";
@@ -99,7 +99,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       },
     });
     const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
-    const conduct = await createConduct({ ...about, directories, tally: options.tally });
+    const audit = await createAudit({ ...about, directories, tally: options.tally });
     const reader = createFactReader(directories.slice(0, validators), { types: CLIENT_FACTS, removesFiles: false });
     clients = await createClients({
       ...about,
@@ -107,15 +107,15 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       serving: () => testnet.serving,
       servingBuilders: () => testnet.servingBuilders,
       onFact: present.observe,
-      tell: conduct.tell,
+      tell: audit.tell,
     });
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const chaosRun = createChaosRun(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
+    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, output, signal: ended, healNow });
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
-    const { findings, ...judged } = conduct.conclude(checkedUntilUs);
+    const { findings, ...judged } = audit.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return { ...result, findings: gravestFirst([...findings, ...result.findings]) };
@@ -128,7 +128,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
 interface ChaosRunContext {
   readonly tell: ProcessRunOptions["tell"];
   readonly plan: ProcessPlan;
-  readonly conduct: Conduct;
+  readonly audit: Audit;
   readonly clients: Clients;
   readonly present: PresentSet;
   readonly output: Output;
@@ -142,7 +142,7 @@ interface ChaosRun {
 }
 
 function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
-  const { plan, tell, conduct, clients, output, signal } = context;
+  const { plan, tell, audit, clients, output, signal } = context;
   const { expect } = plan.scenario;
   const startMs = performance.now();
   const atMs = (): number => Math.round(performance.now() - startMs);
@@ -151,7 +151,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     if (edge === "begin") recovery.begin();
     if (edge === "over") recovery.end(performance.now());
-    if (edge === "begin" || edge === "ending") conduct.reportFault(planned, edge === "begin" ? "begin" : "end");
+    if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
     if (edge === "ending") return;
     const { label } = wordsOfAction(planned.fault.action, plan.validators);
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
@@ -179,7 +179,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     clients.start();
     const reported = tell === undefined ? [] : await describeScenario(tell, stageOf(testnet, output, signal));
     if (tell === undefined) await schedule.run();
-    conduct.reportHeal();
+    audit.reportHeal();
     clients.noteHeal();
     output.event({ type: "healed", atMs: atMs() });
     const untilMs = performance.now() + (expect === "break" ? 0 : plan.settleMsMax);
@@ -241,7 +241,7 @@ interface Watcher {
 }
 
 function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recovery: Recovery; readonly onBroken: () => void }): Watcher {
-  const { plan, conduct, present, recovery, output, signal } = context;
+  const { plan, audit, present, recovery, output, signal } = context;
   const cut = createPartitionCheck(plan.graceMs);
   const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
   let isOver = false;
@@ -265,7 +265,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
     );
     const isNew = ({ invariant }: Finding): boolean => !found.some((known) => known.invariant === invariant);
     found.push(...[...cut.findings, ...goOn.findings].filter(isNew).map(seenNow));
-    conduct.catchUp();
+    audit.catchUp();
     if (testnet.isBroken()) context.onBroken();
     if (!canDecide && !isStalled) {
       output.say(`nothing can become final: ${why}`);

@@ -115,13 +115,13 @@ function noQuorumMessage({ states, weights, isOpen }: StatusView): string | unde
   const up = states.flatMap((state, validator) =>
     (state === "up" || state === "byzantine") && weights[validator] !== 0 ? [validator] : [],
   );
-  const heardBy = up.map((to) => up.filter((from) => from === to || isOpen(from, to)));
-  if (heardBy.some((observed) => isQuorumOf(observed, weights))) return undefined;
+  const reachedBy = up.map((to) => up.filter((from) => from === to || isOpen(from, to)));
+  if (reachedBy.some((observed) => isQuorumOf(observed, weights))) return undefined;
   const needed = quorumWords(weights);
   if (!isQuorumOf(up, weights))
     return `${needed}, and ${up.length === 0 ? "none is" : `only ${nameAll(up)} ${up.length === 1 ? "is" : "are"}`} up`;
-  const groups = [...new Set(heardBy.map(nameAll))].map((names) => `{${names}}`);
-  const most = Math.max(0, ...heardBy.map((observed) => observed.length));
+  const groups = [...new Set(reachedBy.map(nameAll))].map((names) => `{${names}}`);
+  const most = Math.max(0, ...reachedBy.map((observed) => observed.length));
   return `${needed}, but the faults leave nobody connected to more than ${most}: ${groups.join(" ")}`;
 }
 

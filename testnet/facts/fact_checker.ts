@@ -42,18 +42,18 @@ export function createFactChecker(options: {
   const { cluster, genesisTimeMs } = options;
   const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
   const scenario = { ...options.scenario, protocol };
-  const judged = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
+  const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
   const hasOneSet = scenario.members === undefined;
-  const conduct = hasOneSet ? createConsensusCheckers(judged) : createChangingSetCheckers({ ...judged, more: () => [] });
+  const consensus = hasOneSet ? createConsensusCheckers(checked) : createChangingSetCheckers({ ...checked, more: () => [] });
   const violations: Violation[] = [];
   const events = new Map<Violation, Fact>();
   let current: Fact | undefined;
   const fired = new Set<Checker>();
-  const sealed = { chain: conduct.chain, isUndisturbed: scenario.faults.length === 0 };
+  const sealed = { chain: consensus.chain, isUndisturbed: scenario.faults.length === 0 };
   const checkers = [
-    ...conduct.checkers,
-    ...(scenario.expect === "stall" ? [createStallChecker(conduct.cluster, scenario)] : []),
-    ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(conduct.cluster, sealed)),
+    ...consensus.checkers,
+    ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
+    ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
     ...options.auditor,
   ];
   function report(checker: Checker, violation: Violation): void {
@@ -89,7 +89,7 @@ export function createFactChecker(options: {
     violations,
     eventOf: (violation) => events.get(violation),
     get offences() {
-      return conduct.offences;
+      return consensus.offences;
     },
   };
 }

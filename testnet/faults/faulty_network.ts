@@ -83,11 +83,11 @@ function faultyHandlers(handlers: NetworkHandlers, from: Receive): NetworkHandle
     async onGossipedTransactions(sender, transactions) {
       if (sender.type === "self") return handlers.onGossipedTransactions(sender, transactions);
       // Delayed transactions count as lost for gossip validation, so we do not forward them.
-      let judged: Promise<boolean> | undefined;
+      let checked: Promise<boolean> | undefined;
       from(sender, { type: "transactions", transactions }, () => {
-        judged = handlers.onGossipedTransactions(sender, transactions);
+        checked = handlers.onGossipedTransactions(sender, transactions);
       });
-      return judged ?? false;
+      return checked ?? false;
     },
     onPeerStatus: (peer, status) => from({ type: "relay", peer }, { type: "status", status }, () => handlers.onPeerStatus(peer, status)),
   };

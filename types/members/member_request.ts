@@ -188,14 +188,14 @@ export interface ReadinessProof {
   readonly key: string;
 }
 
-export interface SignedSeatAnswer {
+export interface SignedReadinessProof {
   readonly answer: ReadinessProof;
   /** Ed25519 over `readinessProofSigningBytes`. */
   readonly signature: Uint8Array;
 }
 
-export const signedReadinessProofCodec: Codec<SignedSeatAnswer> = defineCodec({
-  name: "SignedSeatAnswer",
+export const signedReadinessProofCodec: Codec<SignedReadinessProof> = defineCodec({
+  name: "SignedReadinessProof",
   version: 6,
   type: ssz.container(
     {
@@ -206,10 +206,10 @@ export const signedReadinessProofCodec: Codec<SignedSeatAnswer> = defineCodec({
       key: ssz.bytes(32),
       signature: ssz.bytes(64),
     },
-    "SignedSeatAnswer",
+    "SignedReadinessProof",
   ),
   bytesMax: 1 + 3 * 32 + 2 * 8 + 64,
-  toSsz: ({ answer, signature }: SignedSeatAnswer) => ({
+  toSsz: ({ answer, signature }: SignedReadinessProof) => ({
     chainId: hashToBytes(answer.chainId),
     epoch: answer.epoch,
     nextSetHash: hashToBytes(answer.nextSetHash),

@@ -175,8 +175,8 @@ const memberType = ssz.container(
 
 type AdmissionVoteSsz = ReturnType<typeof admissionVoteType.defaultValue>;
 
-const admissionVotesToSsz = (voices: readonly AdmissionVote[]): AdmissionVoteSsz[] =>
-  voices.map((vote) => ({ ...vote, member: hashToBytes(vote.member) }));
+const admissionVotesToSsz = (votes: readonly AdmissionVote[]): AdmissionVoteSsz[] =>
+  votes.map((vote) => ({ ...vote, member: hashToBytes(vote.member) }));
 const admissionVotesFromSsz = (values: readonly AdmissionVoteSsz[]): readonly AdmissionVote[] =>
   values.map(({ member, timeMs }) => ({ member: hashFromBytes(member), timeMs: TimestampMs.of(timeMs) }));
 

@@ -80,9 +80,9 @@ function describeVoters({ views, weights }: VerdictInput): string {
 /** The validators that sent neither a vote nor a timeout in recent views. */
 export function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
   // Skips the newest views, which are still being voted on.
-  const judged = views.slice(-VIEWS_CHECKED - 2, -2);
+  const checked = views.slice(-VIEWS_CHECKED - 2, -2);
   return Array.from({ length: validators }, (_, index) => index).filter((index) =>
-    judged.every(({ votesMs, gaveUp }) => votesMs[index] === undefined && !gaveUp.includes(index)),
+    checked.every(({ votesMs, gaveUp }) => votesMs[index] === undefined && !gaveUp.includes(index)),
   );
 }
 

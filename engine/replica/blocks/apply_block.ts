@@ -70,7 +70,7 @@ export interface AppliedBlock {
 const KEYGEN_CODES = { counted: 0, ignored: 1 } as const;
 
 /** True for protocol messages, which the application never sees. */
-const isMessage = ({ keygen, seatAnswer }: ParsedTransaction): boolean => keygen !== undefined || seatAnswer !== undefined;
+const isMessage = ({ keygen, readinessProof }: ParsedTransaction): boolean => keygen !== undefined || readinessProof !== undefined;
 
 export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): AppliedBlock {
   const { application, keygen } = parts;
@@ -126,7 +126,7 @@ function applyToEpochs(
   { header, transactions }: ApplicableBlock,
 ): { readonly verdicts: readonly string[]; readonly update: EpochUpdate } | undefined {
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
-  const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
+  const answers = transactions.flatMap(({ readinessProof }) => readinessProof ?? []);
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });

@@ -196,10 +196,10 @@ export function areMessagesFew(transactions: readonly ParsedTransaction[]): bool
   let keygenCount = 0;
   let memberCount = 0;
   let reportCount = 0;
-  for (const { keygen, changesCandidates, seatAnswer, evidence } of transactions) {
+  for (const { keygen, changesCandidates, readinessProof, evidence } of transactions) {
     if (evidence !== undefined && ++reportCount > BLOCK_REPORTS_MAX) return false;
     if (keygen !== undefined) keygenCount++;
-    if (changesCandidates || seatAnswer !== undefined) memberCount++;
+    if (changesCandidates || readinessProof !== undefined) memberCount++;
   }
   return keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX && memberCount <= MEMBER_BLOCK_TRANSACTIONS_MAX;
 }

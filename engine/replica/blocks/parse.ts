@@ -24,7 +24,7 @@ export function createParser(options: {
   const { chainId, takesCandidates } = application;
   return (bytes) => {
     const kind = bytes[0];
-    if (takesCandidates && kind === TRANSACTION_KINDS.seatAnswer) return parseReadinessProof(bytes, chainId);
+    if (takesCandidates && kind === TRANSACTION_KINDS.readinessProof) return parseReadinessProof(bytes, chainId);
     const isKeygen = kind === TRANSACTION_KINDS.keygen || (takesCandidates && kind === TRANSACTION_KINDS.handover);
     return isKeygen && keygen !== undefined ? parseKeygenMessage(bytes, keygen, chainId) : application.parse(bytes);
   };

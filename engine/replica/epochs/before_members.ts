@@ -38,5 +38,5 @@ export function refusalBeforeMembers(chain: Chain, transaction: ParsedTransactio
 }
 
 /** A key generation message names its author only in a handover. */
-const needsMembers = ({ changesCandidates, seatAnswer, evidence, keygen }: ParsedTransaction): boolean =>
-  (changesCandidates ?? seatAnswer ?? evidence ?? keygen?.author) !== undefined;
+const needsMembers = ({ changesCandidates, readinessProof, evidence, keygen }: ParsedTransaction): boolean =>
+  (changesCandidates ?? readinessProof ?? evidence ?? keygen?.author) !== undefined;

@@ -108,8 +108,8 @@ interface Change {
 
 function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed }: Choice): readonly Change[] {
   const byMember = new Map(present.map((validator) => [memberBindingOf(validator).member, validator]));
-  const quorum = (voices: readonly AdmissionVote[]): number | undefined => {
-    const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
+  const quorum = (votes: readonly AdmissionVote[]): number | undefined => {
+    const counted = votes.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
     // E14: the time of the admission vote that completed more than two thirds.
     return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];
   };

@@ -15,7 +15,7 @@ import { assert } from "../../../types/assert.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
 import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
-import type { SignedSeatAnswer } from "../../../types/members/member_request.ts";
+import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
 import type { Member, MembersParameters } from "../../../types/members/members.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { Custody } from "../../sealing/keygen/interface.ts";
@@ -26,7 +26,7 @@ import { type EpochState, epochStateCodec, type SetSelection } from "./epoch_sta
 
 export interface EpochBlock {
   readonly header: BlockHeader;
-  readonly answers: readonly SignedSeatAnswer[];
+  readonly answers: readonly SignedReadinessProof[];
   /** As they were before the block. */
   readonly members: readonly Member[];
 }
@@ -42,7 +42,7 @@ export interface EpochMachine {
   /** E4: the hash of the next set that a header with this executed height must name; undefined if none. */
   nextSetHashAt(executedHeight: Height): ValidatorSetHash | undefined;
   /** True if this readiness proof would count in the next block. */
-  isAwaited(answer: SignedSeatAnswer): boolean;
+  isAwaited(answer: SignedReadinessProof): boolean;
   /** Returns whether each readiness proof counted, and the new active members if they change. */
   apply(block: EpochBlock): { readonly verdicts: readonly boolean[]; readonly seated: readonly AccountId[] | undefined };
   readonly digest: Uint8Array;
@@ -80,12 +80,12 @@ export function createEpochMachine(options: {
     digest = undefined;
   }
 
-  function isAwaited({ answer }: SignedSeatAnswer): boolean {
+  function isAwaited({ answer }: SignedReadinessProof): boolean {
     const isOfSelection = answer.epoch === state.selection?.nextSet.epoch && answer.nextSetHash === next?.hash;
     return isOfSelection && answer.cutMs === state.selection?.timeMs && awaitedKeysOf(state).includes(answer.key);
   }
 
-  function count(answers: readonly SignedSeatAnswer[]): readonly boolean[] {
+  function count(answers: readonly SignedReadinessProof[]): readonly boolean[] {
     return answers.map((answer) => {
       const { selection } = state;
       if (selection === undefined || !isAwaited(answer)) return false;

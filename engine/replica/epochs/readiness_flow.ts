@@ -40,7 +40,7 @@ export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseR
       // Its validity depends on the state of the epoch machine, not on height.
       expiryHeight: NEVER,
       operationCount: 1,
-      seatAnswer: decoded.value,
+      readinessProof: decoded.value,
     },
     signature: { publicKey: fromHex(answer.key), message: readinessProofSigningBytes(answer), signature },
   };
@@ -48,9 +48,9 @@ export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseR
 
 /** Undefined: it is kept until it is ordered. */
 export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction): Refusal | undefined {
-  const { seatAnswer } = transaction;
-  if (epochs === undefined || seatAnswer === undefined || !epochs.machine.isAwaited(seatAnswer)) return NOT_AWAITED;
-  const isHeld = [...epochs.answers.values()].some((other) => other.seatAnswer?.answer.key === seatAnswer.answer.key);
+  const { readinessProof } = transaction;
+  if (epochs === undefined || readinessProof === undefined || !epochs.machine.isAwaited(readinessProof)) return NOT_AWAITED;
+  const isHeld = [...epochs.answers.values()].some((other) => other.readinessProof?.answer.key === readinessProof.answer.key);
   if (!isHeld) epochs.answers.set(transaction.hash, transaction);
   return undefined;
 }
@@ -58,8 +58,8 @@ export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction)
 /** The readiness proofs and reports for a block that we propose. */
 export function answersFor(context: Context, carried: Carried): readonly ParsedTransaction[] {
   const { epochs } = context;
-  const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, seatAnswer }) => {
-    return !carried.has(hash) && seatAnswer !== undefined && epochs?.machine.isAwaited(seatAnswer) === true;
+  const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, readinessProof }) => {
+    return !carried.has(hash) && readinessProof !== undefined && epochs?.machine.isAwaited(readinessProof) === true;
   });
   return [...awaited, ...reportsFor(context, carried)].slice(0, MEMBER_BLOCK_TRANSACTIONS_MAX);
 }
@@ -69,7 +69,8 @@ export function advanceReadinessProofs(context: Context): void {
   const { epochs, outbox, republisher, nowMs, config } = context;
   if (epochs === undefined) return;
   const { machine, own, answers } = epochs;
-  for (const [hash, { seatAnswer }] of answers) if (seatAnswer !== undefined && !machine.isAwaited(seatAnswer)) answers.delete(hash);
+  for (const [hash, { readinessProof }] of answers)
+    if (readinessProof !== undefined && !machine.isAwaited(readinessProof)) answers.delete(hash);
   advanceReports(context, { isInStep: !isOutOfStep(context) });
   const cutMs = machine.state.selection?.timeMs;
   if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
@@ -82,7 +83,7 @@ export function advanceReadinessProofs(context: Context): void {
   const validators = isStaying ? machine.validators.set.validators : withoutUnlinkedNewcomers(set, epochs);
   if (!hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
   const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
-  const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
+  const isAnswered = [...answers.values()].some(({ readinessProof }) => readinessProof?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
   const bytes = signedReadinessProofCodec.encode({ answer, signature: own.sign(readinessProofSigningBytes(answer)) });
   const parsed = context.parse(bytes);

@@ -7,7 +7,7 @@ import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.
 import { STATES } from "../../../test/support/modules.ts";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
-import { seatNewsOf } from "../../members/test/member_rows.ts";
+import { setUpdateOf } from "../../members/test/member_rows.ts";
 import type { MembersSwitch } from "../members_switch.ts";
 
 const genesis = testGenesis({});
@@ -24,7 +24,7 @@ function ledgerAt(last: number, members: MembersSwitch | undefined): Ledger {
   for (let height = 1; height <= last; height++) {
     const update =
       members !== undefined && height >= members.fromHeight
-        ? { epoch: { digest: new Uint8Array(32).fill(9), seats: seatNewsOf(genesis) } }
+        ? { epoch: { digest: new Uint8Array(32).fill(9), seats: setUpdateOf(genesis) } }
         : {};
     const place = { height: Height.of(height), timeMs: TimestampMs.of(GENESIS_TIME_MS + height) };
     ledger.execute({ ...place, ...update, rules: genesis.parameters.rules, transactions: [], opened: [] });

@@ -7,7 +7,7 @@ import type { Custody, Keygen } from "../../../engine/sealing/keygen/interface.t
 import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
-import type { SignedSeatAnswer } from "../../../types/members/member_request.ts";
+import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
 import type { AdmissionVote, Member, MembersParameters } from "../../../types/members/members.ts";
 import { memberBindingOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import { KeyModel } from "./key_model.ts";
@@ -97,7 +97,7 @@ export class EpochModel {
   }
 
   /** E2: takes a readiness proof and returns whether it counts. */
-  answer({ answer: { epoch, nextSetHash, cutMs, key } }: SignedSeatAnswer): boolean {
+  answer({ answer: { epoch, nextSetHash, cutMs, key } }: SignedReadinessProof): boolean {
     const cut = this.#cut;
     if (cut?.next.hash !== nextSetHash || cut.timeMs !== cutMs || cut.next.set.epoch !== epoch) return false;
     const isAwaited = this.#silent().some(({ ed25519PublicKey }) => ed25519PublicKey === key);
@@ -227,8 +227,8 @@ export class EpochModel {
     const { id: member, leavingMs, convictedMs, absentMs } = row;
     const present = this.present.set.validators;
     /** The time of the admission vote that passed two thirds. */
-    const decidedMs = (voices: readonly AdmissionVote[]): number | undefined =>
-      voices
+    const decidedMs = (votes: readonly AdmissionVote[]): number | undefined =>
+      votes
         .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
         .sort((left, right) => left.timeMs - right.timeMs)
         .find((_, before) => 3 * (before + 1) > 2 * present.length)?.timeMs;

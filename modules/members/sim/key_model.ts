@@ -33,9 +33,9 @@ export class KeyModel {
   }
 
   /** Records that the key was dealt to these validators. */
-  add(seats: Validators, status: KeygenStatus): void {
-    this.#sharings.push(seats.map(nameOf));
-    for (const name of revealedOf(seats, status)) this.#exposed.add(name);
+  add(validators: Validators, status: KeygenStatus): void {
+    this.#sharings.push(validators.map(nameOf));
+    for (const name of revealedOf(validators, status)) this.#exposed.add(name);
   }
 
   isSpent({ present, next, status }: Change): boolean {
@@ -59,6 +59,6 @@ export class KeyModel {
 }
 
 const faults = (count: number): number => Math.ceil(count / 3) - 1;
-const nameOf = (seat: Validator): string => `${seat.ed25519PublicKey}${toHex(seat.sealingPublicKey)}`;
-const revealedOf = (seats: Validators, status: KeygenStatus | undefined): readonly string[] =>
-  (status?.revealed ?? []).map((index) => nameOf(seats[index] as Validator));
+const nameOf = (validatorIndex: Validator): string => `${validatorIndex.ed25519PublicKey}${toHex(validatorIndex.sealingPublicKey)}`;
+const revealedOf = (validators: Validators, status: KeygenStatus | undefined): readonly string[] =>
+  (status?.revealed ?? []).map((index) => nameOf(validators[index] as Validator));

@@ -65,14 +65,18 @@ export class MemberModel {
     [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
     const { validators } = before.set;
     if (this.#sets.length === 0) {
-      this.#rows = validators.map((seat) => ({ ...this.#newRow(memberBindingOf(seat).member, seat), isSeated: true, isAdmitted: true }));
+      this.#rows = validators.map((validatorIndex) => ({
+        ...this.#newRow(memberBindingOf(validatorIndex).member, validatorIndex),
+        isSeated: true,
+        isAdmitted: true,
+      }));
       this.#sets = [{ hash: before.hash, firstView: parentView + 1, endMs: 0 }];
     }
     if (after !== before) {
       const ended = this.#sets.map((set) => ({ ...set, endMs: set.endMs || timeMs }));
       this.#sets = [...ended.filter((set) => this.#isLiable(set)), { hash: after.hash, firstView: 0, endMs: 0 }];
     }
-    const rows = validators.map((seat) => this.#row(memberBindingOf(seat).member) as Row);
+    const rows = validators.map((validatorIndex) => this.#row(memberBindingOf(validatorIndex).member) as Row);
     for (let lost = parentView + 1; lost < view; lost++) {
       const row = rows[lost % rows.length] as Row;
       if (row.lostTurns === 0) row.lostHeight = height;
@@ -118,20 +122,25 @@ export class MemberModel {
   }
 
   end({ before, after }: ModelValidators): void {
-    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => memberBindingOf(seat).member === id);
-    const moved = this.#rows.filter((row) => row.isSeated !== (seatOfRow(row) !== undefined));
+    const indexOfRow = ({ id }: Row): Validator | undefined =>
+      after.set.validators.find((validatorIndex) => memberBindingOf(validatorIndex).member === id);
+    const moved = this.#rows.filter((row) => row.isSeated !== (indexOfRow(row) !== undefined));
     const expelled = moved.filter((row) => row.isSeated && this.#areQuorum(row.expelling));
     for (const row of moved)
       Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [], expelling: [] });
     for (const row of this.#rows) {
-      const seat = seatOfRow(row);
-      if (seat === undefined) continue;
-      if (row.requestedMs > row.convictedMs && !this.#isConvicted(seat)) row.convictedMs = 0;
-      if (!before.set.validators.some((old) => sharesKey(old, seat) && memberBindingOf(old).store === memberBindingOf(seat).store))
+      const validatorIndex = indexOfRow(row);
+      if (validatorIndex === undefined) continue;
+      if (row.requestedMs > row.convictedMs && !this.#isConvicted(validatorIndex)) row.convictedMs = 0;
+      if (
+        !before.set.validators.some(
+          (old) => sharesKey(old, validatorIndex) && memberBindingOf(old).store === memberBindingOf(validatorIndex).store,
+        )
+      )
         Object.assign(row, PRESENT);
     }
     this.#rows = this.#rows.filter(
-      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => memberBindingOf(seat).member === id),
+      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((validatorIndex) => memberBindingOf(validatorIndex).member === id),
     );
   }
 
@@ -168,15 +177,15 @@ export class MemberModel {
     this.#convictions.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
     for (const row of this.#rows) {
       const wasThere = row.id === member && (liable.endMs === 0 || row.sinceMs <= liable.endMs);
-      const held = [row.keys, ...this.#seats.filter((seat) => memberBindingOf(seat).member === row.id)];
+      const held = [row.keys, ...this.#seats.filter((validatorIndex) => memberBindingOf(validatorIndex).member === row.id)];
       if (wasThere || held.some((keys) => sharesKey(keys, accused))) row.convictedMs = this.#nowMs;
     }
     return true;
   }
 
-  #areQuorum(voices: readonly AdmissionVote[]): boolean {
-    const seated = this.#rows.filter(({ isSeated }) => isSeated);
-    return 3 * seated.filter(({ id }) => voices.some(({ member }) => member === id)).length > 2 * seated.length;
+  #areQuorum(votes: readonly AdmissionVote[]): boolean {
+    const active = this.#rows.filter(({ isSeated }) => isSeated);
+    return 3 * active.filter(({ id }) => votes.some(({ member }) => member === id)).length > 2 * active.length;
   }
 
   #isConvicted(keys: MemberKeys): boolean {

@@ -45,8 +45,11 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
 
   function releaseBonds(seats: ValidatorSetUpdate, timeMs: number): void {
     const weights = new Map<AccountId, number>();
-    for (const seat of activeValidatorsIn(seats))
-      weights.set(memberBindingOf(seat).member, Math.max(seat.weight, weights.get(memberBindingOf(seat).member) ?? 0));
+    for (const validatorIndex of activeValidatorsIn(seats))
+      weights.set(
+        memberBindingOf(validatorIndex).member,
+        Math.max(validatorIndex.weight, weights.get(memberBindingOf(validatorIndex).member) ?? 0),
+      );
     for (const member of store.all) {
       const activeWeight = weights.get(member.id) ?? 0;
       const hasLeft = member.leavingMs > 0 && activeWeight === 0;
@@ -79,13 +82,15 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
 /** E22: clears the slashing mark of a member that is active again with new keys. E23: a new machine does not inherit the missed turns of
  *  the old one. */
 function clearMarks(store: MemberStore, { before, after }: ValidatorSetUpdate): void {
-  for (const seat of after.set.validators) {
-    const member = store.get(memberBindingOf(seat).member);
+  for (const validatorIndex of after.set.validators) {
+    const member = store.get(memberBindingOf(validatorIndex).member);
     if (member === undefined) continue;
-    const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isConvicted(seat);
+    const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isConvicted(validatorIndex);
     const isNew =
       after.hash !== before.hash &&
-      !before.set.validators.some((old) => sharesKey(old, seat) && memberBindingOf(old).store === memberBindingOf(seat).store);
+      !before.set.validators.some(
+        (old) => sharesKey(old, validatorIndex) && memberBindingOf(old).store === memberBindingOf(validatorIndex).store,
+      );
     if (isCleared || isNew) store.put({ ...member, ...(isCleared ? { convictedMs: 0 } : {}), ...(isNew ? PRESENT : {}) });
   }
 }

@@ -61,7 +61,10 @@ export class MemberSlashing {
 
   /** Whether the member is in the validator set of this block or in the next set. */
   isInSet(id: AccountId): boolean {
-    return this.#block !== undefined && activeValidatorsIn(this.#block.seats).some((seat) => memberBindingOf(seat).member === id);
+    return (
+      this.#block !== undefined &&
+      activeValidatorsIn(this.#block.seats).some((validatorIndex) => memberBindingOf(validatorIndex).member === id)
+    );
   }
 
   /** Whether the report would count at this time if its signatures are valid. It is cheap and changes nothing. */
@@ -114,7 +117,9 @@ export class MemberSlashing {
     const { epoch, view } = offenceOf(accusation.evidence);
     store.convict({ member, blsPublicKey: accused.blsPublicKey, ed25519PublicKey: accused.ed25519PublicKey, epoch, view, height, fine });
     // The keys may have moved to another member since.
-    const holders = activeValidatorsIn(seats).flatMap((seat) => (sharesKey(seat, accused) ? [memberBindingOf(seat).member] : []));
+    const holders = activeValidatorsIn(seats).flatMap((validatorIndex) =>
+      sharesKey(validatorIndex, accused) ? [memberBindingOf(validatorIndex).member] : [],
+    );
     for (const each of store.all) {
       if (each.id === offender?.id || holders.includes(each.id) || sharesKey(each.keys, accused))
         store.put({ ...each, convictedMs: timeMs });

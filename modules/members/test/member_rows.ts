@@ -31,10 +31,10 @@ export const register = (number: number, signature = RIGHT): MemberOperation => 
 export const approve = (member: AccountId, isExpulsion = false): MemberOperation => ({ type: "approve", member, isExpulsion });
 
 /** Of a block of the first epoch that has lost no view; with `seated`, of its closing block. */
-export function seatNewsOf({ epoch, validators }: Genesis, seated?: readonly AccountId[]): ValidatorSetUpdate {
+export function setUpdateOf({ epoch, validators }: Genesis, active?: readonly AccountId[]): ValidatorSetUpdate {
   const before = validatorSetContext({ epoch, validators });
   const { keys, store } = changeOf(3);
-  const seats = seated?.map((member) => ({ ...keys, weight: 1, seat: { member, store } }));
+  const seats = active?.map((member) => ({ ...keys, weight: 1, seat: { member, store } }));
   const after = seats === undefined ? before : validatorSetContext({ epoch: Epoch.next(epoch), validators: seats });
   return { before, after, next: undefined, view: View.of(1), parentView: View.ZERO, proposer: ValidatorIndex.of(0) };
 }

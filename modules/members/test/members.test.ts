@@ -19,7 +19,7 @@ import type { TransactionReceipt } from "../../../types/application.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, MEMBERS_MAX, type MembersParameters } from "../../../types/members/members.ts";
-import { approve, changeOf, MEMBER_ROWS, register, seatNewsOf } from "./member_rows.ts";
+import { approve, changeOf, MEMBER_ROWS, register, setUpdateOf } from "./member_rows.ts";
 
 const PARAMETERS: MembersParameters = {
   ...DEFAULT_MEMBERS_PARAMETERS,
@@ -81,7 +81,7 @@ class MembersWorld {
       ...{ transactions, opened: [], built: undefined, bundle: undefined },
       epoch: {
         digest: new Uint8Array(32).fill(9),
-        seats: { ...seatNewsOf(this.genesis, update.seated), next: this.next && seatNewsOf(this.genesis, this.next).after },
+        seats: { ...setUpdateOf(this.genesis, update.seated), next: this.next && setUpdateOf(this.genesis, this.next).after },
         ...(update.seated === undefined ? {} : { seated: update.seated }),
       },
     }).receipts;

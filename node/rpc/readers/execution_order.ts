@@ -19,8 +19,9 @@ export function executionOrdersOf(
   { parameters }: Pick<Genesis, "parameters">,
 ): readonly (readonly TransactionReceipt[])[] {
   const { sealedCount } = block.header;
-  const { keygen, handover, seatAnswer } = TRANSACTION_KINDS;
-  const messageKinds: readonly unknown[] = parameters.sealingSuite === SEALING_SUITES.none ? [seatAnswer] : [keygen, handover, seatAnswer];
+  const { keygen, handover, readinessProof } = TRANSACTION_KINDS;
+  const messageKinds: readonly unknown[] =
+    parameters.sealingSuite === SEALING_SUITES.none ? [readinessProof] : [keygen, handover, readinessProof];
   const tail = operation.receipts.filter((_, at) => at >= sealedCount && !messageKinds.includes(block.transactions[at]?.[0]));
   return laneOrdersOf(block, operation).map((lane) => [...lane, ...operation.bundleReceipts, ...tail]);
 }

@@ -234,13 +234,13 @@ t.test(
 t.test("E13: requireStartable: members, with equal weights with or without sealing and builders", async (t) => {
   const parameters = { ...genesis.parameters, sealingSuite: 0, builderBondMin: 0n };
   const validators = genesis.validators.map((validator) => ({ ...validator, weight: 1 }));
-  const seated = { ...genesis, parameters, validators, members: DEFAULT_MEMBERS_PARAMETERS };
-  t.doesNotThrow(() => requireStartable(seated, STATES));
-  t.doesNotThrow(() => requireStartable({ ...seated, parameters: { ...parameters, sealingSuite: 1, builderBondMin: 1n } }, STATES));
-  t.throws(() => requireStartable({ ...seated, validators: validators.map((each) => ({ ...each, weight: 2 })) }, STATES), /the weight 1/);
-  t.throws(() => requireStartable({ ...seated, application: "null" }, STATES), /kept by the application "ledger"/);
+  const active = { ...genesis, parameters, validators, members: DEFAULT_MEMBERS_PARAMETERS };
+  t.doesNotThrow(() => requireStartable(active, STATES));
+  t.doesNotThrow(() => requireStartable({ ...active, parameters: { ...parameters, sealingSuite: 1, builderBondMin: 1n } }, STATES));
+  t.throws(() => requireStartable({ ...active, validators: validators.map((each) => ({ ...each, weight: 2 })) }, STATES), /the weight 1/);
+  t.throws(() => requireStartable({ ...active, application: "null" }, STATES), /kept by the application "ledger"/);
   const file = join(await directory(t), "genesis.json");
-  await writeGenesis(file, seated);
+  await writeGenesis(file, active);
   t.same((await readGenesis(file)).members, DEFAULT_MEMBERS_PARAMETERS);
 });
 

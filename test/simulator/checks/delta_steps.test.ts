@@ -6,17 +6,17 @@ import { entered, firstViolation, type Untimed, worldOf } from "./history.ts";
 
 const at = (view: number, deltaMs: number, more: object = {}) => ({ ...entered(0, view), deltaMs, ...more }) as Untimed;
 
-function judged(facts: readonly Untimed[], byzantineValidators: readonly number[] = []): string | undefined {
+function checked(facts: readonly Untimed[], byzantineValidators: readonly number[] = []): string | undefined {
   const checker = createDeltaStepsChecker(worldOf({ byzantineValidators }).cluster);
   return firstViolation(checker, [at(1, 50, { by: "start" }), ...facts, at(9, 50)])?.detail;
 }
 
 t.test("R5: createDeltaStepsChecker: ninefold for each view that is entered, and no more", async (t) => {
-  t.equal(judged([at(2, 450), at(3, 4_050)]), undefined);
-  t.match(judged([at(2, 451)]), /Validator 0 has raised Δ from 50 ms to 451 ms on entering view 2/);
+  t.equal(checked([at(2, 450), at(3, 4_050)]), undefined);
+  t.match(checked([at(2, 451)]), /Validator 0 has raised Δ from 50 ms to 451 ms on entering view 2/);
   const inOneTurn = (deltaMs: number) => [at(2, deltaMs, { atUs: 2_000 }), at(3, deltaMs, { atUs: 2_000 })];
-  t.equal(judged(inOneTurn(4_050)), undefined);
-  t.match(judged(inOneTurn(4_051)), /to 4051 ms on entering view 3/);
-  t.equal(judged([at(2, 4_050), at(2, 200, { by: "start" })]), undefined, "a turn that a crash may have cut short");
-  t.equal(judged([at(2, 451)], [0]), undefined, "a Byzantine validator");
+  t.equal(checked(inOneTurn(4_050)), undefined);
+  t.match(checked(inOneTurn(4_051)), /to 4051 ms on entering view 3/);
+  t.equal(checked([at(2, 4_050), at(2, 200, { by: "start" })]), undefined, "a turn that a crash may have cut short");
+  t.equal(checked([at(2, 451)], [0]), undefined, "a Byzantine validator");
 });

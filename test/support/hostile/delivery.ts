@@ -114,10 +114,10 @@ async function answerOf(socket: Socket, target: Target): Promise<void> {
 
 function isHeardWithin(socket: Socket, withinMs: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const finish = (isHeard: boolean): void => {
+    const finish = (skipsDoubleSignCheck: boolean): void => {
       clearTimeout(timer);
       socket.off("data", onEvent).off("end", onEvent).off("close", onEvent);
-      resolve(isHeard);
+      resolve(skipsDoubleSignCheck);
     };
     const onEvent = (): void => finish(true);
     const timer = setTimeout(() => finish(false), withinMs);

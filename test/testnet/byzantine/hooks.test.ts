@@ -6,7 +6,7 @@ import type { Machine } from "../../../node/machine/machine.ts";
 import type { Network, NetworkHandlers } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
 import type { ByzantineMachine } from "../../../simulator/byzantine/byzantine_validator.ts";
-import { createConduct } from "../../../testnet/byzantine/conduct.ts";
+import { createHookState } from "../../../testnet/byzantine/hook_state.ts";
 import { withMachineHooks } from "../../../testnet/byzantine/machine_hooks.ts";
 import { withNetworkHooks } from "../../../testnet/byzantine/network_hooks.ts";
 import type { OwnKeys } from "../../../testnet/byzantine/own_keys.ts";
@@ -28,7 +28,7 @@ const ballot = (blockHash: string): Ballot => ({ kind: "vote", epoch: 0, view: 7
 const voteFor = (signed: Ballot, by: string): SignedVote => ({ ballot: signed, by }) as unknown as SignedVote;
 
 function createHooked() {
-  const conduct = createConduct();
+  const hookState = createHookState();
   const events: string[] = [];
   const machine = {
     signer: { signVote: (signed: Ballot) => voteFor(signed, "guarded") },
@@ -41,13 +41,13 @@ function createHooked() {
     },
   } as unknown as Machine;
   const keys = { signVote: (signed: Ballot) => voteFor(signed, "unguarded") } as unknown as OwnKeys;
-  conduct.broadcast = (message) => void events.push(`sent ${message.type === "vote" ? message.vote.ballot.blockHash : message.type}`);
-  return { conduct, events, hooked: withMachineHooks(machine, conduct, { keys, standpoint: { enterEpoch: () => undefined } }) };
+  hookState.broadcast = (message) => void events.push(`sent ${message.type === "vote" ? message.vote.ballot.blockHash : message.type}`);
+  return { hookState, events, hooked: withMachineHooks(machine, hookState, { keys, standpoint: { enterEpoch: () => undefined } }) };
 }
 
 t.test("withMachineHooks: two ballots for one, the machine hears of its own alone", async (t) => {
-  const { conduct, events, hooked } = createHooked();
-  conduct.strategies = { ...HONEST, ballots: (wanted) => [ballot("other"), wanted] };
+  const { hookState, events, hooked } = createHooked();
+  hookState.strategies = { ...HONEST, ballots: (wanted) => [ballot("other"), wanted] };
   const vote = hooked.signer?.signVote(ballot("own"));
   t.match(vote, { ballot: { blockHash: "own" }, by: "guarded" });
   t.same(events, ["sent other"]);
@@ -56,16 +56,16 @@ t.test("withMachineHooks: two ballots for one, the machine hears of its own alon
 });
 
 t.test("withMachineHooks: a vote kept back, the machine does not count it", async (t) => {
-  const { conduct, events, hooked } = createHooked();
-  conduct.strategies = { ...HONEST, ballots: () => [] };
+  const { hookState, events, hooked } = createHooked();
+  hookState.strategies = { ...HONEST, ballots: () => [] };
   const vote = hooked.signer?.signVote(ballot("own")) as SignedVote;
   t.same(hooked.replica.step({ type: "signedVote", vote }, {} as never).effects, []);
   t.same(events, []);
 });
 
 t.test("withMachineHooks: records that are not to be kept, and views that are entered", async (t) => {
-  const { conduct, events, hooked } = createHooked();
-  conduct.strategies = {
+  const { hookState, events, hooked } = createHooked();
+  hookState.strategies = {
     ...HONEST,
     persisted: (durable) => ({ ...durable, records: [] }),
     viewEntered: (view) => void events.push(`view ${view}`),
@@ -74,7 +74,7 @@ t.test("withMachineHooks: records that are not to be kept, and views that are en
   hooked.replica.step({ type: "start" }, {} as never);
   await new Promise((resolve) => setImmediate(resolve));
   t.same(events, ["saved 0", "step start", "view 8"]);
-  conduct.strategies = undefined;
+  hookState.strategies = undefined;
   await hooked.store.save({ records: [{}, {}] } as unknown as Durable);
   t.equal(events.at(-1), "saved 2", "honest again");
 });
@@ -82,7 +82,7 @@ t.test("withMachineHooks: records that are not to be kept, and views that are en
 const PEERS = ["self", "one", "two", "three"].map((name) => name as PeerKey);
 
 async function openHooked() {
-  const conduct = createConduct();
+  const hookState = createHookState();
   const events: string[] = [];
   let below: Pick<NetworkOptions, "handlers" | "encodeFrame"> | undefined;
   const network = {
@@ -99,19 +99,19 @@ async function openHooked() {
       below = options;
       return network;
     },
-    { conduct, view: () => 7, onFailure: (detail) => void events.push(detail) },
+    { hookState, view: () => 7, onFailure: (detail) => void events.push(detail) },
   );
   const hooked = await open({ self: 0, handlers, validators: { set: { validators: PEERS } } } as unknown as NetworkOptions);
-  return { conduct, events, hooked, below: below?.handlers as NetworkHandlers };
+  return { hookState, events, hooked, below: below?.handlers as NetworkHandlers };
 }
 
 const ASKED: Message = { type: "signaturesRequest" };
 
 t.test("withNetworkHooks: each recipient gets what the strategies want, also frames that no codec makes", async (t) => {
-  const { conduct, events, hooked } = await openHooked();
+  const { hookState, events, hooked } = await openHooked();
   hooked.broadcast(ASKED);
   t.same(events.splice(0), ["all signaturesRequest"], "honest: as it is");
-  conduct.strategies = {
+  hookState.strategies = {
     ...HONEST,
     outgoing: (message, { to }) => {
       if (to === 1) return [];
@@ -123,13 +123,13 @@ t.test("withNetworkHooks: each recipient gets what the strategies want, also fra
 });
 
 t.test("withNetworkHooks: what arrives may be hidden from the machine, and the status may lie", async (t) => {
-  const { conduct, events, below } = await openHooked();
+  const { hookState, events, below } = await openHooked();
   const status = { finalHeight: 1_000_000 } as never;
-  conduct.strategies = { ...HONEST, incoming: () => [], outgoing: () => [{ message: { type: "status", status }, delayMs: 0 }] };
+  hookState.strategies = { ...HONEST, incoming: () => [], outgoing: () => [{ message: { type: "status", status }, delayMs: 0 }] };
   below.onMessage({ type: "relay", peer: PEERS[2] as PeerKey }, ASKED);
   below.onMessage({ type: "relay", peer: "a full node" as PeerKey }, ASKED);
   t.same(events, ["heard signaturesRequest"], "strategies know only validators");
   t.same(below.currentStatus(), status);
-  conduct.strategies = undefined;
+  hookState.strategies = undefined;
   t.match(below.currentStatus(), { finalHeight: 5 });
 });

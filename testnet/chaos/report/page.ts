@@ -144,9 +144,9 @@ function invariantTable({ expect, invariants, violations }: RunRecord): string {
   const rows = names.map((name) => {
     const first = violations.find(({ invariant }) => invariant === name);
     const isBreakSeen = expect === "break" && name === "agreement";
-    const judged = first === undefined ? cell(isBreakSeen ? "violated, as expected" : "holds", "good") : cell("VIOLATED", "bad");
+    const checked = first === undefined ? cell(isBreakSeen ? "violated, as expected" : "holds", "good") : cell("VIOLATED", "bad");
     const words = first === undefined ? escapeMarkup(isBreakSeen ? BREAK_SEEN : whatHolds(name)) : violationMarkup(first);
-    return `<tr><th scope="row">${escapeMarkup(name)}</th>${judged}<td class="wide">${words}</td></tr>`;
+    return `<tr><th scope="row">${escapeMarkup(name)}</th>${checked}<td class="wide">${words}</td></tr>`;
   });
   return `<h2>Invariants</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
 }

@@ -4,7 +4,7 @@ import type { Offence } from "../../../simulator/checks/attribution.ts";
 import { faultText } from "../../../simulator/scenario/describe.ts";
 import type { Fault } from "../../../simulator/scenario/manifest.ts";
 import type { LiveStatus } from "../../control/status.ts";
-import { describeGuilty } from "../conduct.ts";
+import { describeGuilty } from "../audit.ts";
 import { createFaultLog, wordsOfAction } from "./faults.ts";
 import type { Look, Recorded } from "./record.ts";
 

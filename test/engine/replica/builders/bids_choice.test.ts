@@ -262,7 +262,7 @@ t.test(
     const requests = { transaction: { changesCandidates: true } as const };
     t.equal(lookUpsFor(tailOf(MEMBER_BLOCK_TRANSACTIONS_MAX), () => false, requests).value, 1n);
     t.equal(lookUpsFor(tailOf(MEMBER_BLOCK_TRANSACTIONS_MAX + 1), () => false, requests).value, undefined);
-    const answer = { hash: nameOf("1"), seatAnswer: {} } as ParsedTransaction;
+    const answer = { hash: nameOf("1"), readinessProof: {} } as ParsedTransaction;
     const epochs = { answers: new Map([[answer.hash, answer]]), machine: { isAwaited: () => true } } as unknown as Context["epochs"];
     t.equal(lookUpsFor(tailOf(2), () => false, { epochs }).value, 1n);
     t.equal(lookUpsFor(tailOf(1), () => false, { epochs }).value, undefined);

@@ -17,7 +17,7 @@ import {
   View,
   ZERO_HASH,
 } from "../../../../types/ids.ts";
-import type { SignedSeatAnswer } from "../../../../types/members/member_request.ts";
+import type { SignedReadinessProof } from "../../../../types/members/member_request.ts";
 import { ANY_STORE, FIRST_STANDING, type Member } from "../../../../types/members/members.ts";
 import { HASHED_MEMBERS_PARAMETERS } from "../../../conformance/epoch_samples.ts";
 import * as samples from "../../../conformance/samples.ts";
@@ -51,7 +51,7 @@ function apply(
   machine: EpochMachine,
   height: number,
   atMs: number,
-  more: { readonly answers?: readonly SignedSeatAnswer[]; readonly isClosing?: boolean } = {},
+  more: { readonly answers?: readonly SignedReadinessProof[]; readonly isClosing?: boolean } = {},
 ) {
   const { end: _, ...header } = samples.header;
   const nextSetHash = machine.next?.hash;
@@ -66,7 +66,7 @@ function apply(
   });
 }
 
-function answerTo(machine: EpochMachine): SignedSeatAnswer {
+function answerTo(machine: EpochMachine): SignedReadinessProof {
   if (machine.next === undefined) throw new Error("a set waits");
   const cutMs = machine.state.selection?.timeMs ?? 0;
   const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, cutMs, key: idOf(9) };
@@ -134,10 +134,10 @@ t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of
   } as unknown as Application;
   const parts = { application, keygen: undefined, epochs: machine, validators: machine.validators.set } as unknown as ExecutionParts;
   const { end: _, ...plain } = samples.header;
-  const payee = (height: number, answers: readonly SignedSeatAnswer[] = [], end?: EpochEnd) => {
+  const payee = (height: number, answers: readonly SignedReadinessProof[] = [], end?: EpochEnd) => {
     const place = { height: Height.of(height), timeMs: TimestampMs.of(START_MS + 1_000 + height), proposer: ValidatorIndex.of(0) };
     const header = { ...plain, ...PLAIN_BLOCK, ...place, ...(end === undefined ? {} : { end }) };
-    const transactions = answers.map((seatAnswer) => ({ seatAnswer }) as ParsedTransaction);
+    const transactions = answers.map((readinessProof) => ({ readinessProof }) as ParsedTransaction);
     const bid = { builder: idOf(7), value: 1n, bundle: new Uint8Array(0) } as Bid;
     return applyBlock(parts, { header, transactions, bid, lists: [], opened: [], openings: [] }).built?.proposer;
   };

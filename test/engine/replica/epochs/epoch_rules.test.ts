@@ -4,7 +4,7 @@ import t from "tap";
 import { createEpochMachine, type EpochMachine } from "../../../../engine/replica/epochs/epoch_machine.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../../../types/ids.ts";
-import type { SignedSeatAnswer } from "../../../../types/members/member_request.ts";
+import type { SignedReadinessProof } from "../../../../types/members/member_request.ts";
 import {
   ANY_STORE,
   DEFAULT_MEMBERS_PARAMETERS,
@@ -52,7 +52,7 @@ function createChain(members: readonly Member[], more: Partial<MembersParameters
   return { machine, step, awaitReady };
 }
 
-function proofOf({ next, state: { selection } }: EpochMachine, number: number): SignedSeatAnswer | undefined {
+function proofOf({ next, state: { selection } }: EpochMachine, number: number): SignedReadinessProof | undefined {
   if (next === undefined || selection === undefined) return undefined;
   const answer = { chainId: idOf(0) as string as ChainId, epoch: next.set.epoch, nextSetHash: next.hash, cutMs: selection.timeMs };
   return { answer: { ...answer, key: idOf(number) }, signature: new Uint8Array(64) };

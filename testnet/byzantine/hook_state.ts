@@ -4,7 +4,7 @@ import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_valid
 import type { WireMessage } from "../../simulator/trace/facts.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 
-export interface Conduct {
+export interface HookState {
   /** Undefined while the validator is honest. */
   strategies: ByzantineMachine | undefined;
   /** Votes and proposals that the strategies withhold from all peers. */
@@ -15,6 +15,6 @@ export interface Conduct {
   broadcast: (message: WireMessage) => void;
 }
 
-export function createConduct(): Conduct {
+export function createHookState(): HookState {
   return { strategies: undefined, keptBack: new WeakSet(), transmit: () => undefined, broadcast: () => undefined };
 }

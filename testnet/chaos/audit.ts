@@ -24,7 +24,7 @@ import { nowUs } from "../facts/now.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
-export interface Conduct {
+export interface Audit {
   /** Call before a fault begins and before it ends. */
   reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
   /** Records a fact of the clients. */
@@ -35,10 +35,10 @@ export interface Conduct {
    *  schedule. */
   catchUp(): void;
   /** Checks all remaining facts up to this time. */
-  conclude(untilUs: number): ConductVerdict;
+  conclude(untilUs: number): AuditVerdict;
 }
 
-export interface ConductVerdict {
+export interface AuditVerdict {
   /** The number of facts that the validators recorded. */
   readonly facts: number;
   /** Final blocks that builders built. */
@@ -67,7 +67,7 @@ const SLICE_MS = 60;
 const ALL_TOLD_US = 1_000_000;
 
 /** `directories` hold the facts of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
-export async function createConduct(options: {
+export async function createAudit(options: {
   readonly genesis: Genesis;
   readonly scenario: Scenario;
   readonly modules: readonly SimulatedModule[];
@@ -76,7 +76,7 @@ export async function createConduct(options: {
   readonly truths: SealedTruths;
   /** Needed where the validator set changes. */
   readonly members?: Pick<MemberNodes, "keys"> | undefined;
-}): Promise<Conduct> {
+}): Promise<Audit> {
   const { genesis, scenario, modules, truths, tally } = options;
   const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
   const keygen = scenario.members && scenario.sealing && (await observerKeygenOf(genesis, cluster));

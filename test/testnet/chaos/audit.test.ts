@@ -3,11 +3,11 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import t from "tap";
 import { createSealedTruths } from "../../../simulator/workload/sealed_truths.ts";
-import { createConduct } from "../../../testnet/chaos/conduct.ts";
+import { createAudit } from "../../../testnet/chaos/audit.ts";
 import { factToText } from "../../../testnet/facts/fact_text.ts";
 import { createWorld, findScenario, modules } from "../../support/simulator.ts";
 
-t.test("createConduct: much has piled up, it is checked during the run, a slice at a time", async (t) => {
+t.test("createAudit: much has piled up, it is checked during the run, a slice at a time", async (t) => {
   const found = findScenario("halves");
   if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
@@ -15,14 +15,14 @@ t.test("createConduct: much has piled up, it is checked during the run, a slice 
   const directory = t.testdir();
   const line = `${factToText({ type: "snapshot", atUs: genesis.timeMs * 1_000, validator: 0, height: 1 })}\n`;
   for (let number = 1; number <= 6; number++) writeFileSync(`${directory}/1.${number}`, line.repeat(20_000));
-  const conduct = await createConduct({ modules, genesis, scenario, directories: [directory], truths: createSealedTruths() });
+  const audit = await createAudit({ modules, genesis, scenario, directories: [directory], truths: createSealedTruths() });
   let slices = 0;
-  for (; readdirSync(directory).length > 1; slices++) conduct.catchUp();
+  for (; readdirSync(directory).length > 1; slices++) audit.catchUp();
   t.ok(slices > 1, "faults are due in between");
-  t.match(conduct.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: { length: 0 } });
+  t.match(audit.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: { length: 0 } });
 });
 
-t.test("createConduct: a run of which validators recorded more than anybody read has not passed", async (t) => {
+t.test("createAudit: a run of which validators recorded more than anybody read has not passed", async (t) => {
   const found = findScenario("halves");
   if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
@@ -31,8 +31,8 @@ t.test("createConduct: a run of which validators recorded more than anybody read
   const directories = scenario.weights.map((_, validator) => `${directory}/${validator}`);
   for (const each of directories) mkdirSync(each);
   const conclude = async () => {
-    const conduct = await createConduct({ modules, genesis, scenario, directories, truths: createSealedTruths() });
-    return conduct.conclude(Number.POSITIVE_INFINITY);
+    const audit = await createAudit({ modules, genesis, scenario, directories, truths: createSealedTruths() });
+    return audit.conclude(Number.POSITIVE_INFINITY);
   };
   t.same((await conclude()).findings, []);
   writeFileSync(`${directories[2]}/full`, "");
