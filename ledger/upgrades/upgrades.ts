@@ -1,4 +1,5 @@
-/** The life of an upgrade plan on one state: accepted (UP3), pending (UP5), and applied or dropped at its height (UP6). */
+/** The life of an upgrade plan on one state: accepted (UP3), pending (UP5), and applied or dropped at its height (UP6).
+ *  It also activates the legacy modules (UP9, UP10). */
 
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import type { ExecutableBlock } from "../../types/application.ts";

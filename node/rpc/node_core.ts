@@ -56,8 +56,8 @@ interface NodeParts {
 
 export function createNodeCore(parts: NodeParts): NodeCore {
   const lanes = createLanePositions(parts.store);
-  const { ledger, certified } = parts.application;
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
+  const { ledger, certified } = application;
 
   function transaction(hash: TransactionHash): TransactionStatus {
     // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
@@ -103,9 +103,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     contents: parts.contents,
     history: parts.history,
     builder: parts.builder,
-    get declared() {
-      return application.ledger?.modules;
-    },
+    declared: ledger?.modules,
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,
     sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),

@@ -75,9 +75,10 @@ const UNSEEN = {
 };
 const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined, checkpointPages: 0 };
 
+const receipt = { hash: HASH, code: 7, operationCodes: [0, 7] };
+
 /** A node with one final block, whose parts a test replaces. */
 export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
-  const receipt = { hash: HASH, code: 7, operationCodes: [0, 7] };
   const stored = {
     blockHash: BLOCK_HASH,
     block: {
