@@ -210,8 +210,7 @@ async function send(
     const answer = await given.send(options.signal);
     if (answer.ok) break;
     const { failure } = answer;
-    // Any failure other than a refusal leaves open whether the node accepted it.
-    isInDoubt ||= failure.type !== "refused";
+    isInDoubt ||= !isRejection(failure);
     if (failure.type === "aborted") return { ...ABORTED, ...outlook() };
     if (failure.type === "refused" && !failure.canRetry && (isInDoubt || given.knownCodes.includes(failure.code))) break;
     if (!canRetry(failure)) return { type: "failed", failure, ...outlook() };
@@ -220,6 +219,11 @@ async function send(
   }
   return { type: "taken", leftMs: options.deadlineMs - (timing.nowMs() - startMs) };
 }
+
+/** Any other failure leaves open whether a node accepted it. A proxy or a gateway may respond with 5xx after it has forwarded the request,
+ *  and the only 5xx with which a node rejects one is a 503 with a code of its own. */
+const isRejection = (failure: RpcFailure): boolean =>
+  failure.type === "refused" && (failure.httpStatus < 500 || (failure.httpStatus === 503 && failure.code !== "http503"));
 
 interface Pacer {
   reset(): void;

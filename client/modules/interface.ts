@@ -19,7 +19,8 @@ export interface OperationOptions extends WaitOptions {
   readonly sealed?: boolean | undefined;
   /** A sealed transaction pays for at least three operations, so that its fee does not reveal how many it has. False pays only for those. */
   readonly padded?: boolean | undefined;
-  /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300. */
+  /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300, and at random
+   *  up to 555 if it is not sealed. */
   readonly expiresAfter?: number | undefined;
   /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. */
   readonly onSigned?: ((transaction: PreparedTransaction) => unknown) | undefined;

@@ -54,17 +54,23 @@ export function createRelay(
 
 const unreachable = (message: string): Answer<never> => ({ ok: false, failure: { type: "unreachable", message } });
 
-/** Submits the transaction again if the node does not know it. CL17: it counts as expired only if the node still does not know it after
- *  refusing it as expired, and has every block that could contain it. */
+/** Submits the transaction again if the node does not know it. CL17: it counts as dropped only if the node has every block that could
+ *  contain it. After a state sync, a mempool also drops transactions that were executed in the skipped blocks. */
 export async function statusAt(rpc: Rpc, transaction: Relayed, options: CallOptions | undefined): Promise<Answer<TransactionStatus>> {
+  const answer = await resubmitIfUnknown(rpc, transaction, options);
+  if (!answer.ok || answer.value.type !== "unknown") return answer;
+  const { oldestHeight = 1 } = answer.value;
+  const hasAllBlocks = oldestHeight <= Math.max(1, transaction.expiryHeight - EXPIRES_AFTER_MAX);
+  return hasAllBlocks ? answer : { ok: true, value: { ...answer.value, dropped: undefined } };
+}
+
+/** It counts as expired only if the node still does not know it after refusing it as expired. */
+async function resubmitIfUnknown(rpc: Rpc, transaction: Relayed, options: CallOptions | undefined): Promise<Answer<TransactionStatus>> {
   const answer = await rpc.transaction(transaction.hash, options);
   if (!answer.ok || answer.value.type !== "unknown" || answer.value.dropped?.code === "expired") return answer;
   const sent = await rpc.submit(transaction.bytes, options);
   if (sent.ok) return { ok: true, value: { type: "pending" } };
   if (sent.failure.type !== "refused" || sent.failure.code !== "expired") return answer;
   const after = await rpc.transaction(transaction.hash, options);
-  if (!after.ok || after.value.type !== "unknown") return after;
-  const { oldestHeight = 1 } = after.value;
-  const hasAllBlocks = oldestHeight <= Math.max(1, transaction.expiryHeight - EXPIRES_AFTER_MAX);
-  return hasAllBlocks ? { ok: true, value: { type: "unknown", dropped: refusalOf("expired") } } : after;
+  return after.ok && after.value.type === "unknown" ? { ok: true, value: { ...after.value, dropped: refusalOf("expired") } } : after;
 }

@@ -87,7 +87,7 @@ async function draftAt(
   const { chainId, genesis } = node.chain;
   // The genesis decides, so that no node can talk the client out of sealing.
   const canSeal = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
-  const { sealed: isSealed = canSeal, expiresAfter, padded: isPadded, signal } = options;
+  const { sealed: isSealed = canSeal, expiresAfter = defaultLifetime(isSealed), padded: isPadded, signal } = options;
   if (isSealed && !canSeal) return fail("noSealing");
   const mismatch = await session.checkModules(node, [...new Set(encoded.parts.flatMap(({ api }) => api ?? []))], signal);
   if (mismatch !== undefined) return mismatch;
@@ -99,6 +99,10 @@ async function draftAt(
   draft.release();
   return fail("unknownSender", `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`);
 }
+
+/** CL20: equal open transactions with the same nonce and expiry are the same bytes, and the receipt of one would pass for both. */
+const defaultLifetime = (isSealed: boolean): number =>
+  EXPIRES_AFTER + (isSealed ? 0 : (crypto.getRandomValues(new Uint8Array(1))[0] as number));
 
 /** A signer may wait for a person, so only the caller's signal limits it. */
 async function sign(
@@ -138,8 +142,11 @@ async function awaitResult(
   const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
   const relay = createRelay(nodes, { transaction: relayed, patienceMs: options.requestDeadlineMs });
   const followed = await submitAndFollow(relay, transaction, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
-  if (followed.type !== "executed")
-    return { ...unfinished, ...whyUnfinished(followed), mayHappenUntil: followed.mayHappenUntil === "never" ? "never" : expiryHeight };
+  if (followed.type !== "executed") {
+    // CL17: only a final rejection counts. A gateway also reports that it is busy if too few of its nodes accepted the transaction.
+    const isRejected = followed.mayHappenUntil === "never" && (followed.type === "failed" || followed.type === "dropped");
+    return { ...unfinished, ...whyUnfinished(followed), mayHappenUntil: isRejected ? "never" : expiryHeight };
+  }
   const outcome: Outcome | Failure = prove
     ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)
     : { ok: true, status: followed.status, proven: "none" };

@@ -252,9 +252,13 @@ t.test("submitAndFollow: whoever stops following hears until which height the pa
   const signed = signOpen({ account, chainId: "11".repeat(32) as ChainId, nonce: 3, expiryHeight: Height.of(77), feeMax: 9n, operations });
   if (!signed.ok) throw new Error("it can be signed");
   const letGo = (code: string): TransactionStatus => ({ type: "unknown", dropped: { code, canRetry: true, advice: "." } });
+  const ofProxy = (httpStatus: number, code = `http${httpStatus}`): RpcFailure => ({ ...busy, httpStatus, code });
   const rows: readonly (readonly [string, Parameters<typeof script>[0], string, number | string])[] = [
     ["nobody took it", { statuses: [pending], submissions: [busy] }, "deadline", "never"],
     ["it may have arrived", { statuses: [pending], submissions: [lost, busy] }, "deadline", 77],
+    ["a proxy gave up waiting", { statuses: [pending], submissions: [ofProxy(504)] }, "deadline", 77],
+    ["a proxy lost its node", { statuses: [pending], submissions: [ofProxy(503), replayed] }, "deadline", 77],
+    ["a gateway heard too few nodes", { statuses: [pending], submissions: [ofProxy(502, "noProvenAnswer"), replayed] }, "deadline", 77],
     ["taken, and then silence", { statuses: [lost] }, "deadline", 77],
     ["it waits", { statuses: [pending] }, "deadline", 77],
     ["its place is final", { statuses: [ordered] }, "deadline", 4],

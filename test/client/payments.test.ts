@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { envelopeOf } from "../../client/follow.ts";
 import {
   accountFromSeed,
   ClientError,
@@ -15,6 +16,7 @@ import {
   registerAsset,
   transfer,
 } from "../../client/index.ts";
+import { releaseNonce } from "../../client/nonces.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
@@ -185,6 +187,39 @@ t.test("CL17: a transaction that no node got ends as never once it has expired, 
     { deadlineMs: 1 },
   );
   t.equal((await errorOf(pruned.resume(transaction))).mayHappenUntil, mayHappenUntil);
+  for (const code of ["expired", "nonceReplayed"]) {
+    const status = { status: "unknown", dropped: { code, canRetry: false, advice: "." }, oldestHeight: mayHappenUntil + 1 };
+    const synced = behind(
+      changing(STATUS, ({ hash }) => ({ hash, ...status })),
+      { deadlineMs: 1 },
+    );
+    t.equal((await errorOf(synced.resume(transaction))).mayHappenUntil, mayHappenUntil, `${code} in the mempool after a state sync`);
+  }
+});
+
+t.test("CL17: a gateway that says it is busy may have passed the transaction on", async (t) => {
+  const busy = () => Response.json({ error: { code: "busy", canRetry: true } }, { status: 503 });
+  const gateway = behind((path, ask) => (path === "/v1/transactions" ? ask().then(busy) : ask()), { deadlineMs: 1 });
+  const to = newId();
+  const error = await errorOf(gateway.pay({ to, amount: 5n, sealed: false }));
+  await until("it is executed", async () => (await unitsOf(to)) === 5n);
+  t.type(error.mayHappenUntil, "number");
+});
+
+t.test("CL20: equal open payments differ, also if a node repeats its responses to a program that has just started", async (t) => {
+  const responses = new Map<string, Response>();
+  const repeating = behind(async (path, ask) => {
+    if (!responses.has(path)) responses.set(path, await ask());
+    return responses.get(path).clone();
+  });
+  const hashes = new Set<string>();
+  function onSigned({ hash, bytes }): never {
+    hashes.add(hash);
+    releaseNonce(alice.id, envelopeOf(bytes).nonce);
+    throw new Error("the program ends");
+  }
+  for (let run = 0; run < 8; run++) await t.rejects(repeating.pay({ to: bob.id, amount: 1n, sealed: false, onSigned }), /program ends/);
+  t.ok(hashes.size > 1);
 });
 
 t.test("CL18: a node cannot pass off a failure as a success, invent a result, or talk the client out of sealing", async (t) => {
