@@ -2,7 +2,7 @@
 
 import { parseSymbolList, symbols } from "../types/assets/symbols.ts";
 import type { Genesis } from "../types/genesis.ts";
-import { type AssetInfo, catalogOf } from "./catalog.ts";
+import { type AssetInfo, type Catalog, catalogOf } from "./catalog.ts";
 
 /** For `findAsset`. A symbol never names a second asset (SY2), so those of genesis stay valid. `rpc.catalog()` also has later ones. */
 export function assetsOfGenesis({ assets, parameters, plan }: Genesis): { readonly assets: readonly AssetInfo[] } {
@@ -11,4 +11,24 @@ export function assetsOfGenesis({ assets, parameters, plan }: Genesis): { readon
   const named = new Map(list.map(({ asset, symbol }) => [asset, symbol]));
   const listed = assets.map((asset) => ({ ...asset, symbol: named.get(asset.asset) ?? null }));
   return catalogOf({ feeAsset: parameters.feeAsset, assets: listed }, undefined);
+}
+
+/** CL21: whether a node's catalog agrees with what the genesis fixes for good: the asset of a symbol (SY2), the decimals of a named or
+ *  admitted asset (SY4, X1), its grain, and the terms of a listed market (X2, X63). */
+export function fitsGenesis({ assets, traded, markets }: Catalog, genesis: Genesis): boolean {
+  const grains = new Map(genesis.listings?.assets.map(({ asset, grainDigits }) => [asset, grainDigits]));
+  const lasting = assetsOfGenesis(genesis).assets.filter(({ asset, isNamed }) => isNamed || grains.has(asset));
+  const numbers = new Map(lasting.map(({ asset, symbol }) => [symbol, asset]));
+  const digits = new Map(lasting.map(({ asset, decimals }) => [asset, decimals]));
+  const fits = (fixed: number | undefined, reported: number): boolean => fixed === undefined || fixed === reported;
+  return (
+    assets.every(({ asset, symbol, decimals }) => fits(numbers.get(symbol), asset) && fits(digits.get(asset), decimals)) &&
+    traded.every(({ asset, grainDigits }) => fits(grains.get(asset), grainDigits)) &&
+    markets.every(({ market, base, quote, lot, tickValue }) => {
+      const listed = genesis.listings?.markets[market - 1];
+      return (
+        fits(listed?.base, base.asset) && fits(listed?.quote, quote.asset) && fits(listed?.lot, lot) && fits(listed?.tickValue, tickValue)
+      );
+    })
+  );
 }

@@ -4,7 +4,8 @@ import type { AccountId } from "../../types/ids.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Catalog, findMarket, type MarketInfo } from "../catalog.ts";
-import { type Answer, isNotFound } from "../http.ts";
+import { fitsGenesis } from "../genesis_assets.ts";
+import { type Answer, isNotFound, malformed } from "../http.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
@@ -41,7 +42,11 @@ export class MarketsContext {
   }
 
   async readCatalog(): Promise<Catalog> {
-    this.#catalog = await this.client.read((rpc) => rpc.catalog());
+    const { genesis } = await this.client.chain();
+    this.#catalog = await this.client.read(async (rpc) => {
+      const answer = await rpc.catalog();
+      return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
+    });
     return this.#catalog;
   }
 

@@ -1,5 +1,5 @@
 /** `createClient(…).use(markets)`: trading and running a venue in symbols and decimals. The methods throw ClientError. Receipts are proven;
- *  all that is read, the terms of a market included, is one node's word (CL6). */
+ *  all that is read is one node's word (CL6), and so are the assets and markets that the genesis does not list (CL21). */
 
 import type { MarketState, Side } from "../../types/markets/markets.ts";
 import { type AssetInfo, findMarket, findTradedAsset } from "../catalog.ts";

@@ -10,6 +10,7 @@ import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import type { PreparedTransaction } from "../open.ts";
 import { openAccount } from "../operations.ts";
 import { parsePercent } from "../units.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS, wholeNumberOf } from "./context.ts";
@@ -92,17 +93,32 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
     const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
     const placing = placeOrder({ ...order, subaccount: owner.number, market: market.market, price: ticks, size: lots });
     try {
-      const receipt = await context.send([...funding, placing], {
-        ...how,
-        sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
-      });
+      const options = { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) };
+      const receipt = await (isFunding ? sendAndProveRace(context, [...funding, placing], options) : context.send([placing], options));
       const deposited = missing > 0 ? `${formatGrains(reserve.asset, missing)} ${reserve.asset.symbol}` : undefined;
       return { ...(await outcomeOf(context, market, { ...owner, ...order, height: receipt.height })), deposited, receipt };
     } catch (error) {
-      // The transaction is final and did nothing, so another one cannot place the order twice.
-      const isRace = error instanceof ClientError && error.type === "executed" && RACES.includes(error.reason);
-      if (!isRace || !isFunding || attempt === ATTEMPTS_MAX) throw error;
+      // CL21: it is proven that the transaction did nothing, so another one cannot place the order twice.
+      if (!isRace(error, "result") || !isFunding || attempt === ATTEMPTS_MAX) throw error;
     }
+  }
+}
+
+const isRace = (error: unknown, proven: Receipt["proven"]): boolean =>
+  error instanceof ClientError && error.receipt?.proven === proven && RACES.includes(error.reason);
+
+/** A failure after which the order would be signed again is proven also with `prove: false`. */
+async function sendAndProveRace(context: MarketsContext, operations: readonly Operation[], options: OperationOptions): Promise<Receipt> {
+  let signed: PreparedTransaction | undefined;
+  function onSigned(transaction: PreparedTransaction): unknown {
+    signed = transaction;
+    return options.onSigned?.(transaction);
+  }
+  try {
+    return await context.send(operations, { ...options, onSigned });
+  } catch (error) {
+    if (signed === undefined || !isRace(error, "none")) throw error;
+    return context.client.resume(signed, { prove: true, signal: options.signal });
   }
 }
 
