@@ -85,10 +85,14 @@ function readTarget(directory: string, options: InitOptions): Target {
   const target = targetOf(deploy ?? "plain", directory, {
     ...local,
     ...options,
+    // A validator cannot listen on a name.
+    ...(hosts === undefined ? {} : { hosts: hosts.replace(/(?<=^|,)\s*localhost\s*(?=,|$)/gi, "127.0.0.1") }),
     ...(rpcPort === undefined ? {} : { "rpc-port": rpcPort }),
   });
   if (target.validators < target.hosts.length)
     throw usageFailure(`--validators ${target.validators} leaves some of the ${target.hosts.length} hosts without one`);
+  const wildcard = target.hosts.find((host) => /^[0.:]+$/.test(host));
+  if (wildcard !== undefined) throw usageFailure(`--hosts: nobody can dial ${wildcard}; name the address at which the host is reached`);
   const loopback = target.hosts.find(isLoopback);
   if (loopback !== undefined && (deploy === "compose" || !target.hosts.every(isLoopback)))
     throw usageFailure(`--hosts: other hosts and containers cannot reach ${loopback}; name the address at which they reach this machine`);

@@ -94,12 +94,20 @@ t.test("network init: a template gets only what it leaves open", async (t) => {
   t.same((await init({ deploy: "k8s", validators: "1" })).files, ["network.yaml", "v0.yaml"]);
 });
 
+t.test("network init: a network on localhost is not exposed to other machines", async (t) => {
+  const { path } = await init({ hosts: "localhost" });
+  t.same((await readConfig(path("127.0.0.1/v0/config.json"))).listen, ["/ip4/127.0.0.1/tcp/4001"]);
+});
+
 t.test("network init: a mistake is explained, and nothing is written", async (t) => {
   const cases: [InitOptions, RegExp][] = [
     [{ hosts: "a.example:4001" }, /neither a name nor an address; ports go into --port/],
     [{ hosts: "203.0.113" }, /neither a name nor an address/],
     [{ hosts: "a.example,A.example" }, /names A\.example twice/],
     [{ hosts: "127.0.0.1,a.example" }, /cannot reach 127\.0\.0\.1/],
+    [{ hosts: "a.example, Localhost" }, /cannot reach 127\.0\.0\.1/],
+    [{ hosts: "0.0.0.0" }, /nobody can dial 0\.0\.0\.0/],
+    [{ hosts: "a.example,::" }, /nobody can dial ::/],
     [{ hosts: "a,b", validators: "1" }, /leaves some of the 2 hosts without one/],
     [{ port: "8078" }, /at least 4 apart/],
     [{ port: "65534" }, /--port must be a whole number from 1 to 65532/],
