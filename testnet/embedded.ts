@@ -163,7 +163,7 @@ function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: Hos
       return ((await perform(typedCommandOf(words, values, validators))) as { readonly done: string }).done;
     },
     async partition(groups: readonly (readonly number[])[]): Promise<void> {
-      await perform({ type: "fault", slot: "partition", label: `partition ${groups.join("/")}`, actions: [{ type: "partition", groups }] });
+      await perform({ type: "fault", slot: "partition", label: "partition", actions: [{ type: "partition", groups }] });
     },
     async heal(): Promise<void> {
       await perform({ type: "heal" });
@@ -178,7 +178,7 @@ function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: Hos
 /** Reads the options as `up` reads its flags. Throws CommandFailure "usage". */
 export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, modules: readonly TestnetModule[]): HostPlan {
   const table = upOptionsOf(modules);
-  const values: Record<string, string | boolean> = { name: `embedded-${process.pid}-${++started}`, port: "0" };
+  const values: Record<string, string | boolean> = { name: `embedded-${process.pid}-${++started}`, port: "0", load: "0" };
   const flags = new Map(Object.keys(table).flatMap((flag) => (flag.startsWith("no-") ? [] : [[camelCaseOf(flag), flag] as const])));
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;

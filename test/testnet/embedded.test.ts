@@ -111,6 +111,11 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
     [0, 1],
     [2, 3],
   ]);
+  t.same(
+    (await testnet.status()).faults.map(({ fault }) => fault),
+    ["partition"],
+    "the name that release 0.2.0 reports",
+  );
   await untilStuck(url);
   t.match(await sealstone("why", "--node", url), { exitCode: 128, stdout: /"isFinal": false[\s\S]*"why": "\S/ });
   await testnet.heal();

@@ -26,6 +26,7 @@ export interface HostPlan extends ApplicationChoice {
 }
 
 export const DEFAULT_NAME = "local";
+const DEFAULT_LOAD = 20;
 
 export const UP_OPTIONS = {
   name: { type: "string", value: "NAME", about: `the name by which commands find it; the chain id depends on it (${DEFAULT_NAME})` },
@@ -39,7 +40,7 @@ export const UP_OPTIONS = {
   load: {
     type: "string",
     value: "N",
-    about: `transactions per second that the testnet itself sends, 0 to ${LIVE_LOAD_MAX} (0)`,
+    about: `transactions per second that the testnet itself sends, 0 to ${LIVE_LOAD_MAX} (${DEFAULT_LOAD}; 0 with markets, a module or your own application)`,
   },
   runtime: {
     type: "string",
@@ -65,13 +66,14 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
+  const isPlain = modulePlans.length === 0 && values.module === undefined && choice.applicationFile === undefined;
   return {
     ...choice,
     name: values.name ?? DEFAULT_NAME,
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: 65_535, fallback: 0 }),
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
     builders,
-    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: 0 }),
+    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),
     modulePlans,
