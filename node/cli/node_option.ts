@@ -1,6 +1,6 @@
 /** Which node a command asks, and how a failed request becomes an error message. */
 
-import { Option } from "commander";
+import { type Command, Option } from "commander";
 import { type HttpAnswer, request } from "../../client/http.ts";
 import {
   type Answer,
@@ -28,7 +28,12 @@ export const REQUEST_DEADLINE_MS = 10_000;
 export const nodeOption = (): Option =>
   new Option("--node <url>", "address of a validator, builder or full node")
     .env("SEALSTONE_NODE")
-    .default(defaultNodeUrl(), `the running testnet, or else ${DEFAULT_URL}`);
+    .default(DEFAULT_URL, `the running testnet, or else ${DEFAULT_URL}`);
+
+/** Looks for the node of a command that has `nodeOption` and was given no address. Call it before the command's action. */
+export async function findNode(command: Command): Promise<void> {
+  if (command.getOptionValueSource("node") === "default") command.setOptionValue("node", await defaultNodeUrl());
+}
 
 /** Throws CommandFailure "usage" for an invalid address. */
 export function rpcOf({ node }: NodeChoice): Rpc {

@@ -16,6 +16,7 @@ interface PublishedAddress {
 
 const DEFAULT_PORT = 8080;
 const ADDRESS_FILE = "address.json";
+const PROBE_DEADLINE_MS = 2_000;
 
 export const registryPath = (): string => join(tmpdir(), `sealstone-testnets-${userInfo().uid}`);
 
@@ -26,8 +27,11 @@ export function isPrivateDirectory(path: string): boolean {
 }
 
 /** The port that `testnet up` tries first, and that commands ask while no testnet runs. Throws CommandFailure "usage". */
-export const defaultPort = (): number =>
-  integerOf(process.env.SEALSTONE_PORT || undefined, { name: "SEALSTONE_PORT", min: 1, max: 65_535, fallback: DEFAULT_PORT });
+export function defaultPort(): number {
+  // Kubernetes sets this variable to tcp://HOST:PORT in every pod if a service is called "sealstone".
+  const text = process.env.SEALSTONE_PORT?.replace(/^tcp:\/\/.*/, "") || undefined;
+  return integerOf(text, { name: "SEALSTONE_PORT", min: 1, max: 65_535, fallback: DEFAULT_PORT });
+}
 
 export const loopbackUrl = (port: number): string => `http://127.0.0.1:${port}`;
 
@@ -39,12 +43,34 @@ export function publishAddress(directory: string, port: number): void {
   renameSync(`${path}.new`, path);
 }
 
-/** TN21: the testnet on the default port, or else the one that has run longest, or else whatever listens on the default port. */
-export function defaultNodeUrl(): string {
+/** TN21: the default port if a node listens there, or else the testnet that has run longest. Throws CommandFailure "usage". */
+export async function defaultNodeUrl(): Promise<string> {
   const port = defaultPort();
-  const running = readAddresses().sort((left, right) => left.sinceMs - right.sinceMs);
-  return loopbackUrl((running.find((each) => each.port === port) ?? running[0])?.port ?? port);
+  const ports = publishedPorts();
+  const [oldest = port] = ports;
+  return loopbackUrl(oldest === port || ports.includes(port) || (await isNodeAt(port)) ? port : oldest);
 }
+
+/** False if a real node has the default port. Commands must not turn to the testnet at `port` while that node restarts. */
+export async function mayPublish(port: number): Promise<boolean> {
+  return [port, ...publishedPorts()].includes(defaultPort()) || !(await isNodeAt(defaultPort()));
+}
+
+/** Whether the program that holds this port may be a node. One that is busy or slow counts as one. */
+export async function isNodeAt(port: number): Promise<boolean> {
+  try {
+    const response = await fetch(`${loopbackUrl(port)}/v1/status`, { signal: AbortSignal.timeout(PROBE_DEADLINE_MS), redirect: "error" });
+    return (response.status === 503 ? "error" : "finalHeight") in Object(await response.json());
+  } catch (error) {
+    return error instanceof Error && error.name === "TimeoutError";
+  }
+}
+
+/** The ports of the testnets that run, the oldest first. */
+const publishedPorts = (): readonly number[] =>
+  readAddresses()
+    .sort((left, right) => left.sinceMs - right.sinceMs)
+    .map(({ port }) => port);
 
 function readAddresses(): PublishedAddress[] {
   try {

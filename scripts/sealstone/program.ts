@@ -4,6 +4,7 @@ import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError, Help, type Option } from "commander";
 import { MODULES } from "../../modules/index.ts";
 import { type Ending, loadCommands, type ModuleCommands } from "../../node/cli/commands.ts";
+import { findNode } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
@@ -29,9 +30,9 @@ export async function runProgram(args: readonly string[]): Promise<number> {
   // Only shell completion needs these options, and loading them is slow.
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
-    await createProgram(ending, options, await loadCommands(MODULES)).parseAsync(args.length === 0 ? ["--help"] : [...args], {
-      from: "user",
-    });
+    await createProgram(ending, options, await loadCommands(MODULES))
+      .hook("preAction", (_, command) => findNode(command))
+      .parseAsync(args.length === 0 ? ["--help"] : [...args], { from: "user" });
   } catch (error) {
     // Commander has already printed the error, or the requested output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;

@@ -8,11 +8,10 @@ import { pathToFileURL } from "node:url";
 import t from "tap";
 import { createClient, createRpc } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { defaultNodeUrl } from "../../node/command/testnet_registry.ts";
+import { defaultNodeUrl, isNodeAt } from "../../node/command/testnet_registry.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { findNames } from "../../testnet/control/directories.ts";
 import { hostPlanOf, upOptionsOf } from "../../testnet/control/up_options.ts";
-import { isNodeAt } from "../../testnet/dashboard/ports.ts";
 import { embeddedPlanOf } from "../../testnet/embedded.ts";
 import { loadTestnetModules } from "../../testnet/module_testnet.ts";
 import { MODULES } from "../support/modules.ts";
@@ -32,6 +31,22 @@ t.test("TN24: the type of startTestnet's options has a field for each option of 
   const wanted = flags.map((flag) => flag.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()));
   const fields = [...fieldsOf("testnet/embedded.ts", "EmbeddedOptions"), ...fieldsOf("scripts/entries/testnet.ts", "TestnetOptions")];
   t.strictSame(fields.toSorted(), [...wanted, "onProgress"].toSorted());
+});
+
+t.test("up sends 20 transfers a second as the releases did, unless a module has traffic or a state of its own", async (t) => {
+  const cases = [
+    {},
+    { application: "null" },
+    { markets: "0" },
+    { load: "0" },
+    { markets: "1" },
+    { application: "a.ts" },
+    { module: "symbols" },
+  ];
+  t.strictSame(
+    cases.map((flags) => hostPlanOf(flags, modules).load),
+    [20, 20, 20, 0, 0, 0, 0],
+  );
 });
 
 t.test("TN24: options mean what the flags mean, and mistakes are named in the caller's words", async (t) => {
@@ -67,7 +82,7 @@ t.test("TN16, TN24: markets, a builder, the faucet and faults, at one address th
   const rpcAt = (baseUrl = "") => createRpc({ baseUrl, deadlineMs: 30_000 });
   t.match(await rpcAt(net.url).catalog(), { value: { markets: [{ symbol: "ETH/USD" }] } });
   t.match(await rpcAt(net.builderUrls[0]).builder(), { ok: true });
-  t.not(defaultNodeUrl(), net.url, "TN21: a test does not redirect its user's commands");
+  t.not(await defaultNodeUrl(), net.url, "TN21: a test does not redirect its user's commands");
   t.ok(await isNodeAt(Number(new URL(net.url).port)));
   t.match(await net.logs(1), [/^\{/]);
 

@@ -10,9 +10,9 @@ import { formatUnits } from "../../client/units.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import { publishAddress } from "../../node/command/testnet_registry.ts";
+import { mayPublish, publishAddress } from "../../node/command/testnet_registry.ts";
 import { toHex } from "../../types/bytes.ts";
-import { choosePorts, isNodeAt } from "../dashboard/ports.ts";
+import { choosePorts } from "../dashboard/ports.ts";
 import { createFaucet, type Faucet } from "../faucet.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import type { NetworkFiles } from "../network_files.ts";
@@ -71,8 +71,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
     const { origin: url, port } = new URL(dashboard);
     const [wanted = 0] = ports.tried;
     const hasMoved = wanted !== 0 && wanted !== Number(port);
-    // TN21: scripts that rely on the default address must go on reaching a node that listens there.
-    if (isPublished && !(hasMoved && (await isNodeAt(wanted)))) publishAddress(testnetDirectoryOf(plan.name).path, Number(port));
+    if (isPublished && (await mayPublish(Number(port)))) publishAddress(testnetDirectoryOf(plan.name).path, Number(port));
     return {
       testnet,
       dashboard,

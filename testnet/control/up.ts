@@ -9,7 +9,7 @@ import { withoutPasswords } from "../../node/command/options.ts";
 import type { Output } from "../../node/command/output.ts";
 import { formatTable } from "../../node/command/result.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { defaultNodeUrl } from "../../node/command/testnet_registry.ts";
+import { defaultNodeUrl, defaultPort } from "../../node/command/testnet_registry.ts";
 import { assert } from "../../types/assert.ts";
 import { readLogTail } from "../processes.ts";
 import { describeAccess, type TestnetAccess } from "./banner.ts";
@@ -22,17 +22,17 @@ import type { HostPlan } from "./up_options.ts";
 export async function up(plan: HostPlan, output: Output): Promise<void> {
   const place = testnetDirectoryOf(plan.name);
   // Reports a bad SEALSTONE_PORT before anything starts.
-  defaultNodeUrl();
+  defaultPort();
   claimDirectory(place);
   const update = await startHost(place, plan, output);
   if (update.type === "failed") throw new CommandFailure(update.code, update.message);
   const { status, access } = update;
-  output.say([describeStatus(status), describeAccess(access), describeNextSteps(plan, access)].join("\n\n"));
+  output.say([describeStatus(status), describeAccess(access), await describeNextSteps(plan, access)].join("\n\n"));
   output.event({ type: "up", directory: place.network, ...status, ...access });
 }
 
-function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetAccess): string {
-  const asked = process.env.SEALSTONE_NODE || defaultNodeUrl();
+async function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetAccess): Promise<string> {
+  const asked = process.env.SEALSTONE_NODE || (await defaultNodeUrl());
   const node = asked === url ? "" : ` --node ${url}`;
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
   const steps = [

@@ -2,9 +2,8 @@
 
 import type { AddressInfo, Server } from "node:net";
 import process from "node:process";
-import { createRpc } from "../../client/rpc.ts";
 import { CommandFailure, systemCodeOf } from "../../node/command/failure.ts";
-import { defaultPort, loopbackUrl } from "../../node/command/testnet_registry.ts";
+import { defaultPort } from "../../node/command/testnet_registry.ts";
 
 export interface Ports {
   /** The first of these that is free is used. 0 stands for any free port. */
@@ -18,7 +17,6 @@ const RUN_PORT = 4780;
 export const RUN_PORTS: Ports = { tried: [RUN_PORT, 0] };
 
 const NEARBY_PORTS = 10;
-const PROBE_DEADLINE_MS = 2_000;
 
 /** A port that the user names is the only one. In place of the default port, one of the next ones will do. */
 export function choosePorts(named: number | undefined): Ports {
@@ -57,12 +55,4 @@ function listen(server: Server, port: number): Promise<number> {
     };
     server.once("error", onError).once("listening", onListening).listen(port, "127.0.0.1");
   });
-}
-
-/** Whether the program that holds this port may be a node. One that is busy or slow counts as one. */
-export async function isNodeAt(port: number): Promise<boolean> {
-  const answer = await createRpc({ baseUrl: loopbackUrl(port), deadlineMs: PROBE_DEADLINE_MS }).status();
-  if (answer.ok) return true;
-  const { failure } = answer;
-  return failure.type === "deadline" || (failure.type === "refused" && failure.httpStatus === 503);
 }
