@@ -28,19 +28,20 @@ export const withSubaccount = (command: Command): Command =>
 /** For the commands whose JSON counts in ticks, lots and grains. */
 export const withRaw = (command: Command): Command =>
   command
-    .option("--raw", "show ticks, lots and grains in place of decimals")
+    .option("--raw", "show ticks, lots and grains in place of decimals, as a pipe gets unless you name a symbol")
     .option("--json", "print one JSON object, in ticks, lots and grains")
     .addOption(nodeOption());
 
 export const readCatalog = async (choice: NodeChoice): Promise<Catalog> => answered(await rpcOf(choice).catalog(), choice);
 
-/** The catalog by which to print decimals, or undefined to print whole numbers. On a chain without symbols a pipe gets whole numbers, which
- *  scripts for release 0.2.0 may parse. */
-export async function catalogToShow(options: Reading): Promise<Catalog | undefined> {
+/** The catalog by which to print decimals, or undefined to print whole numbers. A pipe gets the whole numbers that scripts for release
+ *  0.2.0 parse, unless `market` is a symbol, which that release did not accept. */
+export async function catalogToShow(options: Reading, market = ""): Promise<Catalog | undefined> {
   if (options.json === true || options.raw === true) return undefined;
-  const catalog = await readCatalog(options);
-  return process.stdout.isTTY || catalog.assets.some(({ isNamed }) => isNamed) ? catalog : undefined;
+  return process.stdout.isTTY || isSymbol(market) ? readCatalog(options) : undefined;
 }
+
+const isSymbol = (market: string): boolean => /[a-z/]/i.test(market);
 
 export const print = ({ json }: JsonChoice, value: unknown, text: string): void => printResult(value, { json, text, pipe: "text" });
 
@@ -55,7 +56,7 @@ export function asUsage<T>(convert: () => T): T {
 
 /** A market that is given by its symbol or its number. `name` is the argument, for the error message. */
 export async function marketNumberOf(text: string, { name, node }: NodeChoice & { readonly name: string }): Promise<number> {
-  if (!/[a-z/]/i.test(text)) return integerOf(text, { name, min: 1, max: ALL_MARKETS - 1, fallback: 0 });
+  if (!isSymbol(text)) return integerOf(text, { name, min: 1, max: ALL_MARKETS - 1, fallback: 0 });
   const catalog = await readCatalog({ node });
   return asUsage(() => findMarket(catalog, text)).market;
 }

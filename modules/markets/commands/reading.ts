@@ -61,7 +61,7 @@ async function book(name: string, options: Reading & { readonly depth?: string }
   const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
   const market = await marketNumberOf(name, { name: "the market", node: options.node });
   const levels = answered(await rpcOf(options).book({ market, depth }), options);
-  const catalog = await catalogToShow(options);
+  const catalog = await catalogToShow(options, name);
   const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
   print(options, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view));
 }

@@ -115,13 +115,15 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
   const expected: readonly (readonly [line: string, printed: RegExp])[] = [
-    ["markets --raw", /open\n/],
+    ["markets", /open\n {2}asset 1: a grain/],
     ["deposit --asset 1 --grains 500000000", /^ok at height/],
-    ["book 1 --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
-    ["place buy --market 1 --size 2000 --raw", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
-    ["fills --prove --raw", /bought 2000 at \d+ {2}proven\n/],
-    ["place buy --market 1 --size 2000 --price 9500", /^ok at height \d+; order \d+ is open: 2.000 ETH rests in the book/],
-    ["orders --raw", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
+    ["book 1", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["book ETH/USD", /\d\.\d{3}/],
+    ["book ETH/USD --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["place buy --market 1 --size 2000", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
+    ["fills --prove", /bought 2000 at \d+ {2}proven\n/],
+    ["place buy --market 1 --size 2000 --price 9500", /^ok at height \d+; order \d+ is open, 0 filled/],
+    ["orders", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
     ["cancel", /^ok at height/],
     ["withdraw --asset 1 --grains 1000000", /^ok at height/],
   ];
@@ -148,9 +150,11 @@ async function checkAgent(t: Test, { url, seeds }: { readonly url: string; reado
   const { chainId } = chain.value;
   await createTrader({ rpc, chainId, account: agent }).send([serve({ owner: owner.id })]);
   await createTrader({ rpc, chainId, account: owner }).send([setAgent({ key: agent.id, rights: "trade" })]);
-  const sealstone = (line: string) =>
-    run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
-  t.match(await sealstone("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77 --raw"), /; order 77 is open, 0 filled/);
-  t.match(await sealstone("orders"), /77 +ETH\/USD +buy +2.000 +9.000 +20[\d-]+T[\d:]+Z\n$/);
+  const sealstone = (line: string, script = "scripts/sealstone.ts") =>
+    run(join(PROJECT_ROOT, script), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
+  const onTerminal = (line: string) => sealstone(line, "modules/markets/test/on_terminal.ts");
+  t.match(await onTerminal("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"), /; order 77 is open: 2.000 ETH rests/);
+  t.match(await sealstone("orders"), /77 +1 +buy +2000 +9000\n$/);
+  t.match(await onTerminal("orders"), /77 +ETH\/USD +buy +2.000 +9.000 +20[\d-]+T[\d:]+Z\n$/);
   await createTrader({ rpc, chainId, account: agent }).send([cancelAllOrders({})]);
 }
