@@ -15,7 +15,11 @@ type Options = SignerChoice & JsonChoice;
 
 export const commands: ModuleCommands = {
   add,
-  examples: { asset: ["asset list", "asset create SOL --decimals 9 --from 0", "asset name 2 ETH --seed-file registrar.seed"] },
+  examples: {
+    "asset list": ["asset list"],
+    "asset create": ["asset create SOL --decimals 9 --from 0"],
+    "asset name": ["asset name 2 ETH --seed-file registrar.seed"],
+  },
 };
 
 function add(program: Command): void {
