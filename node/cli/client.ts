@@ -3,7 +3,11 @@
 import type { Command } from "commander";
 import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
+import { loadBlsSuite } from "../machine/bls_suite.ts";
 import { baseUrlOf, CHECKPOINT, checkpointOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
+
+/** With the portable suite, certificates take more than a third of a command's time. */
+const { suite: bls } = await loadBlsSuite();
 
 export interface TrustChoice extends NodeChoice {
   readonly chain?: string | undefined;
@@ -24,7 +28,7 @@ export function clientOf(choice: TrustChoice, account?: Signer): Client {
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
   const checkpoint = checkpointOf(choice);
-  return createClient({ url: baseUrlOf(choice.node), chainId, checkpoint, account, requestDeadlineMs: REQUEST_DEADLINE_MS });
+  return createClient({ url: baseUrlOf(choice.node), chainId, checkpoint, account, bls, requestDeadlineMs: REQUEST_DEADLINE_MS });
 }
 
 export interface Executed<Success = Receipt> {

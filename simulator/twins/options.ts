@@ -63,7 +63,7 @@ const OPTIONS = {
 export const TWINS_USAGE = helpOf(OPTIONS, {
   usage: "npm run twins -- [options]        (with Deno: deno task twins [options])",
   about:
-    "Runs validators of which some run twice under one key, through every way to split the network and to choose leaders, one per round; then heals the network. See simulator/twins/MODEL.md.",
+    "Runs validators of which some run twice under one key, through every way to split the network and to choose leaders, one per round; then heals the network.",
   examples: [
     "npm run twins -- --rounds 4 --scenarios 5000",
     "npm run twins -- --rounds 2 --phases 1 --exhaustive",
