@@ -24,7 +24,7 @@ export default [
   },
   {
     // These files belong to the dashboard's project, which is not in a folder above them.
-    files: ["modules/*/panel/**/*.{ts,tsx}", "scripts/dashboard/*.ts"],
+    files: ["modules/*/panel/**/*.{ts,tsx}", "scripts/dashboard/**/*.ts"],
     languageOptions: { parserOptions: { projectService: false, project: "client/dashboard/tsconfig.json" } },
   },
 ];

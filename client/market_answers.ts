@@ -29,7 +29,7 @@ const marketList = select(marketsRoute.response, ["height", { markets: MARKET },
 const candles = select(candlesRoute.response, ["candles"]);
 const subaccount = select(subaccountRoute.response, [
   "height",
-  "holdings",
+  { holdings: ["asset", "free", "reserved", "volume?", "volumeBefore?"] },
   "timeMs?",
   { orders: OPEN_ORDER },
   "cancelAfter",

@@ -14,7 +14,7 @@ export interface PreviewedOrder {
   /** In ticks and lots, as `rpc.book` returns it. */
   readonly book?: { readonly bids: readonly BookLevel[]; readonly asks: readonly BookLevel[] } | undefined;
   /** The subaccount's holding of the quote asset, whose volume selects the fee tier. Left out: the first tier. */
-  readonly holding?: { readonly volume: number; readonly volumeBefore: number } | undefined;
+  readonly holding?: { readonly volume?: number | undefined; readonly volumeBefore?: number | undefined } | undefined;
 }
 
 /** Amounts are decimals in the quote asset, unless they name another one. */

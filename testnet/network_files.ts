@@ -294,7 +294,8 @@ interface Owners {
 function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners, devAccounts }: Owners): Genesis {
   const isDev = plan.devName !== undefined;
   const operator = operatorOf({ devAccounts, issuer }).account;
-  const extraCount = Math.max(plan.extraAssets?.count ?? 0, isDev ? DEV_EXTRA_ASSETS : 0);
+  // Symbols are a module, and every chain with a module has a root over results.
+  const extraCount = Math.max(plan.extraAssets?.count ?? 0, isDev && plan.receipts !== false ? DEV_EXTRA_ASSETS : 0);
   const extraAssets = Array.from({ length: extraCount }, (_, index) => FEE_ASSET + index + 1);
   const assets = plan.application === "ledger" ? [FEE_ASSET, ...extraAssets] : [];
   const ownersOf = (asset: number): readonly FundedAccount[] => [...devAccounts, ...(asset === FEE_ASSET ? accounts : extraAssetOwners)];

@@ -43,7 +43,7 @@ export function listChecks(deno: Runtime | undefined): Check[] {
   const tsc = "node_modules/typescript/bin/tsc";
   const checks = [
     tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
-    tool("eslint", "lint", "node_modules/eslint/bin/eslint.js", "--max-warnings", "0", ...ADAPTER_FOLDERS.filter(isInProject)),
+    long(tool("eslint", "lint", "node_modules/eslint/bin/eslint.js", "--max-warnings", "0", ...ADAPTER_FOLDERS.filter(isInProject))),
     tool("tidy", "tidy", "scripts/tidy.ts"),
     tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
     tool("tsc", "types", tsc, "-p", "."),

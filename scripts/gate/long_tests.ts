@@ -55,7 +55,6 @@ export const LONG_TESTS: readonly string[] = [
   "test/node/ingress/signature_workers.test.ts",
   "test/node/state_sync.test.ts",
   "modules/markets/test/node.test.ts",
-  "modules/symbols/test/symbols.test.ts",
   "modules/markets/test/node_proofs.test.ts",
   "modules/markets/test/upgrade_plan.test.ts",
   "test/node/network/older_peers.test.ts",

@@ -195,7 +195,7 @@ export interface SignedReadinessProof {
 }
 
 export const signedReadinessProofCodec: Codec<SignedReadinessProof> = defineCodec({
-  name: "SignedReadinessProof",
+  name: "SignedSeatAnswer",
   version: 6,
   type: ssz.container(
     {
@@ -206,7 +206,7 @@ export const signedReadinessProofCodec: Codec<SignedReadinessProof> = defineCode
       key: ssz.bytes(32),
       signature: ssz.bytes(64),
     },
-    "SignedReadinessProof",
+    "SignedSeatAnswer",
   ),
   bytesMax: 1 + 3 * 32 + 2 * 8 + 64,
   toSsz: ({ answer, signature }: SignedReadinessProof) => ({

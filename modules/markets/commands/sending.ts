@@ -1,6 +1,5 @@
 /** Sends operations that are given in ticks, lots and grains, and prints their result codes. A failed operation is a result, not an error. */
 
-import { isNotFound } from "../../../client/http.ts";
 import {
   type AccountId,
   type Answer,
@@ -73,7 +72,9 @@ export async function servedBy(account: AccountId, options: NodeChoice): Promise
 /** Undefined if it is not open. */
 export async function findSubaccount(id: SubaccountId, options: NodeChoice): Promise<SubaccountAnswer | undefined> {
   const answer = await rpcOf(options).subaccount(id);
-  return isNotFound(answer) ? undefined : answered(answer, options);
+  // A 404 without the node's code comes from a wrong address.
+  const isMissing = !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound";
+  return isMissing ? undefined : answered(answer, options);
 }
 
 async function describeMinimum(market: MarketInfo | number, options: NodeChoice): Promise<string> {
