@@ -49,14 +49,14 @@ const ROUTE =
 
 /** Accepts addresses without a protocol, or with a route appended. Any other path is kept, and so are user and password, so print the
  *  result only through `nameOf`. */
-export function baseUrlOf(text: string): string {
+export function baseUrlOf(text: string, option = "--node"): string {
   const url = httpUrlOf(/^[a-z]+:\/\//i.test(text) ? text : `http://${text}`);
   // An @ after the host ends a password that contains an unencoded /, ? or #.
   if (url === undefined || /:[^/?#]*[/?#].*@/.test(text.replace(/^[a-z]+:\/\//i, ""))) {
     const encoding = text.includes("@") ? "; percent-encode / ? # in a password" : "";
     throw new CommandFailure(
       "usage",
-      `--node must be an address such as http://127.0.0.1:8080, not ${JSON.stringify(nameOf(text))}${encoding}`,
+      `${option} must be an address such as http://127.0.0.1:8080, not ${JSON.stringify(nameOf(text))}${encoding}`,
     );
   }
   url.search = "";

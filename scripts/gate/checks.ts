@@ -27,7 +27,8 @@ export interface CheckResult {
 
 /** The folders in which typescript-eslint checks promises. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
-const CHECK_DEADLINE_MS = 480_000;
+/** Ends a check that hangs. The longest, the manual's code blocks, takes up to 400 s on a busy machine. */
+const CHECK_DEADLINE_MS = 900_000;
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 

@@ -3,7 +3,7 @@
 import { createRpc } from "../../../client/rpc.ts";
 import { type BuilderNodeConfig, REGISTRATION_OPTIONS, readBuilderConfig } from "../../../node/builder/command_line.ts";
 import { accountOfKeys } from "../../../node/cli/account.ts";
-import { nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
+import { baseUrlOf, nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
 import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
 import { readOptions, required } from "../../../node/command/options.ts";
 import { printResult } from "../../../node/command/result.ts";
@@ -27,7 +27,7 @@ async function register(command: RegistrationCommand, arguments_: readonly strin
   const { bond, recipient, ...common } = REGISTRATION_OPTIONS;
   const values = readOptions(arguments_, { ...common, ...(command === "register" ? { bond, recipient } : {}) });
   const config = await readBuilderConfig(required(values.config, "--config FILE"));
-  const baseUrl = values.rpc ?? ownRpc(config);
+  const baseUrl = values.rpc === undefined ? ownRpc(config) : baseUrlOf(values.rpc, "--rpc");
   const asked = commandOf(command, { bond: values.bond, recipient: values.recipient, config });
   const genesis = await readGenesis(config.genesis);
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, values["passphrase-file"]));
