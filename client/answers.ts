@@ -64,7 +64,7 @@ export type SealingAnswer = { readonly type: "live"; readonly proof: KeyProof } 
 /** A field is undefined if the node does not report it. */
 export interface NodeStatus extends Omit<Infer<typeof status>, "peers"> {
   readonly isValidator: boolean | undefined;
-  /** The peers with a working link, and the highest final height that one of them has reported. */
+  /** The peers with a direct link or, on a node without links, those that have reported their status; and their highest final height. */
   readonly peers: { readonly count: number; readonly finalHeightMax: Height } | undefined;
 }
 
@@ -115,7 +115,10 @@ export function sealingOf(json: unknown): SealingAnswer | undefined {
 export function nodeStatusOf(json: unknown): NodeStatus | undefined {
   const response = status.read(json);
   const validator = objectOf(json)?.validator;
-  const heights = response?.peers?.filter(({ isLinked }) => isLinked === true).map((peer) => peer.status?.finalHeight ?? 0);
+  // A full node, and a builder before it is registered, have no direct links.
+  const hasLinks = response?.peers?.some(({ isLinked }) => isLinked === true);
+  const counted = response?.peers?.filter((peer) => (hasLinks === true ? peer.isLinked === true : peer.status?.finalHeight !== undefined));
+  const heights = counted?.map((peer) => peer.status?.finalHeight ?? 0);
   const peers = heights && {
     count: heights.length,
     finalHeightMax: heights.reduce((max: number, each) => Math.max(max, each), 0) as Height,
