@@ -4,6 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { createLightClient, createRpc, verifyReceipt } from "../../client/index.ts";
+import { fromHex } from "../../types/bytes.ts";
 import { unpack } from "./archive.ts";
 import { differences, type Listing, missingNames, readListing } from "./comparison.ts";
 import { jsonOf, type LocalNode } from "./local_nodes.ts";
@@ -28,12 +30,36 @@ async function changedAnswers(node: LocalNode, recorded: Record<string, Answer>)
   return found;
 }
 
+/** That release gave proofs of receipts that lead to a wrong root, in blocks with a drawn sealed lane or a message of the protocol.
+ *  Returns its other answers, after checking that each of those proofs is right now, or is refused for such a message. */
+async function withoutWrongProofs(t, node: LocalNode, recorded: Record<string, Answer>): Promise<Record<string, Answer>> {
+  const rpc = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 });
+  const { chainId } = await jsonOf(node, "status");
+  const light = createLightClient({ rpc, chainId, checkpoint: "genesis" });
+  async function verdictOf(hash: string, { proof, header, certificate }): Promise<string> {
+    const shown = { proof: fromHex(proof), header: fromHex(header), certificate: fromHex(certificate) };
+    return verifyReceipt(hash, shown, (await light.trustOf(shown)).trust).reason ?? "ok";
+  }
+  const kept = { ...recorded };
+  let corrected = 0;
+  for (const [request, answer] of Object.entries(recorded)) {
+    const hash = /^GET \/v1\/transactions\/(\w{64})\/proof$/.exec(request)?.[1];
+    if (hash === undefined || answer.status !== 200 || (await verdictOf(hash, answer.body)) !== "wrongRoot") continue;
+    delete kept[request];
+    const { status, body } = await ask(node, request, 0);
+    if (status === 200) corrected++;
+    t.match(status === 200 ? await verdictOf(hash, body) : body.error.message, /^ok$|does not execute messages of the protocol/, request);
+  }
+  t.ok(corrected > 0, "a wrong proof is right now");
+  return kept;
+}
+
 t.test("release 9268fa6b: its RPC", async (t) => {
   const validator = await startValidator(t, directory);
   t.strictSame(await changedAnswers(validator, answers.validator), [], "a validator on its store gives every recorded answer");
   const builder = await startBuilder(t, directory, validator);
   t.strictSame(
-    await changedAnswers(builder, answers.builder),
+    await changedAnswers(builder, await withoutWrongProofs(t, builder, answers.builder)),
     [],
     "a builder that fetched its chain gives every recorded proof and answer",
   );
