@@ -180,7 +180,10 @@ const numberIn = (text: string, word: string): number => Number(new RegExp(`^(?:
 function unknown(kind: "asset" | "market", text: string, names: readonly string[]): InputError {
   const typed = text.slice(0, 64);
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
-  const known = names.length === 0 ? `it has no ${kind}s` : `it has ${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
+  const known =
+    names.length === 0
+      ? `it has no ${kind}s${kind === "market" ? "; the venue opens one with `sealstone market open`" : ""}`
+      : `it has ${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
   return new InputError(`the chain has no ${kind} ${JSON.stringify(typed)}${meantHint(typed, names)}; ${known}`);
 }
 

@@ -79,7 +79,9 @@ export function priceBeyond(side: Side, ticks: number, ppm: number): number {
 
 function marketPriceOf(market: MarketInfo, { side, slippagePpm = SLIPPAGE_PPM }: PreviewedOrder, best: BookLevel | undefined): number {
   if (best === undefined)
-    throw new InputError(`nobody ${side === "buy" ? "sells" : "buys"} in ${market.symbol} now; give a price to place a resting order`);
+    throw new InputError(
+      `nobody ${side === "buy" ? "sells" : "buys"} in ${market.symbol} now; give a price (--price) to place a resting order`,
+    );
   return priceBeyond(side, best.price, slippagePpm);
 }
 

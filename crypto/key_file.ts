@@ -101,7 +101,7 @@ type ParsedKeyFile =
   | { readonly ok: true; readonly header: Header; readonly sealed: Uint8Array }
   | { readonly ok: false; readonly reason: "malformed" | "unknownVersion" };
 
-const FORMAT = "sealstone-keys";
+export const KEY_FILE_FORMAT = "sealstone-keys";
 /** What `sealKeyFile` writes and `openKeyFile` reads. */
 export const KEY_FILE_VERSION = 1;
 const TEXT_CHARACTERS_MAX = 16 * 1024;
@@ -110,7 +110,7 @@ const SEALED_BYTES = SECRET_BYTES + 16;
 
 function toJson(header: Header, sealed: Uint8Array) {
   return {
-    format: FORMAT,
+    format: KEY_FILE_FORMAT,
     version: KEY_FILE_VERSION,
     publicKeys: header.publicKeys,
     scrypt: { cost: header.cost, salt: toHex(header.salt) },
@@ -121,7 +121,7 @@ function toJson(header: Header, sealed: Uint8Array) {
 /** The associated data does not depend on how the JSON is laid out. */
 function cipherOf({ publicKeys, cost, salt, nonce }: Header, passphrase: string) {
   const key = scrypt(passphrase.normalize("NFKC"), salt, { N: 2 ** cost, r: 8, p: 1, dkLen: 32 });
-  const shown = [FORMAT, String(KEY_FILE_VERSION), publicKeys.bls, publicKeys.ed25519, publicKeys.node, String(cost), toHex(salt)];
+  const shown = [KEY_FILE_FORMAT, String(KEY_FILE_VERSION), publicKeys.bls, publicKeys.ed25519, publicKeys.node, String(cost), toHex(salt)];
   return xchacha20poly1305(key, nonce, asciiBytes(shown.join("\n")));
 }
 
@@ -138,7 +138,7 @@ function tryOpen(header: Header, sealed: Uint8Array, passphrase: string): Uint8A
 function parseKeyFile(text: string): ParsedKeyFile {
   const malformed: ParsedKeyFile = { ok: false, reason: "malformed" };
   const file = parseJson(text);
-  if (fieldOf(file, "format") !== FORMAT) return malformed;
+  if (fieldOf(file, "format") !== KEY_FILE_FORMAT) return malformed;
   const version = fieldOf(file, "version");
   if (version !== KEY_FILE_VERSION) return typeof version === "number" ? { ok: false, reason: "unknownVersion" } : malformed;
   const shown = fieldOf(file, "publicKeys");

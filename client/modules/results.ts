@@ -110,5 +110,5 @@ export function whyUnfinished(result: Exclude<FollowResult, { type: "executed" }
   const { failure } = result;
   if (failure?.type === "refused") return { reason: failure.code, advice: failure.advice };
   if (failure !== undefined) return { reason: "unanswered", advice: adviceOf(failure) };
-  return { reason: "deadline", advice: "The chain did not finalize it in time." };
+  return { reason: "deadline", advice: "The chain did not finalize it in time; `sealstone why` says what it waits for." };
 }

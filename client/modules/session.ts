@@ -85,7 +85,10 @@ export function createSession(given: ClientOptions): Session {
 /** Throws ClientError "badInput". */
 export function idOf<Id extends string = AccountId>(text: string, name: string): Id {
   const id = parseId<Id>(text);
-  if (id === undefined) throw inputError(`\`${name}\` must be 64 hex digits, not ${show(text)}.`);
+  if (id === undefined)
+    throw inputError(
+      `\`${name}\` must be 64 hex digits, not ${show(text)}.${typeof text === "object" ? " Of an account, pass its `id`." : ""}`,
+    );
   return id;
 }
 

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
-import { baseUrlOf, CHECKPOINT, checkpointOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
+import { baseUrlOf, CHECKPOINT, checkpointOf, NO_NODE_ADVICE, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
 
 /** With the portable suite, certificates take more than a third of a command's time. */
 const { suite: bls } = await loadBlsSuite();
@@ -99,9 +99,10 @@ const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly 
 function failureOf(reason: string, message: string, failure: unknown): CommandFailure {
   if (reason === "checkpointNeeded" || reason === "otherCheckpoint")
     return usageFailure(`the validators may have changed since the set that you trust (${reason}); give --checkpoint ${CHECKPOINT}`);
-  const isRefused = reason === "unanswered" && (failure as { readonly type?: string } | undefined)?.type === "refused";
+  const type = (failure as { readonly type?: string } | undefined)?.type;
+  const isRefused = reason === "unanswered" && type === "refused";
   const code = isRefused ? "usage" : (Object.entries(EXITS).find(([, reasons]) => reasons.includes(reason))?.[0] ?? "safety");
-  return new CommandFailure(code as FailureCode, printable(message));
+  return new CommandFailure(code as FailureCode, printable(type === "unreachable" ? `${message} ${NO_NODE_ADVICE}` : message));
 }
 
 /** Text from a node must not control the terminal. */

@@ -84,8 +84,10 @@ export function answered<T>(answer: Answer<T>, { node }: NodeChoice): T {
 }
 
 export function describeFailure(failure: RpcFailure, node: string): string {
-  return `${nameOf(node)}: ${reasonOf(failure)}`;
+  return `${nameOf(node)}: ${reasonOf(failure)}${failure.type === "unreachable" ? `. ${NO_NODE_ADVICE}` : ""}`;
 }
+
+export const NO_NODE_ADVICE = "Start a local network with `sealstone testnet up`, or name a running node with --node.";
 
 const reasonOf = (failure: RpcFailure): string => ("message" in failure ? failure.message : failure.type);
 
@@ -101,7 +103,10 @@ export function readAs<T>(json: unknown, schema: Schema<T>, { node, path }: Node
 }
 
 export async function fetchJson({ node }: NodeChoice, path: string): Promise<unknown> {
-  const { httpStatus, json } = await requestJson(node, { path, advice: "is a node running there, and is --node right?" });
+  const { httpStatus, json } = await requestJson(node, {
+    path,
+    advice: "is a node running there, and is --node right? `sealstone testnet up` starts one",
+  });
   if (httpStatus < 300) return json;
   const said = typeof json === "object" && json !== null && "error" in json ? JSON.stringify(json.error) : `HTTP ${httpStatus}`;
   throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);

@@ -34,7 +34,7 @@ const INDEX = /^\d{1,9}$/;
 /** The error message does not repeat `text`, which may be a seed given by mistake. */
 async function testnetAccountOf(text: string, choice: NodeChoice): Promise<Account> {
   if (!INDEX.test(text) || Number(text) >= TESTNET_ACCOUNTS)
-    throw usageFailure(`a testnet account is named by its index, 0 to ${TESTNET_ACCOUNTS - 1}, as "sealstone testnet status" lists them`);
+    throw usageFailure(`a testnet account is named by its index, 0 to ${TESTNET_ACCOUNTS - 1}`);
   const account = testnetAccount(Number(text));
   const { genesis } = answered(await rpcOf(choice).genesis(), choice);
   if (isFundedBy(genesis, account)) return account;

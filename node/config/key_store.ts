@@ -77,7 +77,8 @@ export async function writeKeyFile(
         cause,
       });
     }
-    throw new CommandFailure("environment", `key file ${path} cannot be written (${messageOf(cause)})`, { cause });
+    const advice = systemCodeOf(cause) === "ENOENT" ? "; create its directory first" : "";
+    throw new CommandFailure("environment", `key file ${path} cannot be written (${messageOf(cause)})${advice}`, { cause });
   }
 }
 

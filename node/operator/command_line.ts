@@ -4,17 +4,19 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN, KEY_FILE_FORMAT } from "../../crypto/key_file.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
 import { asksForHelp, helpOf, integerOf, JSON_OPTION, readOptions, readOptionsAndWords, required } from "../command/options.ts";
 import { printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
+import type { ValidatorJson } from "../config/genesis_file.ts";
 import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
 import { genesisTemplateSchema, readTemplate } from "../config/genesis_template.ts";
-import { readJsonFile } from "../config/json_file.ts";
+import { readJsonFile, type Warn } from "../config/json_file.ts";
 import { newKeys, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { stateFileOf, writeStateFile } from "../config/state_file.ts";
+import { readTextFile } from "../config/text_file.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { withApplication } from "../modules/application_file.ts";
@@ -197,7 +199,8 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn);
-  const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
+  const validators: ValidatorJson[] = [];
+  for (const file of words) validators.push(await readValidator(file, warn));
   const modules = await withApplication(builtIn, applicationFile);
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor });
@@ -209,6 +212,12 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const text = `Wrote ${written} for ${words.length} validators. All operators must see this chain id:\n${chainId}`;
   printResult({ chainId, validators: words.length, out: path, ...inherited }, { json: values.json, text });
   return EXIT_CODES.ok;
+}
+
+async function readValidator(file: string, warn: Warn): Promise<ValidatorJson> {
+  if ((await readTextFile(file, "validator")).includes(`"${KEY_FILE_FORMAT}"`))
+    throw new CommandFailure("usage", `${file} is a secret key file; give the public keys that \`sealstone keygen\` printed instead`);
+  return readJsonFile(file, "validator", validatorSchema, warn);
 }
 
 async function readSuccessor(given: {

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { AccountId, Balance, Client } from "../../client/index.ts";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
+import { rpcOf } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../node/command/failure.ts";
@@ -34,7 +35,10 @@ export function addBalance(program: Command): void {
     const listed = balances.map(({ asset, symbol, decimals = null, amount = null, units, isOpen, height }) => {
       return { asset, symbol, decimals, amount, units, isOpen, height };
     });
-    printResult({ account, balances: listed }, { json, pipe: "text", text: formatTable(balances.map(rowOf), { right: [0] }) });
+    const table = formatTable(balances.map(rowOf), { right: [0] });
+    const isTrader = (await rpcOf(options).subaccount({ owner: account, number: 0 })).ok;
+    const text = isTrader ? `${table}\nMoney that is deposited in the markets comes on top: see \`sealstone orders\`.` : table;
+    printResult({ account, balances: listed }, { json, pipe: "text", text });
   });
 }
 

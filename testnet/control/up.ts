@@ -36,9 +36,9 @@ async function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetA
   const node = asked === url ? "" : ` --node ${url}`;
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
   const steps = [
-    ...(accounts.length === 0 ? [] : [["  Pay", `sealstone pay 12.5 USD --from 0 --to 1${node}`]]),
-    ["  Break it", "sealstone testnet up --help"],
-    ["  Stop it", `sealstone testnet down${named}`],
+    ...(accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 USD --from 0 --to 1${node}`]]),
+    ["  Break it", "npx sealstone testnet up --help"],
+    ["  Stop it", `npx sealstone testnet down${named}`],
   ];
   const warning = node === "" ? "" : ` Commands ask ${withoutPasswords(asked)} by default, so give them${node}.`;
   return `It keeps running in the background.${warning}\n${formatTable(steps)}`;

@@ -135,7 +135,10 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   payeeNotFound: describe("The payee has no account in this asset.", "Open the payee's account in this asset first."),
   accountExists: describe("The account is open already.", "Nothing to do."),
   timeToLiveTooLong: describe("The time of expiry is beyond 2^53 ms.", "Use a shorter time to live, or 0 for none."),
-  insufficientFunds: describe("The payer's available balance is below the amount.", "Fund the payer, or void what is pending."),
+  insufficientFunds: describe(
+    "The payer's available balance is below the amount.",
+    "Fund the payer, or pay less. Pending transfers reserve money too.",
+  ),
   debitsOverflow: describe("The payer's debits would reach 2^128.", "Use a smaller amount or another account."),
   creditsOverflow: describe("The payee's credits would reach 2^128.", "Use a smaller amount or another account."),
   pendingNotFound: describe("No such pending transfer, or it was resolved long ago.", "Check payer, nonce and operation index."),

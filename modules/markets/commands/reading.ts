@@ -52,6 +52,8 @@ export function addReading(program: Command): void {
 async function ticker(name: string | undefined, options: Reading): Promise<void> {
   const client = clientOf(options).use(markets);
   const names = name === undefined ? (await orFail(client.markets.list())).map(({ market }) => market) : [name];
+  // Fails on a chain without the module, where no market could be opened either.
+  if (names.length === 0) answered(await rpcOf(options).markets(), options);
   const tickers = [];
   for (const each of names) tickers.push(await orFail(client.markets.ticker(each)));
   print(options, tickers, text.describeTickers(tickers));

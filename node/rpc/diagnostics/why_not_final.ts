@@ -93,7 +93,7 @@ export function whyNotFinal(view: FinalityView): string | null {
         ? `${prefix}: ${votesMessage(view)}`
         : `${prefix}: ${leader} proposed; ${votesMessage(view)}`;
     case "timeouts":
-      return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}`;
+      return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
     case "lists":
       return `${prefix}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
     case "openings":

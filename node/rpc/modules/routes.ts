@@ -55,7 +55,7 @@ const NOT_CERTIFIED: RpcFailure = {
   code: "notCertified",
   message: "this node has no certified state of the module yet",
   canRetry: true,
-  advice: "ask again in a moment",
+  advice: "ask again in a moment; if that lasts, `sealstone why` says what finality waits for",
   retryAfterMs: 200,
 };
 

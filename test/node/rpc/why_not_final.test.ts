@@ -92,7 +92,7 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
     [
       "timeouts",
       view({ waitingFor: "timeouts", awaitedVotes: observed("timeout", 0, 2) }),
-      /leader v1 is silent or failed; weight 2 of the 3 needed gave up the view, not yet v1, v3$/,
+      /leader v1 is silent or failed; weight 2 of the 3 needed gave up the view, not yet v1, v3\. If this lasts, those are down or cut off/,
     ],
     [
       "commit votes",
