@@ -29,8 +29,8 @@ t.test("validator: help and mistakes on the command line, exit codes 0 and 1 wit
     asked,
     usages.map((output) => ({ code: 0, output })),
   );
-  await writeFile(file("null.json"), '{ "application": "null" }');
-  await writeFile(file("secret.json"), '{ "format": "sealstone-keys" }');
+  writeFileSync(file("null.json"), '{ "application": "null" }');
+  writeFileSync(file("secret.json"), '{ "format": "sealstone-keys" }');
   const cases: [arguments_: string[], expected: RegExp][] = [
     [
       ["genesis", "--out", file("g"), "--name", "x", "--template", file("null.json"), file("secret.json")],
