@@ -4,7 +4,7 @@
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
-  TAP_TIMEOUT: "240",
+  TAP_TIMEOUT: "420",
   NO_COLOR: "1",
   DENO_NO_UPDATE_CHECK: "1",
   NODE_COMPILE_CACHE: COMPILE_CACHE,

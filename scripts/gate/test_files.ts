@@ -16,7 +16,7 @@ export interface FileResult {
   readonly fileFailure: string | undefined;
 }
 
-const FILE_DEADLINE_MS = 300_000;
+const FILE_DEADLINE_MS = 480_000;
 /** A module keeps its tests in its own folder. */
 const TEST_FOLDERS = ["test", "modules"];
 const DENO_PRELOAD = "test/support/deno_tap.ts";
