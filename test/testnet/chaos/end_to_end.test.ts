@@ -46,5 +46,8 @@ t.test("chaos: scenarios on real processes, each comes to what it must, every tr
 
 t.test("chaos: a scenario that real processes cannot run, exit code 1 before anything starts", async (t) => {
   const { exitCode, events, stderr } = await chaos("--scenario", "clocks_apart");
-  t.match({ exitCode, events, stderr }, { exitCode: 1, events: { length: 0 }, stderr: /clockDrift exists only in the simulator.*Nothing was started/s });
+  t.match(
+    { exitCode, events, stderr },
+    { exitCode: 1, events: { length: 0 }, stderr: /clockDrift exists only in the simulator.*Nothing was started/s },
+  );
 });
