@@ -36,7 +36,7 @@ async function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetA
   const node = asked === url ? "" : ` --node ${url}`;
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
   const steps = [
-    ...(accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 USD --from 0 --to 1${node}`]]),
+    ...(accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 --from 0 --to 1${node}`]]),
     ["  Break it", "npx sealstone testnet up --help"],
     ["  Stop it", `npx sealstone testnet down${named}`],
   ];
