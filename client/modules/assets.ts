@@ -4,6 +4,7 @@
 import { isSymbol, SYMBOL_RULE, skeletonOf, symbols } from "../../types/assets/symbols.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { TableApi } from "../../types/modules/declaration.ts";
 import { findAsset } from "../catalog.ts";
 import { InputError } from "../units.ts";
 import { inputError, orThrow, show } from "./errors.ts";
@@ -33,7 +34,7 @@ export function createAssetResolver(session: Session): ResolveAsset {
   const taken = createTableClient(symbols, symbols.tables.taken, read) as TableClient<typeof symbols.tables.taken>;
 
   async function byNumber(asset: number, genesis: Genesis): Promise<Asset> {
-    const entry = await assets.prove({ asset });
+    const entry = await proveLatest(assets, { asset });
     const named = lacksSymbols(entry, genesis) ? undefined : orThrow(entry, WHAT).value;
     if (named !== undefined) return { asset, ...named };
     const symbol = `asset ${asset}`;
@@ -44,12 +45,12 @@ export function createAssetResolver(session: Session): ResolveAsset {
   }
 
   async function bySymbol(symbol: string, genesis: Genesis): Promise<Asset> {
-    const entry = await taken.prove({ skeleton: skeletonOf(symbol) });
+    const entry = await proveLatest(taken, { skeleton: skeletonOf(symbol) });
     if (lacksSymbols(entry, genesis)) throw inputError(`This chain has no symbols. Name the asset by its number, not ${show(symbol)}.`);
     const { value } = orThrow(entry, WHAT);
     if (value === undefined) {
       await reported(symbol);
-      throw inputError(`A node lists the asset ${symbol}, but the certified state does not have it. If it is new, try again in a moment.`);
+      throw inputError(`A node lists the asset ${symbol}, but the certified state does not have it. Try another node.`);
     }
     const found = await byNumber(value.asset, genesis);
     if (found.symbol !== symbol) throw inputError(`The chain has no asset "${symbol}". Did you mean ${found.symbol}?`);
@@ -76,6 +77,14 @@ export function createAssetResolver(session: Session): ResolveAsset {
       if (asset?.decimals === undefined) cache.delete(key);
     }
   };
+}
+
+/** The certified state is a block or more behind the executed one. If only the latter has the entry, this waits for its proof. */
+async function proveLatest<Table extends TableApi>(table: TableClient<Table>, key: Parameters<TableClient<Table>["prove"]>[0]) {
+  const entry = await table.prove(key);
+  if (!entry.ok || entry.value !== undefined) return entry;
+  const executed = await table.get(key);
+  return executed.ok && executed.value !== undefined ? table.prove(key, { minHeight: executed.height }) : entry;
 }
 
 /** A node's claim that there are no symbols counts only if the genesis does not contradict it. */

@@ -28,7 +28,8 @@ import { startShopChain } from "../support/shop_chain.ts";
 
 t.setTimeout(240_000);
 
-const named = plannedModuleOf(symbols, { registrar: "ab".repeat(32), assets: "1=USD,2=ETH" });
+const registrar = accountFromSeed(generateSeed());
+const named = plannedModuleOf(symbols, { registrar: registrar.id, assets: "1=USD,2=ETH" });
 const plan = { name: "genesis", sequence: 0, height: 0, modules: [named] };
 const { chainId, accounts, seeds, node, directory } = await startShopChain(t, { plan, extraAssets: { count: 1, owners: 2 } });
 const [alice, bob] = accounts;
@@ -258,6 +259,27 @@ t.test("CL19: a node cannot make a client with a chain id pay another asset or a
   await t.rejects(behind(wrongList).pay({ to, amount: "1.5", asset: 77 }), /Nothing proves the decimals of asset 77/);
   await createClient({ ...PATIENT, chainId: undefined }).pay({ to, amount: "1.5", asset: 77 });
   t.hasStrict(await client.balance({ account: to, asset: 77 }), { amount: undefined, text: "150 smallest units of asset 77" });
+});
+
+t.test("CL19: a symbol that is executed but not yet certified is waited for, by symbol and by number", async (t) => {
+  const absent = {
+    "/v1/modules/symbols/tables/taken/proof": await jsonOf(node, "modules/symbols/tables/taken/proof?skeleton=NEW"),
+    "/v1/modules/symbols/tables/assets/proof": await jsonOf(node, "modules/symbols/tables/assets/proof?asset=78"),
+  };
+  await client.send([registerAsset({ asset: 78, decimals: 3 })]);
+  await client.pay({ to: registrar.id, amount: "1", prove: false });
+  await createClient({ ...PATIENT, account: registrar })
+    .use(symbols)
+    .symbols.nameAsset({ asset: 78, symbol: "NEW" });
+  for (const asset of ["NEW", 78]) {
+    const stale = new Map(Object.entries(absent));
+    const late = behind(async (path, ask) => {
+      const [route = ""] = path.split("?");
+      const old = stale.get(route);
+      return stale.delete(route) ? Response.json(old) : ask();
+    });
+    t.hasStrict(await late.balance({ account: bob.id, asset }), { asset: 78, symbol: "NEW", decimals: 3 });
+  }
 });
 
 t.test("Signer: a WebCrypto key signs open and sealed transactions, and one that fails is asked once", async (t) => {
