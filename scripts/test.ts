@@ -54,6 +54,9 @@ interface Totals {
 }
 
 const totals: Totals = { passed: 0, failed: 0, skipped: 0 };
+/** Printed again at the end, because a CI system may show only the last lines of a log. */
+const failures: string[] = [];
+const REPEATED_LINES_MAX = 12;
 
 async function main(args: readonly string[]): Promise<number> {
   const options = readTestOptions(args);
@@ -95,6 +98,7 @@ async function runGate(options: Options): Promise<number> {
     const others = named.filter((check) => !checks.includes(check)).map(({ name }) => name);
     print(`left out, for \`npm run test:long\`: ${counts.join(", ")}; the checks: ${others.join("; ")}`);
   }
+  for (const failure of failures) print(failure);
   const ran = totals.passed + totals.failed;
   if (ran === 0) print("Nothing ran: no test file matched.");
   print(summaryOf(results, checks.length));
@@ -123,7 +127,14 @@ function reportCheck({ check, process: result }: CheckResult): void {
   print(
     `${isPassed ? "ok    " : "not ok"} ${seconds(result.durationMs)}  check  ${check.name}${result.isOverdue ? " (not done in time)" : ""}`,
   );
-  if (!isPassed) printBlock(result.stdout + result.stderr);
+  if (isPassed) return;
+  printBlock(result.stdout + result.stderr);
+  noteFailure(check.name, result.stdout + result.stderr);
+}
+
+function noteFailure(name: string, output: string): void {
+  const lines = output.split("\n").filter((line) => !/^\s*(ok\b|$)/.test(line));
+  failures.push([`failed ${name}`, ...lines.slice(0, REPEATED_LINES_MAX)].join("\n         "));
 }
 
 async function runAndReport(runtime: Runtime, file: string): Promise<FileResult> {
@@ -141,6 +152,9 @@ async function runAndReport(runtime: Runtime, file: string): Promise<FileResult>
   for (const failure of report.failures) printBlock(`${failure.path.join(" > ")}\n${failure.detail}`);
   if (!isPassed) printBlock(result.process.stderr);
   if (fileFailure !== undefined && report.failures.length === 0) printBlock(result.process.stdout);
+  const [first] = report.failures;
+  if (!isPassed)
+    noteFailure(`${runtime.name} ${file}`, first === undefined ? `${fileFailure}` : `${first.path.join(" > ")}\n${first.detail}`);
   return result;
 }
 
