@@ -47,6 +47,11 @@ t.test("Y2: hex, comparison and SHA-256 of all short lengths are those of the po
   t.strictSame(native, portable);
 });
 
+t.test("Y2: hex of long arrays is the same with both", async (t) => {
+  const [portable, native] = both(() => [1_023, 1_024, 1_025, 2_048, 300_001].map((length) => samples(length).map(toHex)));
+  t.strictSame(portable, native);
+});
+
 t.test("Y1: results are plain arrays with memory of their own", async (t) => {
   useNativeBytes();
   const long = new Uint8Array(1_000).fill(7);
