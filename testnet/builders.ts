@@ -15,7 +15,7 @@ import type { Cluster, ServingBuilder } from "./cluster.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import { BUILDER_BOND, FEE_ASSET } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
-import { type BuilderShape, fetchBuilder, fetchSetSize } from "./rpc_shapes.ts";
+import { type BuilderShape, fetchBuilder, fetchSetSize, fetchStatus } from "./rpc_shapes.ts";
 import type { FundedAccount } from "./transactions.ts";
 
 export interface BuildersContext {
@@ -53,8 +53,8 @@ const BUNDLE_HEIGHTS = 100;
 /** Bundles of one searcher follow each other within its nonce window, whatever became of those before. */
 const TICK_MS = 20;
 
-/** Starts the builders, registers those that are not registered, and waits until each is connected to all validators. Throws
- *  CommandFailure "liveness". */
+/** Starts the builders, registers those that are not registered, and waits until each is connected to all validators and has caught up.
+ *  Throws CommandFailure "liveness". */
 export async function startBuilders(
   context: BuildersContext,
 ): Promise<{ readonly builders: readonly ServingBuilder[]; readonly registrations: number }> {
@@ -68,7 +68,7 @@ export async function startBuilders(
     const shapes = await Promise.all(builders.map(({ rpc }) => shapeOf(context, rpc)));
     const setSize = await setSizeOf(context);
     const isReady = (shape: BuilderShape | undefined): boolean => shape?.isRegistered === true && shape.links >= setSize;
-    if (shapes.every(isReady)) return { builders, registrations: strangers.length };
+    if (shapes.every(isReady)) break;
     if (nowMs() > untilMs) {
       const lines = shapes.map(
         (shape, index) =>
@@ -76,6 +76,20 @@ export async function startBuilders(
       );
       throw new CommandFailure("liveness", [`builders are not ready within ${READY_DEADLINE_MS / 1_000} s`, ...lines].join("\n  "));
     }
+    await pause(READY_INTERVAL_MS);
+  }
+  await Promise.all(builders.map((builder) => waitForHeight(context, builder, context.finalHeight())));
+  return { builders, registrations: strangers.length };
+}
+
+/** In a resumed network a builder is registered and linked at once, but cannot bid until it has the blocks that it missed. */
+async function waitForHeight({ client, nowMs, pause }: BuildersContext, { builder, rpc }: ServingBuilder, height: number): Promise<void> {
+  const untilMs = nowMs() + READY_DEADLINE_MS;
+  for (;;) {
+    const status = await fetchStatus(client, rpc, REQUEST_DEADLINE_MS).catch(() => undefined);
+    if (status !== undefined && status.finalHeight >= height) return;
+    if (nowMs() > untilMs)
+      throw new CommandFailure("liveness", `builder ${builder} has not reached height ${height} within ${READY_DEADLINE_MS / 1_000} s`);
     await pause(READY_INTERVAL_MS);
   }
 }
