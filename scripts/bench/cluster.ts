@@ -1,10 +1,10 @@
 /** Benchmarks of a whole cluster: each is one run of the testnet as a child process, read from the last line that it prints
  *  with `--json`. Four validators, whatever this machine has in cores: they share them, as the figures say. */
 
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
 import type { MarketsSummary } from "../../modules/markets/sim/testnet/tally.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { runChild } from "./child.ts";
 import { type Figure, figure, quotient } from "./report.ts";
 
 /** The fields of a testnet summary that are read here. */
@@ -171,6 +171,7 @@ const PLANS: readonly RunPlan[] = [
   },
 ];
 
+export const TESTNET_SCRIPT = "scripts/testnet.ts";
 /** What a run may take beyond its duration: start, settling, the comparison of all validators. */
 const GRACE_MS = 180_000;
 
@@ -180,32 +181,44 @@ export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about
   run: async (seconds, say) => read(await runTestnet(args, Math.max(seconds, secondsMin), say)),
 }));
 
-/** Rejects if the testnet printed no summary or failed. `say` receives its text output. `duration` is in seconds. */
+/** Runs the testnet of this checkout. Ctrl-C ends the run early. `duration` is in seconds. */
 export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
   // The chain is one as `sealstone genesis` makes it.
   const receipts = benchArgs.includes("--markets") ? [] : ["--no-receipts"];
-  const args = scriptArgs(OWN_RUNTIME, "scripts/testnet.ts", ["--json", "--duration", String(duration), ...receipts, ...benchArgs]);
-  const child = spawn(process.execPath, args, { cwd: PROJECT_ROOT, stdio: ["ignore", "pipe", "pipe"] });
-  // A terminated testnet stops its validators and removes its files; a killed one could not.
-  const end = (): boolean => child.kill("SIGTERM");
-  const deadline = setTimeout(end, duration * 1_000 + GRACE_MS);
+  const ending = new AbortController();
+  const end = (): void => ending.abort();
   process.once("SIGINT", end);
-  const lastLines: string[] = [];
-  createInterface({ input: child.stderr }).on("line", (line) => lastLines.push(line));
-  let summary: (TestnetSummary & { readonly type: string }) | undefined;
-  createInterface({ input: child.stdout }).on("line", (line) => {
-    const event: unknown = JSON.parse(line);
-    if (isSummary(event)) summary = event;
-  });
-  const exitCode = await new Promise<number | null>((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", resolve);
-  }).finally(() => {
-    clearTimeout(deadline);
+  try {
+    return await runTestnetOf(PROJECT_ROOT, { args: [...receipts, ...benchArgs], duration, say, signal: ending.signal });
+  } finally {
     process.off("SIGINT", end);
+  }
+}
+
+export interface TestnetRun {
+  /** Arguments of the testnet besides --json and --duration. */
+  readonly args: readonly string[];
+  /** In seconds. */
+  readonly duration: number;
+  /** Receives the last text output of a run that failed. */
+  readonly say: (line: string) => void;
+  /** Ends the run early. */
+  readonly signal: AbortSignal;
+}
+
+/** Runs the testnet of the checkout in `root` on this runtime. Rejects if it printed no summary or failed. */
+export async function runTestnetOf(root: string, { args, duration, say, signal }: TestnetRun): Promise<TestnetSummary> {
+  const { exitCode, output, errors } = await runChild({
+    command: process.execPath,
+    args: scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--json", "--duration", String(duration), ...args]),
+    ...{ cwd: root, signal, deadlineMs: duration * 1_000 + GRACE_MS },
   });
+  const last = output.findLast((line) => line.startsWith("{"));
+  const event: unknown = last === undefined ? undefined : JSON.parse(last);
+  const summary = isSummary(event) ? event : undefined;
   if (summary?.ok === true) return summary;
-  for (const line of lastLines.slice(-30)) say(line);
+  if (summary === undefined && exitCode === EXIT_CODES.usage && errors.length === 1) throw new Error(errors[0]);
+  if (!signal.aborted) for (const line of errors) say(line);
   throw new Error(`the testnet ended with exit code ${exitCode}${summary === undefined ? " and no summary" : ""}`);
 }
 

@@ -1,27 +1,40 @@
 /** The benchmark report: calibrates this machine, measures parts and whole clusters, prints a table and writes it as JSON.
- *  `npm run bench -- [--only NAME] [--seconds N] [--json]`. Never a test: nothing fails for being slow. */
+ *  `npm run bench -- [--only NAME] [--seconds N] [--json]`. With `--against` it compares two commits instead.
+ *  Never a test: nothing fails for being slow. */
 
 import { cpus, platform, release } from "node:os";
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptions } from "../../node/command/options.ts";
-import { runCommand } from "../../node/command/run.ts";
+import { INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
+import { describeComparison, ROWS } from "./comparison.ts";
 import { COMPONENT_BENCHES, figuresOf } from "./components.ts";
+import { Interrupted } from "./harness.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
-import { describeReport, type Figure, type Report, reportJson, type Section, writeReport } from "./report.ts";
+import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 
 const CLUSTERS = [...CLUSTER_BENCHES, SEALED_CLUSTER_BENCH, BUILT_CLUSTER_BENCH, ...RECOVERY_BENCHES];
 const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS].map(({ name }) => name)];
+const ROW_NAMES = ROWS.map(({ name }) => name);
+const PAIRS = 3;
+const PAIRS_MAX = 100;
 const SECONDS = 30;
 const SECONDS_MAX = 3_600;
 
 const OPTIONS = {
   only: { type: "string", multiple: true, value: "NAME", about: `${NAMES.join(", ")}; may be repeated` },
   seconds: { type: "string", value: "N", about: `length of each cluster run (${SECONDS})` },
+  against: {
+    type: "string",
+    value: "COMMIT|DIR",
+    about: `alternate the testnet of this checkout with that of a commit, or of an installed checkout, and print the ratios; --only then takes ${ROW_NAMES.join(", ")}`,
+  },
+  pairs: { type: "string", value: "N", about: `pairs of runs for each row of --against (${PAIRS})` },
   json: { type: "boolean", about: "the report as JSON on standard output, the table on standard error" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
@@ -29,12 +42,14 @@ const OPTIONS = {
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run bench -- [options]        (with Deno: deno task bench [options])",
   about: "Measures this machine, parts of the project and whole clusters, and reports the figures relative to the machine.",
-  examples: ["npm run bench -- --only loaded --seconds 20"],
+  examples: ["npm run bench -- --only loaded --seconds 20", "npm run bench -- --against main --only transfers --only median-200"],
 });
 
 interface Options {
   readonly only: readonly string[];
   readonly seconds: number;
+  readonly against: string | undefined;
+  readonly pairs: number;
   readonly json: boolean;
 }
 
@@ -44,15 +59,37 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(`${USAGE}\n`);
     return EXIT_CODES.ok;
   }
+  try {
+    return await (options.against === undefined ? measure(options) : compare(options.against, options));
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    say(error.message);
+    return INTERRUPTED_EXIT_CODE;
+  }
+}
+
+function wantedOf<Named extends { readonly name: string }>(all: readonly Named[], { only }: Options): readonly Named[] {
+  return all.filter(({ name }) => only.length === 0 || only.includes(name));
+}
+
+async function compare(against: string, options: Options): Promise<number> {
+  const { seconds, pairs, json } = options;
+  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, say });
+  const machine = describeMachine();
+  (json ? process.stderr : process.stdout).write(`${machineLineOf(machine)}\n${describeComparison(comparison)}\n`);
+  if (json) process.stdout.write(`${JSON.stringify({ machine, ...comparison }, null, 2)}\n`);
+  return comparison.rows.some(({ failure }) => failure !== undefined) ? 1 : 0;
+}
+
+async function measure(options: Options): Promise<number> {
   const startedAt = new Date().toISOString();
-  const isWanted = ({ name }: { readonly name: string }): boolean => options.only.length === 0 || options.only.includes(name);
   say("calibrating");
   const calibration = await calibrate();
   const sections: Section[] = [];
-  for (const bench of COMPONENT_BENCHES.filter(isWanted)) {
+  for (const bench of wantedOf(COMPONENT_BENCHES, options)) {
     sections.push(await sectionOf(bench, async () => figuresOf(await bench.run(), bench.relativeTo)));
   }
-  for (const bench of CLUSTERS.filter(isWanted)) {
+  for (const bench of wantedOf(CLUSTERS, options)) {
     sections.push(await sectionOf(bench, () => bench.run(options.seconds, say)));
   }
   const report: Report = { startedAt, machine: describeMachine(), calibration, sections };
@@ -88,8 +125,14 @@ function describeMachine(): Report["machine"] {
 function readBenchOptions(args: readonly string[]): Options | undefined {
   const values = readOptions(args, OPTIONS);
   if (values.help === true) return undefined;
+  const { against } = values;
+  if (against === "") throw usageFailure("--against needs a commit or a directory");
+  if (against === undefined && values.pairs !== undefined) throw usageFailure("--pairs needs --against");
+  const choice = against === undefined ? { name: "--only", allowed: NAMES } : { name: "with --against, --only", allowed: ROW_NAMES };
   return {
-    only: (values.only ?? []).map((name) => choiceOf(name, { name: "--only", allowed: NAMES, fallback: "calibration" })),
+    only: (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name })),
+    against,
+    pairs: integerOf(values.pairs, { name: "--pairs", min: 1, max: PAIRS_MAX, fallback: PAIRS }),
     seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS }),
     json: values.json === true,
   };

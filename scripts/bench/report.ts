@@ -51,10 +51,14 @@ export function ratioOf(figure: Figure, calibration: Calibration | undefined): n
   return (figure.value * referenceUs) / 1e6;
 }
 
+export function machineLineOf({ cores, cpu, platform, runtime }: Report["machine"]): string {
+  return `${cores} cores, ${cpu}, ${platform}, ${runtime}`;
+}
+
 /** The table, one line per figure. */
 export function describeReport(report: Report): string {
   const { machine, calibration } = report;
-  const lines = [`${machine.cores} cores, ${machine.cpu}, ${machine.platform}, ${machine.runtime}`];
+  const lines = [machineLineOf(machine)];
   if (calibration !== undefined) {
     lines.push("", "calibration");
     for (const [name, value] of Object.entries(calibration)) lines.push(row(name.replace(/Us$/, ""), numberOf(value), "us", "", ""));
@@ -93,7 +97,7 @@ function row(name: string, value: string, unit: string, compared: string, target
 }
 
 /** Three significant digits, without exponents. */
-function numberOf(value: number): string {
+export function numberOf(value: number): string {
   const rounded = Number(value.toPrecision(3));
   return Math.abs(rounded) >= 100 ? String(Math.round(value)) : String(rounded);
 }

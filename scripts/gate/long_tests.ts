@@ -118,6 +118,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/engine/replica/sealing/sealed_restart.test.ts",
   "test/engine/replica/sealing/sealed_returned.test.ts",
   "test/engine/replica/sealing/sealed_shares_ahead.test.ts",
+  "test/scripts/bench_against.test.ts",
   "test/scripts/completion.test.ts",
   "test/scripts/module_commands.test.ts",
   "test/scripts/processes.test.ts",

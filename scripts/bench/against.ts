@@ -1,0 +1,61 @@
+/** `npm run bench -- --against COMMIT`: alternates the testnet of this checkout with that of another. Each side brings its own
+ *  validators, load generator and dependencies, and both run on this runtime. */
+
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { type Checkout, INSTALL, withCheckout } from "./checkout.ts";
+import { runChild } from "./child.ts";
+import { runTestnetOf, TESTNET_SCRIPT } from "./cluster.ts";
+import { type ComparedRow, type Comparison, compareRow, type Row, type Side } from "./comparison.ts";
+import { untilInterrupted } from "./harness.ts";
+
+export interface ComparisonPlan {
+  readonly rows: readonly Row[];
+  /** The length of each run. */
+  readonly seconds: number;
+  readonly pairs: number;
+  readonly say: (line: string) => void;
+}
+
+const HELP_DEADLINE_MS = 120_000;
+
+/** `wanted` is a commit or a directory. Rejects with Interrupted after a signal, when all processes and files are gone. */
+export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Comparison> {
+  const { seconds, pairs, say } = plan;
+  return untilInterrupted((signal) =>
+    withCheckout(wanted, { repository: PROJECT_ROOT, install: INSTALL, say, signal }, async (other) => {
+      const theirs = await prepareSide(other, plan, signal);
+      const ours = await prepareSide({ name: "this checkout", root: PROJECT_ROOT }, plan, signal);
+      const rows: ComparedRow[] = [];
+      for (const row of plan.rows) {
+        signal.throwIfAborted();
+        say(`${row.name}: testnet ${row.args.join(" ")}`);
+        rows.push(await compareRow(row, { sides: { ours, theirs }, pairs, say }));
+      }
+      return { against: other.name, seconds, rows };
+    }),
+  );
+}
+
+/** Runs the checkout's testnet once, because the first start compiles the sources, those of the signature threads too. */
+async function prepareSide({ name, root }: Checkout, { seconds, say }: ComparisonPlan, signal: AbortSignal): Promise<Side> {
+  say(`warming up ${name}`);
+  const helpArgs = scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--help"]);
+  const help = await runChild({ command: process.execPath, args: helpArgs, cwd: root, signal, deadlineMs: HELP_DEADLINE_MS });
+  // A commit without this option has no root over results, so both sides run the same chain.
+  const receipts = help.output.some((line) => line.includes("--no-receipts")) ? ["--no-receipts"] : [];
+
+  async function run(args: readonly string[], duration: number): ReturnType<Side["run"]> {
+    const summary = await runTestnetOf(root, { args: [...receipts, ...args], duration, say, signal });
+    // A run that was ended early has a summary too.
+    signal.throwIfAborted();
+    return summary;
+  }
+
+  try {
+    await run(["--load", "1000"], 1);
+  } catch (cause) {
+    throw new CommandFailure("environment", `--against: the testnet of ${name} does not run: ${messageOf(cause)}`, { cause });
+  }
+  return { name, run: (args) => run(args, seconds) };
+}

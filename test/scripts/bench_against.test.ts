@@ -1,0 +1,130 @@
+/** Comparing two commits: the order of runs and the arithmetic with scripted summaries, and checkouts with a repository of one file. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import t, { type Test } from "tap";
+import { type CheckoutContext, withCheckout } from "../../scripts/bench/checkout.ts";
+import { runTestnetOf, type TestnetSummary } from "../../scripts/bench/cluster.ts";
+import { compareRow, describeComparison, ROWS, type Row } from "../../scripts/bench/comparison.ts";
+import { parseOptions } from "../../testnet/options.ts";
+
+const say = (): void => undefined;
+const rowNamed = (name: string): Row => ROWS.find((row) => row.name === name) as Row;
+
+/** Each side reports its rates in turn, and fails when it has none left. */
+function sidesOf(rates: { readonly ours: number[]; readonly theirs: number[] }) {
+  const order: string[] = [];
+  const sideOf = (name: "ours" | "theirs") => ({
+    name,
+    async run(): Promise<TestnetSummary> {
+      order.push(name);
+      const txPerSecond = rates[name].shift();
+      if (txPerSecond === undefined) throw new Error("unknown option --load");
+      return { txPerSecond, finalityMs: { p50: null }, memoryBytes: [{ last: 2e8 }] } as unknown as TestnetSummary;
+    },
+  });
+  return { order, sides: { ours: sideOf("ours"), theirs: sideOf("theirs") } };
+}
+
+t.test("ROWS: the testnet accepts the arguments of every row", async (t) => {
+  for (const { name, args } of ROWS) t.equal(parseOptions(args, "node", []).type, "run", name);
+});
+
+t.test("compareRow: four pairs, the sides go first in turn and ratios are taken within a pair", async (t) => {
+  const { order, sides } = sidesOf({ ours: [200, 1_200, 300, 2_000], theirs: [100, 400, 300, 500] });
+  const row = await compareRow(rowNamed("transfers"), { sides, pairs: 4, say });
+  t.equal(order.join(" "), "theirs ours ours theirs theirs ours ours theirs");
+  t.strictSame(row.figures[0], {
+    name: "transfers/s",
+    ours: { median: 750, min: 200, max: 2_000 },
+    theirs: { median: 350, min: 100, max: 500 },
+    ratio: { median: 2.5, min: 1, max: 4 },
+    isBoundByLoad: false,
+  });
+  const text = describeComparison({ against: "abc", seconds: 5, rows: [row] });
+  t.match(text, /transfers\/s +750 \(200 to 2000\) +350 \(100 to 500\) +2\.5 \(1 to 4\)\n/);
+  t.match(text, /median, ms +– +– +–\n/);
+});
+
+t.test("compareRow: a side fails, the row names it and keeps its complete pairs", async (t) => {
+  const row = await compareRow(rowNamed("transfers"), { ...sidesOf({ ours: [7_900, 1], theirs: [100] }), pairs: 3, say });
+  t.has(row, { pairs: 1, failure: "theirs cannot run this row: unknown option --load" });
+  const text = describeComparison({ against: "abc", seconds: 5, rows: [row] });
+  t.match(text, /7900 +100 +79 +limited by the offered load/);
+  t.match(text, /failed: theirs cannot run this row/);
+});
+
+t.test("compareRow: a summary without the row's figure, the row fails", async (t) => {
+  const row = await compareRow(rowNamed("builders"), { ...sidesOf({ ours: [1], theirs: [1] }), pairs: 1, say });
+  t.has(row, { pairs: 0, failure: 'theirs cannot run this row: its summary has no value for "blocks by builders, %"' });
+});
+
+const REFUSING_TESTNET = 'console.error("testnet: unknown option --sealed");\nprocess.exit(1);\n';
+
+/** The first commit is empty, and the second has a testnet. Its installation only makes a directory. */
+function repositoryOf(t: Test): CheckoutContext {
+  const repository = mkdtempSync(join(tmpdir(), "sealstone-against-"));
+  t.teardown(() => rmSync(repository, { recursive: true, force: true }));
+  // A git hook that runs the tests names the project's repository in its environment.
+  const env = { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: "1" };
+  const git = (...args: string[]) =>
+    execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.invalid", ...args], {
+      cwd: repository,
+      env,
+      stdio: "pipe",
+    });
+  git("init");
+  mkdirSync(join(repository, "scripts"));
+  for (const file of ["README.md", "scripts/testnet.ts"]) {
+    writeFileSync(join(repository, file), REFUSING_TESTNET);
+    git("add", file);
+    git("commit", "-m", file);
+  }
+  return { repository, install: ["mkdir", "node_modules"], say, signal: new AbortController().signal };
+}
+
+t.test("withCheckout: a commit, it is installed outside the repository and removed although the work fails", async (t) => {
+  const context = repositoryOf(t);
+  writeFileSync(join(context.repository, "scripts/testnet.ts"), "not committed");
+  let root = "";
+  const work = withCheckout("HEAD", context, async (checkout) => {
+    ({ root } = checkout);
+    t.notOk(root.startsWith(context.repository));
+    t.equal(readFileSync(join(root, "scripts/testnet.ts"), "utf8"), REFUSING_TESTNET);
+    t.ok(existsSync(join(root, "node_modules")));
+    await runTestnetOf(root, { args: [], duration: 1, say, signal: context.signal });
+  });
+  await t.rejects(work, { message: "testnet: unknown option --sealed" });
+  t.notOk(existsSync(dirname(root)));
+});
+
+t.test("withCheckout: a signal during the installation, the installer is ended and the checkout removed", async (t) => {
+  const ending = new AbortController();
+  let root = "";
+  const onInstalling = (line: string): void => {
+    root = line.slice(line.indexOf(" in ") + " in ".length);
+    setTimeout(() => ending.abort());
+  };
+  const context = { ...repositoryOf(t), install: ["sleep", "600"] as const, say: onInstalling, signal: ending.signal };
+  await t.rejects(withCheckout("HEAD", context, async () => t.fail("the work began")));
+  t.match(root, /checkout$/);
+  t.notOk(existsSync(dirname(root)));
+});
+
+t.test("withCheckout: nothing usable, the error says why; an installed directory is used as it is", async (t) => {
+  const context = repositoryOf(t);
+  const { repository } = context;
+  const rootOf = (wanted: string, change = {}) => withCheckout(wanted, { ...context, ...change }, async ({ root }) => root);
+  await t.rejects(rootOf("0123abc"), { code: "usage", message: /"0123abc" is neither a directory nor a commit/ });
+  await t.rejects(rootOf("--all"), { code: "usage", message: /neither a directory nor a commit/ });
+  await t.rejects(rootOf("HEAD~1"), { code: "usage", message: /commit [0-9a-f]{8} has no scripts\/testnet.ts/ });
+  await t.rejects(rootOf(join(repository, "scripts")), { code: "usage", message: /scripts has no scripts\/testnet.ts/ });
+  await t.rejects(rootOf(repository), { code: "usage", message: /run npm ci there first/ });
+  await t.rejects(rootOf("HEAD", { install: ["false"] }), { code: "environment", message: /false ended with exit code 1/ });
+  await t.rejects(rootOf("HEAD", { install: ["no-such-installer"] }), { code: "environment", message: /needs no-such-installer/ });
+  mkdirSync(join(repository, "node_modules"));
+  t.equal(await rootOf(repository), repository);
+  t.ok(existsSync(repository));
+});
