@@ -14,13 +14,15 @@ import { CLUSTER_BENCHES } from "./cluster.ts";
 import { describeComparison, ROWS } from "./comparison.ts";
 import { COMPONENT_BENCHES, figuresOf } from "./components.ts";
 import { Interrupted } from "./harness.ts";
+import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 
 const CLUSTERS = [...CLUSTER_BENCHES, SEALED_CLUSTER_BENCH, BUILT_CLUSTER_BENCH, ...RECOVERY_BENCHES];
-const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS].map(({ name }) => name)];
+const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ...PROCESSOR_PLANS].map(({ name }) => name)];
 const ROW_NAMES = ROWS.map(({ name }) => name);
+const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
 const PAIRS_MAX = 100;
 const SECONDS = 30;
@@ -29,6 +31,12 @@ const SECONDS_MAX = 3_600;
 const OPTIONS = {
   only: { type: "string", multiple: true, value: "NAME", about: `${NAMES.join(", ")}; may be repeated` },
   seconds: { type: "string", value: "N", about: `length of each cluster run (${SECONDS})` },
+  validators: {
+    type: "string",
+    multiple: true,
+    value: "N",
+    about: `validators of the cpu-… parts, ${VALIDATORS.min} to ${VALIDATORS.max}; may be repeated (${VALIDATORS.fallback})`,
+  },
   against: {
     type: "string",
     value: "COMMIT|DIR",
@@ -42,12 +50,17 @@ const OPTIONS = {
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run bench -- [options]        (with Deno: deno task bench [options])",
   about: "Measures this machine, parts of the project and whole clusters, and reports the figures relative to the machine.",
-  examples: ["npm run bench -- --only loaded --seconds 20", "npm run bench -- --against main --only transfers --only median-200"],
+  examples: [
+    "npm run bench -- --only loaded --seconds 20",
+    "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
+    "npm run bench -- --against main --only transfers --only median-200",
+  ],
 });
 
 interface Options {
   readonly only: readonly string[];
   readonly seconds: number;
+  readonly validators: readonly number[];
   readonly against: string | undefined;
   readonly pairs: number;
   readonly json: boolean;
@@ -68,7 +81,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-function wantedOf<Named extends { readonly name: string }>(all: readonly Named[], { only }: Options): readonly Named[] {
+function wantedOf<Named extends { readonly name: string }>(all: readonly Named[], { only }: Pick<Options, "only">): readonly Named[] {
   return all.filter(({ name }) => only.length === 0 || only.includes(name));
 }
 
@@ -92,6 +105,13 @@ async function measure(options: Options): Promise<number> {
   for (const bench of wantedOf(CLUSTERS, options)) {
     sections.push(await sectionOf(bench, () => bench.run(options.seconds, say)));
   }
+  for (const plan of wantedOf(PROCESSOR_PLANS, options)) {
+    for (const validators of options.validators) {
+      const about = `${plan.about}, ${validators} validators, closed loop, after ${WARM_UP_MS / 1_000} s of warm-up`;
+      const run = { validators, warmUpMs: WARM_UP_MS, measuredMs: 1_000 * options.seconds };
+      sections.push(await sectionOf({ name: plan.name, about }, () => measureProcessorTime(plan, run)));
+    }
+  }
   const report: Report = { startedAt, machine: describeMachine(), calibration, sections };
   const path = writeReport(report, PROJECT_ROOT);
   (options.json ? process.stderr : process.stdout).write(`${describeReport(report)}\n\n${path}\n`);
@@ -106,6 +126,7 @@ async function sectionOf(bench: { readonly name: string; readonly about: string 
   try {
     return { name, about, figures: await run(), failure: undefined };
   } catch (error) {
+    if (error instanceof Interrupted) throw error;
     return { name, about, figures: [], failure: error instanceof Error ? error.message : String(error) };
   }
 }
@@ -129,8 +150,12 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   if (against === "") throw usageFailure("--against needs a commit or a directory");
   if (against === undefined && values.pairs !== undefined) throw usageFailure("--pairs needs --against");
   const choice = against === undefined ? { name: "--only", allowed: NAMES } : { name: "with --against, --only", allowed: ROW_NAMES };
+  const only = (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name }));
+  if (values.validators !== undefined && (against !== undefined || wantedOf(PROCESSOR_PLANS, { only }).length === 0))
+    throw usageFailure(`--validators is for ${PROCESSOR_PLANS.map(({ name }) => name).join(", ")} alone`);
   return {
-    only: (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name })),
+    only,
+    validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
     against,
     pairs: integerOf(values.pairs, { name: "--pairs", min: 1, max: PAIRS_MAX, fallback: PAIRS }),
     seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS }),

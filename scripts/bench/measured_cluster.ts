@@ -1,0 +1,99 @@
+/** Real validators for the closed loop (SP16), with a Δmin so long that no view times out under it. No process or file stays behind. */
+
+import { statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { setTimeout } from "node:timers/promises";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import type { LoadTarget } from "../../testnet/load.ts";
+import { type ApplicationName, type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
+import { parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
+import { waitForSealingKey } from "../../testnet/sealed_traffic.ts";
+import { assert } from "../../types/assert.ts";
+import type { SealingKey } from "../../types/sealing/sealing.ts";
+import { inDirectory, untilInterrupted } from "./harness.ts";
+
+export interface MeasuredClusterPlan {
+  readonly validators: number;
+  readonly application: ApplicationName;
+  readonly accounts: number;
+}
+
+export interface MeasuredValidator extends LoadTarget {
+  readonly pid: number;
+  /** Full garbage collections of its main thread so far. Undefined on a runtime that does not report them. */
+  readonly collections: () => number | undefined;
+}
+
+export interface MeasuredCluster {
+  readonly files: NetworkFiles;
+  readonly validators: readonly MeasuredValidator[];
+  /** Undefined with the null application. */
+  readonly sealingKey: SealingKey | undefined;
+  /** Aborted when a validator exits, on Ctrl-C, and when the cluster ends. */
+  readonly signal: AbortSignal;
+}
+
+const DELTA_MS_MIN = 1_000;
+const READY_DEADLINE_MS = 120_000;
+const STOP_DEADLINE_MS = 5_000;
+const CRASH_REPORT_MS = 250;
+
+/** `work` begins after the DKG, whose cost it should not see. */
+export function withMeasuredCluster<Result>(
+  plan: MeasuredClusterPlan,
+  work: (cluster: MeasuredCluster) => Promise<Result>,
+): Promise<Result> {
+  return untilInterrupted((interrupted) =>
+    inDirectory(async (directory) => {
+      const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+      const parameters = { ...parametersFor(plan.application, 0), deltaMsMin: DELTA_MS_MIN };
+      const files = await writeNetworkFiles({ ...plan, directory, builders: 0, takesBids: false, parameters, bls, sealing });
+      const ending = new AbortController();
+      const signal = AbortSignal.any([interrupted, ending.signal]);
+      const supervisor = createSupervisor({
+        plans: files.validators.map(processOf),
+        cwd: PROJECT_ROOT,
+        env: { ...process.env, SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE },
+        onCrash: (exit) => ending.abort(new ProcessEnded(exit)),
+      });
+      async function start({ index, configPath }: ValidatorFiles): Promise<MeasuredValidator> {
+        const { rpc } = await supervisor.start(index, READY_DEADLINE_MS);
+        const pid = supervisor.pidOf(index);
+        assert(pid !== undefined, "a validator that is ready has a process");
+        const collections = () => statSync(collectionsPathOf(configPath), { throwIfNoEntry: false })?.size;
+        return { validator: index, rpc, pid, collections };
+      }
+      try {
+        const validators = await Promise.all(files.validators.map(start));
+        const pause = (ms: number): Promise<void> => setTimeout(ms, undefined, { signal });
+        const waiting = { files, targets: () => validators, nowMs: () => performance.now(), pause };
+        const sealingKey = plan.application === "null" ? undefined : await waitForSealingKey(waiting);
+        return await work({ files, validators, sealingKey, signal });
+      } catch (error) {
+        // Clients notice a crash first, but its report says more.
+        await setTimeout(CRASH_REPORT_MS);
+        signal.throwIfAborted();
+        throw error;
+      } finally {
+        ending.abort();
+        await supervisor.stopAll(STOP_DEADLINE_MS);
+      }
+    }),
+  );
+}
+
+type ValidatorFiles = NetworkFiles["validators"][number];
+
+const collectionsPathOf = (configPath: string): string => join(dirname(configPath), "collections");
+
+function processOf({ index, configPath }: ValidatorFiles): ProcessPlan {
+  return {
+    ...{ index, name: `validator ${index}`, runtime: OWN_RUNTIME, input: JSON.stringify(["--config", configPath]) },
+    commandLine: commandLineOf(OWN_RUNTIME, "scripts/bench/measured_validator.ts", [collectionsPathOf(configPath)]),
+    logPath: join(dirname(configPath), "log"),
+  };
+}
