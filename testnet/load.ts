@@ -9,6 +9,7 @@
  *  | open requests per lane    | LANE_REQUESTS_MAX          | the lane gets nothing new                     |
  *  | batches to submit again   | the two other bounds       | the lane gets nothing new while there are any |
  *  | batches remembered        | RECENT_MS, RECENT_BYTES_MAX| the oldest is forgotten                       |
+ *  | buffers to use again      | SPARES_MAX                 | the garbage collector takes the next          |
  */
 
 import { messageOf } from "../node/command/failure.ts";
@@ -74,6 +75,7 @@ const BUSY_PAUSE_MS = 50;
 const BATCH_BYTES = 64 * 1_024;
 const RECENT_MS = 3_000;
 const RECENT_BYTES_MAX = 16 * 1_024 * 1_024;
+const SPARES_MAX = 256;
 /** Codes that say that the same bytes are pending or final already. */
 const KNOWN_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyOrdered"]);
 
@@ -117,7 +119,10 @@ export function createLoad(options: LoadOptions): Load {
     return { index, openRequests: 0, pausedUntilMs: 0, again: [], recent: [], recentBytes: 0 };
   });
   const batchMax = Math.min(batchCountMax(source.transactionBytes), Math.max(1, Math.floor(BATCH_BYTES / source.transactionBytes)));
+  /** SP18: the buffers of full batches that are forgotten. */
+  const spares: Uint8Array[] = [];
   let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
   let dueSinceMs = 0;
   let due = 0;
   let turn = 0;
@@ -146,7 +151,8 @@ export function createLoad(options: LoadOptions): Load {
       const size = Math.min(batchMax, count);
       count -= size;
       counters.submitted += size;
-      send(target, { bytes: source.batch(target.validator, size), count: size, wasAccepted: false });
+      const spare = size === batchMax ? spares.pop() : undefined;
+      send(target, { bytes: source.batch(target.validator, size, spare), count: size, wasAccepted: false });
     }
     counters.heldBack += count;
   }
@@ -175,8 +181,11 @@ export function createLoad(options: LoadOptions): Load {
       .catch((error: unknown) => onNoAnswer(lane, batch, messageOf(error)))
       .finally(() => {
         lane.openRequests--;
+        const serving = options.targets().find(({ validator }) => validator === lane.index);
         // The validator went down during this request, so its resubmission did not include this batch.
-        if (!options.targets().some(({ validator }) => validator === lane.index)) resubmit(lane.index);
+        if (serving === undefined) resubmit(lane.index);
+        // SP18: one batch a tick would keep a lane closed to new transactions long after its pause.
+        else if (!isStopped) repeat(serving, performance.now());
       });
   }
 
@@ -190,8 +199,8 @@ export function createLoad(options: LoadOptions): Load {
       if (result.status !== "accepted" && onRefusal(result, batch.wasAccepted)) retry.push(index);
       pauseMs = Math.max(pauseMs, result.retryAfterMs ?? 0);
     }
-    if (retry.length < batch.count) remember(lane, batch);
     if (retry.length > 0) putBack(lane, retry.length === batch.count ? batch : pick(batch, retry), pauseMs);
+    if (retry.length < batch.count) remember(lane, batch);
   }
 
   /** Counts a refusal; true when the transaction is to be submitted again. */
@@ -225,6 +234,7 @@ export function createLoad(options: LoadOptions): Load {
       if (atMs - oldest.atMs <= (options.rememberMs ?? RECENT_MS) && lane.recentBytes <= RECENT_BYTES_MAX) break;
       lane.recent.shift();
       lane.recentBytes -= oldest.batch.bytes.length;
+      if (oldest.batch.count === batchMax && spares.length < SPARES_MAX) spares.push(oldest.batch.bytes);
     }
   }
 
@@ -242,6 +252,7 @@ export function createLoad(options: LoadOptions): Load {
 
   return {
     start() {
+      isStopped = false;
       dueSinceMs = performance.now();
       timer = setInterval(tick, TICK_MS);
     },
@@ -250,6 +261,7 @@ export function createLoad(options: LoadOptions): Load {
     },
     async stop(signal) {
       clearInterval(timer);
+      isStopped = true;
       due = 0;
       const isBusy = (): boolean => lanes.some((lane) => lane.openRequests > 0 || lane.again.length > 0);
       while (isBusy() && !signal.aborted) {

@@ -20,15 +20,20 @@ export class RpcUnreachable extends Error {
   override readonly name = "RpcUnreachable";
 }
 
-const CONNECTIONS_PER_VALIDATOR = 8;
+/** Connections to one validator. SP18: submissions have their own, so that a read never waits behind them. They suffice for the open
+ *  requests of two loads. */
+const CONNECTIONS = { reads: 8, submissions: 32 } as const;
 
 export function createRpcClient(): RpcClient {
-  const agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS_PER_VALIDATOR, maxFreeSockets: CONNECTIONS_PER_VALIDATOR });
+  const agentOf = (sockets: number): Agent => new Agent({ keepAlive: true, maxSockets: sockets, maxFreeSockets: sockets });
+  const reads = agentOf(CONNECTIONS.reads);
+  const submissions = agentOf(CONNECTIONS.submissions);
 
   function call(url: URL, method: string, body: Uint8Array | undefined, deadlineMs: number): Promise<RpcResponse> {
     return new Promise((resolve, reject) => {
       const unreachable = (cause: Error): void => reject(new RpcUnreachable(`${method} ${url.href}: ${cause.message}`, { cause }));
       const headers = body === undefined ? {} : { "content-type": "application/octet-stream", "content-length": String(body.length) };
+      const agent = body === undefined ? reads : submissions;
       const outgoing = request(url, { method, agent, headers }, (incoming) => {
         const chunks: Buffer[] = [];
         incoming.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -50,6 +55,9 @@ export function createRpcClient(): RpcClient {
   return {
     get: (base, path, deadlineMs) => call(new URL(path, base), "GET", undefined, deadlineMs),
     post: (base, path, body, deadlineMs) => call(new URL(path, base), "POST", body, deadlineMs),
-    close: () => agent.destroy(),
+    close() {
+      reads.destroy();
+      submissions.destroy();
+    },
   };
 }

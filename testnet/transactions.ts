@@ -25,8 +25,9 @@ export interface TransactionSource {
   readonly operationsPerTransaction: number;
   /** How many may be unfinished at once without a sender leaving its nonce window. */
   readonly unfinishedMax: number;
-  /** An encoded batch of `count` new transactions by senders of `lane`. A lane's senders use one validator at a time. */
-  batch(lane: number, count: number): Uint8Array;
+  /** An encoded batch of `count` new transactions by senders of `lane`. A lane's senders use one validator at a time.
+   *  SP18: `spare` is an earlier batch of this source that nobody reads any more. The source may overwrite and return it. */
+  batch(lane: number, count: number, spare?: Uint8Array): Uint8Array;
 }
 
 /** The ledger's nonce windows begin at 0. */
@@ -97,19 +98,17 @@ export function createTransferSource(options: {
     payload: templateOf(options.chainId, accounts[0] as FundedAccount, operationsPerTransaction),
     signature: new Uint8Array(64),
   });
-  const head = signedTemplate.subarray(0, SIGNED_SIGNATURE);
 
-  function write(lane: number, target: Uint8Array): void {
+  function write(lane: number, bytes: Uint8Array, offset: number): void {
     const sender = nextSender(lane);
     writeUint64(sender.signing, SIGNING_NONCE, sender.nonce++);
     patchPayees(sender);
-    target.set(head);
-    target.set(sender.sign(sender.signing), SIGNED_SIGNATURE);
-    target.set(sender.signing.subarray(SIGNING_PAYLOAD_START), SIGNED_PAYLOAD);
+    bytes.set(sender.sign(sender.signing), offset + SIGNED_SIGNATURE);
+    bytes.set(sender.signing.subarray(SIGNING_PAYLOAD_START), offset + SIGNED_PAYLOAD);
   }
 
   return createBatchSource({
-    transactionBytes: signedTemplate.length,
+    template: signedTemplate,
     operationsPerTransaction,
     unfinishedMax: accounts.length * SENDER_UNFINISHED_MAX,
     write,
@@ -124,36 +123,45 @@ export function createPayloadSource(options: { readonly runSeed: Uint8Array; rea
   template.set(options.runSeed);
   let number = 0;
   return createBatchSource({
-    transactionBytes: options.payloadBytes,
+    template,
     operationsPerTransaction: 1,
     unfinishedMax: Number.MAX_SAFE_INTEGER,
-    write: (_lane, target) => {
-      target.set(template);
-      writeUint64(target, options.runSeed.length, number++);
-    },
+    write: (_lane, bytes, offset) => writeUint64(bytes, offset + options.runSeed.length, number++),
   });
 }
 
 /** SSZ list of equally long byte lists: version, then one offset per element, then the elements. */
 function createBatchSource(
-  parts: Omit<TransactionSource, "batch"> & { readonly write: (lane: number, target: Uint8Array) => void },
+  parts: Omit<TransactionSource, "batch" | "transactionBytes"> & {
+    readonly template: Uint8Array;
+    /** Writes every byte in which transactions differ from the template, for the transaction that begins at `offset`. */
+    readonly write: (lane: number, bytes: Uint8Array, offset: number) => void;
+  },
 ): TransactionSource {
-  const { transactionBytes, operationsPerTransaction, unfinishedMax, write } = parts;
+  const { template, operationsPerTransaction, unfinishedMax, write } = parts;
+  const transactionBytes = template.length;
+  const lengthOf = (count: number): number => 1 + count * (4 + transactionBytes);
+
+  function templatesOf(count: number): Uint8Array {
+    const bytes = new Uint8Array(lengthOf(count));
+    const view = new DataView(bytes.buffer);
+    bytes[0] = 1;
+    for (let index = 0; index < count; index++) {
+      const offset = 4 * count + index * transactionBytes;
+      view.setUint32(1 + 4 * index, offset, true);
+      bytes.set(template, 1 + offset);
+    }
+    return bytes;
+  }
+
   return {
     transactionBytes,
     operationsPerTransaction,
     unfinishedMax,
-    batch(lane, count) {
+    batch(lane, count, spare) {
       assert(count > 0 && count <= batchCountMax(transactionBytes), "a batch fits one request");
-      const offsetsBytes = 4 * count;
-      const bytes = new Uint8Array(1 + offsetsBytes + count * transactionBytes);
-      const view = new DataView(bytes.buffer);
-      bytes[0] = 1;
-      for (let index = 0; index < count; index++) {
-        const offset = offsetsBytes + index * transactionBytes;
-        view.setUint32(1 + 4 * index, offset, true);
-        write(lane, bytes.subarray(1 + offset, 1 + offset + transactionBytes));
-      }
+      const bytes = spare?.length === lengthOf(count) ? spare : templatesOf(count);
+      for (let offset = 1 + 4 * count; offset < bytes.length; offset += transactionBytes) write(lane, bytes, offset);
       return bytes;
     },
   };
@@ -198,9 +206,7 @@ function templateOf(chainId: ChainId, sender: FundedAccount, operations: number)
 }
 
 function writeUint64(bytes: Uint8Array, offset: number, value: number): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  view.setUint32(offset, value >>> 0, true);
-  view.setUint32(offset + 4, Math.floor(value / 2 ** 32), true);
+  for (let index = 0, rest = value; index < 8; index++, rest = Math.floor(rest / 256)) bytes[offset + index] = rest % 256;
 }
 
 export interface FundedAccount {

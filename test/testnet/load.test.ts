@@ -1,5 +1,6 @@
 /** The load generator against validators that refuse, are busy, or go away. What they received is compared as sets. */
 
+import { createServer } from "node:http";
 import t from "tap";
 import { createLoad, type Load, type LoadTarget } from "../../testnet/load.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
@@ -17,7 +18,7 @@ interface World {
 }
 
 async function withLoad(
-  plan: { readonly validators: number; readonly rate: number; readonly source?: TransactionSource },
+  plan: { readonly validators: number; readonly rate: number; readonly source?: TransactionSource; readonly rememberMs?: number },
   check: (world: World) => Promise<void>,
 ): Promise<void> {
   const fakes = await Promise.all(Array.from({ length: plan.validators }, startFakeValidator));
@@ -30,6 +31,7 @@ async function withLoad(
     lanes: plan.validators,
     targets: () => targets,
     finalized: () => 0,
+    rememberMs: plan.rememberMs,
   });
   try {
     await check({ fakes, targets, load });
@@ -154,4 +156,54 @@ t.test("createLoad: senders at the end of their nonce windows, nothing more is s
     await until(() => load.counters.heldBack > 10);
     t.equal(load.counters.submitted, 25);
   });
+});
+
+t.test("SP18: buffers are used again while batches are refused in whole and in part, each transaction is accepted once", async (t) => {
+  const payloads = createPayloadSource({ runSeed: new Uint8Array(16), payloadBytes: 16 * 1_024 });
+  let reused = 0;
+  const source: TransactionSource = {
+    ...payloads,
+    batch(lane, count, spare) {
+      const bytes = payloads.batch(lane, count, spare);
+      if (bytes === spare) reused++;
+      return bytes;
+    },
+  };
+  await withLoad({ validators: 1, rate: 1_000, source, rememberMs: 0 }, async ({ fakes, load }) => {
+    const [fake] = fakes as [FakeValidator];
+    const accepted: string[] = [];
+    let requests = 0;
+    fake.onBatch = (body) => {
+      const refusedCount = [0, 0, 1, 0, Number.POSITIVE_INFINITY][requests++ % 5] as number;
+      const transactions = transactionsIn(body);
+      accepted.push(...transactions.slice(refusedCount).map((hex) => hex.slice(0, 64)));
+      return answer(transactions.map((_, index) => (index < refusedCount ? { ...BUSY, retryAfterMs: 1 } : ACCEPTED)));
+    };
+    load.start();
+    await until(() => reused > 10);
+    await load.stop(AbortSignal.timeout(10_000));
+    t.equal(accepted.length, load.counters.submitted);
+    t.equal(new Set(accepted).size, accepted.length);
+  });
+});
+
+t.test("SP18: createRpcClient: 32 submissions are open at once, a read is still answered", async (t) => {
+  const held: (() => void)[] = [];
+  const server = createServer((request, response) => {
+    request.resume();
+    if (request.method === "POST") held.push(() => response.end());
+    else response.end("read");
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const client = createRpcClient();
+  t.teardown(() => {
+    client.close();
+    server.close();
+  });
+  const base = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+  const submissions = Array.from({ length: 32 }, () => client.post(base, "/", Uint8Array.of(1), 60_000));
+  await until(() => held.length === submissions.length);
+  t.equal((await client.get(base, "/", 60_000)).text, "read");
+  for (const release of held) release();
+  await Promise.all(submissions);
 });

@@ -124,6 +124,22 @@ t.test("createPayloadSource: payloads of the wanted size, all different, also be
   t.equal(seen.size, 400);
 });
 
+t.test("SP18: a batch written over a spare one equals a batch written into a new buffer", async (t) => {
+  const accounts = deriveAccounts(new Uint8Array(32), 6);
+  const kinds = {
+    payloads: () => createPayloadSource({ runSeed: new Uint8Array(16), payloadBytes: 40 }),
+    transfers: () => createTransferSource({ chainId: CHAIN_ID, accounts, lanes: 2, operationsPerTransaction: 3 }),
+  };
+  for (const [kind, create] of Object.entries(kinds)) {
+    const [reusing, fresh] = [create(), create()];
+    const spare = reusing.batch(0, 300);
+    fresh.batch(0, 300);
+    t.equal(reusing.batch(1, 300, spare), spare, `${kind}: the buffer is used again`);
+    t.equal(toHex(spare), toHex(fresh.batch(1, 300)));
+    t.equal(toHex(reusing.batch(0, 7, spare)), toHex(fresh.batch(0, 7)), `${kind}: a spare of another length is left alone`);
+  }
+});
+
 t.test("batchCountMax: the largest batch of each size, still decodes as one frame", async (t) => {
   for (const payloadBytes of [32, 512, 128 * 1024]) {
     const source = createPayloadSource({ runSeed: new Uint8Array(16), payloadBytes });
