@@ -94,11 +94,11 @@ export function createStock(source: TransactionSource, { lanes, requestBytes }: 
   const ready = Array.from({ length: lanes }, (): Uint8Array[] => []);
   const stock = {
     madeOnDemand: 0,
-    take(lane: number): Uint8Array {
+    take(lane: number, spare: Uint8Array | undefined): Uint8Array {
       const bytes = ready[lane]?.shift();
       if (bytes !== undefined) return bytes;
       stock.madeOnDemand++;
-      return source.batch(lane, count);
+      return source.batch(lane, count, spare);
     },
     async fill(wanted: number, signal: AbortSignal): Promise<void> {
       const batches = Math.min(wanted, AHEAD_BYTES_MAX / (count * source.transactionBytes));
