@@ -7,7 +7,9 @@ import { assert } from "../types/assert.ts";
 import { type Bid, bidCodec, NO_BID } from "../types/blocks/bid.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../types/bytes.ts";
-import { HASH_BYTES, hashesToBytes } from "../types/codec.ts";
+import { HASH_BYTES } from "../types/codec.ts";
+import { columnOf, type HashColumn } from "../types/collections/hash_column.ts";
+import type { Sequence } from "../types/collections/sequence.ts";
 import { type Genesis, genesisCodec } from "../types/genesis.ts";
 import {
   type BidHash,
@@ -88,8 +90,9 @@ export function hashTransaction(bytes: Uint8Array): TransactionHash {
 /** Binary Merkle root over transaction hashes, padded with zero leaves to the next power of two, then hashed with the count
  *  (uint64, little-endian, in 32 bytes), as SSZ does for lists. The count fixes the depth, so no inner node can pose as a leaf.
  *  The empty body is SHA-256 of 64 zero bytes. Source: consensus-specs `ssz/simple-serialize.md`, merkleization. */
-export function bodyRootOf(hashes: readonly TransactionHash[]): BodyRoot {
-  if (hashes.length === 0) return EMPTY_BODY_ROOT;
+export function bodyRootOf(named: Sequence<TransactionHash>): BodyRoot {
+  if (named.length === 0) return EMPTY_BODY_ROOT;
+  const hashes = columnOf(named);
   let root = bodyRoots.get(hashes);
   if (root === undefined) {
     root = computeBodyRoot(hashes);
@@ -101,9 +104,9 @@ export function bodyRootOf(hashes: readonly TransactionHash[]): BodyRoot {
 const EMPTY_BODY_ROOT = toHex<BodyRoot>(digest(new Uint8Array(PAIR_BYTES)));
 
 /** A proposal's hash list is immutable, and both consensus and the body store need its root, so roots are cached. */
-const bodyRoots = new WeakMap<readonly TransactionHash[], BodyRoot>();
+const bodyRoots = new WeakMap<HashColumn, BodyRoot>();
 
-function computeBodyRoot(hashes: readonly TransactionHash[]): BodyRoot {
+function computeBodyRoot(hashes: HashColumn): BodyRoot {
   assert(hashes.length <= BLOCK_TRANSACTIONS_MAX, "a body has at most BLOCK_TRANSACTIONS_MAX transactions");
   const rootAndCount = new Uint8Array(PAIR_BYTES);
   rootAndCount.set(merkleRoot(hashes));
@@ -162,10 +165,10 @@ function zeroRoots(depthMax: number): Uint8Array[] {
   return roots;
 }
 
-function merkleRoot(hashes: readonly TransactionHash[]): Uint8Array {
+function merkleRoot(hashes: HashColumn): Uint8Array {
   if (hashes.length === 0) return new Uint8Array(HASH_BYTES);
   let level = new Uint8Array(roundUpToEven(hashes.length) * HASH_BYTES);
-  level.set(hashesToBytes(hashes));
+  level.set(hashes.bytes);
   let count = hashes.length;
   for (let depth = 0; count > 1; depth++) {
     if (count % 2 === 1) level.set(ZERO_ROOTS[depth] as Uint8Array, count * HASH_BYTES);

@@ -20,17 +20,19 @@ import type {
 import { createQuery, EMPTY_QUERIES } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
+import { hashesOf } from "../types/collections/hash_column.ts";
 import { createRecentHashes } from "../types/collections/hash_list.ts";
 import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
+import { type Outcome, UniformReceipts } from "../types/transactions/uniform_receipts.ts";
 
 /** NA3: how many ordered hashes are remembered at least; at most twice as many are. */
 export const NULL_RECENT_HASHES_MAX = 65_536;
 
 const ROOT_TAG = asciiBytes("sealstone null application/1");
 const EXPIRY_NEVER = Height.of(Number.MAX_SAFE_INTEGER);
-const NO_CODES: readonly number[] = [0];
+const SUCCESS: Outcome = { code: 0, operationCodes: [0] };
 const SNAPSHOT_BYTES = 40;
 
 export function createNullApplication(options: { readonly chainId: ChainId }): Application {
@@ -43,14 +45,12 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     assert(block.height === Height.next(height), "blocks are executed in order of height");
     assert(block.opened.length === 0, "opaque bytes are never sealed");
     assert(block.built === undefined && block.bundle === undefined, "nobody builds blocks of opaque bytes");
-    const bodyRoot = fromHex(bodyRootOf(block.transactions.map((transaction) => transaction.hash)));
+    const hashes = hashesOf(block.transactions);
+    const bodyRoot = fromHex(bodyRootOf(hashes));
     root = sha256(concatBytes([ROOT_TAG, root, uint64(block.height), uint64(block.timeMs), bodyRoot]));
     height = block.height;
-    for (const transaction of block.transactions) recent.add(transaction.hash);
-    return {
-      stateRoot: toHex<StateRoot>(root),
-      receipts: block.transactions.map(({ hash }) => ({ hash, code: 0, operationCodes: NO_CODES })),
-    };
+    recent.addAll(hashes);
+    return { stateRoot: toHex<StateRoot>(root), receipts: new UniformReceipts(hashes, SUCCESS) };
   }
 
   function check(transaction: ParsedTransaction): CheckResult {

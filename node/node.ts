@@ -4,7 +4,7 @@
  *  Each part gets its dependencies when it is created. There are two cycles, each broken by a queue that is created first: between the
  *  driver and the parts that submit inputs (`driver/input_queue.ts`), and between the network and its consumers (`network/arrivals.ts`). */
 
-import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
+import type { Durable, Replica, ReplicaInput } from "../engine/replica/interface.ts";
 import type { Network } from "../p2p/interface.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
@@ -317,7 +317,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   };
   const driver = createDriver({
     replica: watched,
-    store: { save: (durable) => machine.meters.timeSave(() => store.save(durable)).then(() => base.summaries.note(durable)) },
+    store: { save: (durable) => save(base, durable) },
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
@@ -330,6 +330,13 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   driver.start();
   driving.stop = () => driver.stop();
   cleanups.push({ name: "driver", run: () => driver.stop() });
+}
+
+async function save({ machine: { meters, store, replica }, summaries }: Base, durable: Durable): Promise<void> {
+  await meters.timeSave(() => store.save(durable));
+  summaries.note(durable);
+  // The driver takes no step during a save, so this save held the blocks of all steps so far.
+  replica.noteSaved();
 }
 
 async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {

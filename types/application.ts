@@ -4,6 +4,7 @@
 import type { BlockHeader } from "./blocks/block.ts";
 import type { Builder, BuiltBlock } from "./blocks/builder.ts";
 import type { Brand } from "./brand.ts";
+import type { HashedSequence } from "./collections/hash_column.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { Report } from "./members/member_report.ts";
 import type { SignedReadinessProof } from "./members/member_request.ts";
@@ -93,13 +94,13 @@ export type ParseResult =
 export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };
 
 /** A final block as the application executes it. Transactions have passed `parse` and their signature and seal checks.
- *  The sealed ones come first, in the order of the lane. */
+ *  The sealed ones come first, in the order of the lane. SP7: the bytes of plain transactions are valid only until `execute` returns. */
 export interface ExecutableBlock {
   readonly height: Height;
   readonly timeMs: TimestampMs;
   /** R15: the protocol rules under which the block is executed. */
   readonly rules: ProtocolRules;
-  readonly transactions: readonly ParsedTransaction[];
+  readonly transactions: HashedSequence<ParsedTransaction>;
   /** The result of opening each sealed transaction, in the same order. */
   readonly opened: readonly OpenResult[];
   /** Undefined: its proposer built the block itself. */
@@ -176,6 +177,8 @@ export interface TransactionReceipt {
   readonly operationCodes: readonly number[];
 }
 
+export type Receipts = HashedSequence<TransactionReceipt>;
+
 /** What became of one group of a bundle. A group that is not included leaves no trace in the state: no fee, no nonce, no receipt. */
 export type GroupResult =
   | { readonly isIncluded: true; readonly receipts: readonly TransactionReceipt[] }
@@ -185,7 +188,7 @@ export type GroupResult =
 export interface ExecutionResult {
   readonly stateRoot: StateRoot;
   /** One per transaction of the block, in its order; those of the bundle are in `bundle`. */
-  readonly receipts: readonly TransactionReceipt[];
+  readonly receipts: Receipts;
   /** One per group of the bundle; absent where the block has none. */
   readonly bundle?: readonly GroupResult[] | undefined;
   /** What the builder paid the proposer, its share included; absent where the proposer built the block, and under rules 1. */

@@ -1,7 +1,7 @@
 /** A builder's inputs and outputs. The types it shares with the replica are in `types/blocks/building.ts`. A final block is described
  *  here only by the fields that a builder reads. */
 
-import type { SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
+import type { Receipts, SimulatedGroup, Simulation } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
@@ -55,7 +55,7 @@ export interface ConsiderRequest {
 export interface FinalOutcome {
   readonly blockHash: BlockHash;
   readonly header: Pick<BlockHeader, "height" | "bidHash">;
-  readonly receipts: readonly TransactionReceipt[];
+  readonly receipts: Receipts;
   readonly built?: BuiltBlock | undefined;
   readonly bundle?: readonly BundleGroup[] | undefined;
 }

@@ -1,5 +1,5 @@
-/** The mempool of open (unencrypted) transactions. It reads no clock, checks no signature and holds no application state: transactions
- *  arrive parsed, verified and checked by the application.
+/** The mempool of open (unencrypted) transactions that wait in no batch (SP5). It reads no clock, checks no signature and holds no
+ *  application state: transactions arrive parsed, verified and checked by the application.
  *  M1 Bounded in transactions, bytes, and transactions per sender.
  *  M2 A transaction is held once. A second one with the same sender and nonce is refused, since only one of them could pay.
  *  M3 Nothing is held or selected past its expiry height.
@@ -10,7 +10,6 @@
 import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
-import { type AuthorBatch, enterBatch, leaveBatch } from "./author_shares.ts";
 import { createFeeClasses } from "./fee_classes.ts";
 import { expiredAt, POOL_REFUSALS } from "./refusals.ts";
 import type { PoolEntry } from "./sender_heap.ts";
@@ -78,8 +77,13 @@ export interface Pool {
 export interface OpenPool extends Pool {
   /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
-  /** `batch` is the batch in which another validator sent the transaction (D8). */
-  add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult;
+  add(transaction: ParsedTransaction): AddResult;
+  /** Does a transaction of this sender and nonce wait here? */
+  hasNonce(transaction: ParsedTransaction): boolean;
+  /** How many transactions it has ever taken. */
+  readonly addedCount: number;
+  /** The head of the list in order of arrival. */
+  readonly oldest: Readonly<PoolEntry> | undefined;
   /** All pending transactions. */
   transactions(): Iterable<ParsedTransaction>;
   /** M4: oldest first, within both bounds. Nothing is removed. */
@@ -130,6 +134,7 @@ class BoundedPool implements OpenPool {
   #oldest: PoolEntry | undefined;
   #newest: PoolEntry | undefined;
   #bytes = 0;
+  #addedCount = 0;
   /** Transactions that expire below this height can no longer be ordered. */
   #heightMin = 0;
 
@@ -146,6 +151,18 @@ class BoundedPool implements OpenPool {
     return this.#bytes;
   }
 
+  get addedCount(): number {
+    return this.#addedCount;
+  }
+
+  get oldest(): PoolEntry | undefined {
+    return this.#oldest;
+  }
+
+  hasNonce(transaction: ParsedTransaction): boolean {
+    return this.#senders.get(transaction.sender)?.entries.has(keyOf(transaction)) === true;
+  }
+
   get(hash: TransactionHash): ParsedTransaction | undefined {
     return this.#byHash.get(hash)?.transaction;
   }
@@ -159,11 +176,11 @@ class BoundedPool implements OpenPool {
     return "code" in vacancy ? vacancy : undefined;
   }
 
-  add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult {
+  add(transaction: ParsedTransaction): AddResult {
     const vacancy = this.#vacancyFor(transaction);
     if ("code" in vacancy) return { ok: false, refusal: vacancy };
     for (const entry of vacancy.evictions) this.#drop(entry);
-    this.#insert({ transaction, batch, promised: vacancy.promised, weight: weightOf(transaction) });
+    this.#insert(transaction, vacancy.promised);
     return { ok: true, evicted: vacancy.evictions.map((entry) => entry.transaction) };
   }
 
@@ -311,20 +328,18 @@ class BoundedPool implements OpenPool {
     return outbid === undefined ? POOL_REFUSALS.poolFull : { evictions: outbid, promised: offer };
   }
 
-  #insert(arrival: Pick<PoolEntry, "transaction" | "batch" | "promised" | "weight">): void {
-    const { transaction, batch, promised, weight } = arrival;
+  #insert(transaction: ParsedTransaction, promised: bigint): void {
     const entry: PoolEntry = {
       transaction,
-      batch,
+      arrival: this.#addedCount++,
       promised,
-      weight,
+      weight: weightOf(transaction),
       lane: undefined,
       previous: this.#newest,
       next: undefined,
       older: undefined,
       newer: undefined,
     };
-    if (batch !== undefined) enterBatch(batch, transaction);
     this.#classes.insert(entry, this.#fees.classOf(transaction, promised));
     if (transaction.sender !== "") this.#noteSender(entry);
     if (this.#newest === undefined) this.#oldest = entry;
@@ -366,7 +381,6 @@ class BoundedPool implements OpenPool {
     entry.newer = undefined;
     this.#byHash.delete(transaction.hash);
     if (transaction.sender !== "") this.#forgetSender(entry);
-    if (entry.batch !== undefined) leaveBatch(entry.batch);
     this.#bytes -= transaction.bytes.length;
     if (!hasExpiry(transaction)) return;
     const sameExpiry = this.#byExpiry.get(transaction.expiryHeight);

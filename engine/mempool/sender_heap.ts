@@ -3,14 +3,13 @@
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { AuthorBatch } from "./author_shares.ts";
 
 /** One pending transaction: a node of the arrival list and of its lane's list. */
 export interface PoolEntry {
   readonly transaction: ParsedTransaction;
   readonly weight: number;
-  /** The batch in which another validator sent the transaction (D8). */
-  readonly batch: AuthorBatch | undefined;
+  /** How many transactions the pool had taken before it. */
+  readonly arrival: number;
   /** M6: what its sender has promised to pay for it. */
   promised: bigint;
   /** Set while the entry is in a fee class. */

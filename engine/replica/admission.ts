@@ -3,62 +3,82 @@
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
-import type { AuthorBatch } from "../mempool/author_shares.ts";
+import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
+import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitAnswer } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
-import type { ReplicaInput } from "./interface.ts";
+import type { ReplicaInput, TransactionSource } from "./interface.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
-export function acceptTransactions(context: Context, input: Extract<ReplicaInput, { type: "transactions" }>): void {
-  offerToBodies(context, input.transactions);
+export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
+  // Batches come first, so that a body that waits for a transaction gets its row.
+  const others = admitToBatches(context, source, transactions);
+  offerToBodies(context, transactions);
   drainFinalQueue(context);
-  const { source } = input;
   const isClient = source.type === "client";
-  const isAuthored = source.type === "peer" && source.sender.type === "validator";
-  const batch = isAuthored ? context.authors.begin(source.sender.validator) : undefined;
   const gossip: Uint8Array[] = [];
-  for (const transaction of input.transactions) {
-    const refusal = admit(context, transaction, batch);
+  for (const transaction of isClient || others.size > 0 ? transactions : []) {
+    const isBatched = others.size === 0 || !others.has(transaction);
+    const refusal = isBatched ? undefined : admit(context, transaction);
     if (!isClient) continue;
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
     gossip.push(transaction.bytes);
-    context.republisher.note(transaction.hash, context.nowMs);
+    if (!isBatched) context.republisher.note(transaction.hash, context.nowMs);
   }
-  if (batch !== undefined) keepToShare(context, batch);
   if (gossip.length === 0) return;
   context.outbox.effects.push({ type: "gossipTransactions", transactions: gossip });
   armTimer(context, "republish", context.config.republishMs);
 }
 
-/** D8: enforces the batch author's share of the pool. */
-function keepToShare({ authors, pool, outbox }: Context, batch: AuthorBatch): void {
-  for (const transaction of authors.excessOf(batch)) {
-    if (pool.get(transaction.hash) !== transaction) continue;
-    pool.remove([transaction.hash]);
-    outbox.effects.push({ type: "dropped", hash: transaction.hash, refusal: POOL_REFUSALS.evicted });
-  }
+/** SP5: a validator keeps another one's plain transactions in batches, and so those of its own clients that have no sender to account for.
+ *  Returns the others, which are for the pools. */
+function admitToBatches(
+  { isObserver, batches, application, blocks, nowMs }: Context,
+  source: TransactionSource,
+  transactions: readonly ParsedTransaction[],
+): ReadonlySet<ParsedTransaction> {
+  const author = source.type === "client" ? "self" : source.sender.type === "validator" ? source.sender.validator : undefined;
+  if (author === undefined || isObserver) return new Set(transactions);
+  const others = new Set<ParsedTransaction>();
+  const offered = transactions.filter((transaction) => {
+    const isFit = isPlain(transaction) && (author !== "self" || transaction.sender === "") && transaction.expiryHeight > application.height;
+    if (isFit && !blocks.recentlyFinal.has(transaction.hash) && application.check(transaction).ok) return true;
+    others.add(transaction);
+    return false;
+  });
+  if (offered.length > 0) for (const transaction of batches.add(author, offered, nowMs)) others.add(transaction);
+  return others;
 }
 
 export function republish(context: Context): void {
-  const transactions = context.republisher.takeDue(context.nowMs);
+  const { republisher, batches, nowMs, config } = context;
+  const transactions = [...republisher.takeDue(nowMs)];
+  const room = { count: REPUBLISH_TRANSACTIONS_MAX, bytes: REPUBLISH_BYTES_MAX };
+  while (room.count > 0 && room.bytes > 0) {
+    const batch = batches.republish({ dueMs: nowMs - config.republishMs, nowMs });
+    if (batch.length === 0) break;
+    transactions.push(...batch);
+    room.count -= batch.length;
+    for (const { length } of batch) room.bytes -= length;
+  }
   if (transactions.length > 0) context.outbox.effects.push({ type: "gossipTransactions", transactions });
-  if (context.republisher.isWaiting) armTimer(context, "republish", context.config.republishMs);
+  if (republisher.isWaiting || batches.isOwnWaiting) armTimer(context, "republish", config.republishMs);
 }
 
 const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
-function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBatch | undefined): Refusal | undefined {
+function admit(context: Context, transaction: ParsedTransaction): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
   if (early !== undefined) return early;
@@ -69,13 +89,25 @@ function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBa
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
   if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
-  const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
+  const added = transaction.sealed === undefined ? addOpen(context, transaction) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
     context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });
   }
   return undefined;
+}
+
+/** M1 and M2 hold for the open pool and the batches together. */
+function addOpen({ pool, batches }: Context, transaction: ParsedTransaction): AddResult {
+  if (batches.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
+  if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
+  // M5: a transaction without a sender offers nothing for which another would be evicted.
+  const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction);
+  if (isFull) return { ok: false, refusal: pool.refusalOf(transaction) ?? POOL_REFUSALS.poolFull };
+  const added = pool.add(transaction);
+  batches.trim();
+  return added;
 }
 
 function addSealed(context: Context, transaction: ParsedTransaction): AddResult {

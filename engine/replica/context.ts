@@ -10,7 +10,7 @@ import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
-import type { AuthorShares } from "../mempool/author_shares.ts";
+import type { BatchPool } from "../mempool/batch_pool.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
@@ -27,7 +27,7 @@ import type { Sealing } from "./sealing/sealing.ts";
 export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
 
 export interface Context {
-  /** The current epoch. `config`, `authors`, `consensus` and the certificate checks belong to it: see `moveTo`. */
+  /** The current epoch. `config`, `consensus` and the certificate checks belong to it: see `moveTo`. */
   readonly epochContext: EpochContext;
   /** Undefined if the validator set can never change. */
   readonly epochs: Epochs | undefined;
@@ -41,7 +41,7 @@ export interface Context {
   /** Kept on every chain, since an upgrade plan may allow bids at any height. */
   readonly builders: Builders;
   readonly pool: OpenPool;
-  readonly authors: AuthorShares;
+  readonly batches: BatchPool;
   readonly blocks: Blocks;
   readonly republisher: Republisher;
   readonly consensus: Consensus;
@@ -63,7 +63,7 @@ export function moveTo(context: Writable<Context>, epochContext: EpochContext): 
   context.epochContext = epochContext;
   context.config = epochContext.config;
   context.isObserver = epochContext.self === undefined;
-  context.authors = epochContext.authors;
+  context.batches.setAuthorCount(epochContext.validators.set.validators.length);
   context.consensus = epochContext.consensus;
 }
 

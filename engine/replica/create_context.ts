@@ -9,6 +9,7 @@ import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { BatchPool } from "../mempool/batch_pool.ts";
 import { createOpenPool } from "../mempool/open_pool.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
@@ -52,7 +53,7 @@ export interface ReplicaOptions {
 }
 
 export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
-  const { application, recovered, domain, validators } = options;
+  const { application, recovered } = options;
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
   const nextEpochContext: Epochs["contextOf"] = (membership, before) =>
     createEpochContext(
@@ -61,10 +62,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
       recoveredAt(context, before, membership),
     );
   const epochs = options.epochs && createEpochs(options.epochs, nextEpochContext, createReports(options, options.epochs.accusations ?? []));
-  const membership: EpochMembership =
-    options.epochs === undefined
-      ? { domain, validators, self: options.self, start: undefined }
-      : membershipOf(options.epochs, domain.chainId);
+  const membership = firstMembershipOf(options);
   const epochContext = createEpochContext(options, membership, recovered.consensus);
   const { config } = epochContext;
   const { finalHead } = recovered.consensus;
@@ -73,19 +71,24 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     openPoolFees(application, () => sealing?.pool),
   );
   pool.expire(Height.next(finalHead.height));
-  const bodies = createBodies();
+  const batches = new BatchPool({
+    limits: config.pool,
+    authorCount: membership.validators.set.validators.length,
+    pool,
+    onDropped: (hash, refusal) => context.outbox.effects.push({ type: "dropped", hash, refusal }),
+  });
+  const bodies = createBodies(batches);
   const sealing = sealingOf({ ...options, ...membership });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const builderOf = (account: AccountId) => application.query("bidder", account);
   const builders = createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
   holdPending({ parse, bodies, sealing, builders }, recovered, membership.domain);
-  const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, sealing });
+  const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, batches, sealing });
   const context: Context = {
     epochContext,
     config,
     isObserver: epochContext.self === undefined,
-    authors: epochContext.authors,
     consensus: epochContext.consensus,
     epochs,
     isCertificateValid: (certificate) => context.epochContext.isCertificateValid(certificate),
@@ -93,6 +96,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     application,
     parse,
     pool,
+    batches,
     blocks,
     sealing,
     builders,
@@ -112,6 +116,10 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   return context;
 }
 
+function firstMembershipOf({ epochs, domain, validators, self }: ReplicaOptions): EpochMembership {
+  return epochs === undefined ? { domain, validators, self, start: undefined } : membershipOf(epochs, domain.chainId);
+}
+
 function createBlocks(
   { application, recovered, verifyEd25519, validators }: ReplicaOptions,
   {
@@ -120,8 +128,9 @@ function createBlocks(
     parse,
     bodies,
     pool,
+    batches,
     sealing,
-  }: Pick<Context, "epochContext" | "epochs" | "parse" | "pool" | "sealing"> & Pick<Blocks, "bodies">,
+  }: Pick<Context, "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
 ): Blocks {
   const { config } = epochContext;
   const { finalHead, recentFinalHeaders } = recovered.consensus;
@@ -149,6 +158,7 @@ function createBlocks(
     recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
     work: createPendingWork({
       bodies,
+      rows: batches.rows,
       isPooled: (hash, which) =>
         (which === "open" ? pool : sealing?.pool)?.has(hash) === true || (which === "open" && epochs?.answers.has(hash) === true),
     }),

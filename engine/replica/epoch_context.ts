@@ -11,7 +11,6 @@ import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { type AuthorLimits, type AuthorShares, createAuthorShares } from "../mempool/author_shares.ts";
 import type { ReplicaConfig } from "./config.ts";
 
 export interface EpochMembership {
@@ -26,7 +25,6 @@ export interface EpochMembership {
 export interface EpochContext extends EpochMembership {
   readonly config: ReplicaConfig;
   readonly consensus: Consensus;
-  readonly authors: AuthorShares;
   readonly isCertificateValid: (certificate: Certificate) => boolean;
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
@@ -54,7 +52,6 @@ export function createEpochContext(
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
     }),
-    authors: createAuthorShares(shareOf(config.pool, membership.validators.set.validators.length)),
     isCertificateValid: (certificate) => isCertificateValid(certificate, context),
     isJustified: (block) => isBlockJustified(block, context),
   };
@@ -68,10 +65,6 @@ function ofEpoch(recovered: RecoveredConsensus, { epoch }: SigningDomain): Recov
     finalCertificate: finalCertificate?.ballot.epoch === epoch ? finalCertificate : undefined,
     recentFinalHeaders: recentFinalHeaders.filter((header) => header.epoch === epoch),
   };
-}
-
-function shareOf({ countMax, bytesMax }: AuthorLimits, authorCount: number): AuthorLimits {
-  return { countMax: Math.ceil(countMax / authorCount), bytesMax: Math.ceil(bytesMax / authorCount) };
 }
 
 function observerConfig(config: ReplicaConfig): ReplicaConfig {

@@ -4,12 +4,13 @@
  *  effect of that step, and performs effects in order. Several steps of one turn may share one sync (R9). */
 
 import type { AwaitedVotes } from "../../consensus/interface.ts";
-import type { ParsedTransaction, ParseResult, Refusal, StateSnapshot, TransactionReceipt } from "../../types/application.ts";
+import type { ParsedTransaction, ParseResult, Receipts, Refusal, StateSnapshot, TransactionReceipt } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
+import type { Sequence } from "../../types/collections/sequence.ts";
 import type {
   AccountId,
   BlockHash,
@@ -86,7 +87,7 @@ export interface Unhelpful {
 /** What must be on disk before the effects of the step. Empty lists are left out of the write. */
 export interface Durable {
   readonly records: readonly SafetyRecord[];
-  /** Bodies that we are about to vote for, and blocks that catch-up brought. */
+  /** Bodies that we are about to vote for, and blocks that catch-up brought. SP3: their bytes are valid until `noteSaved`. */
   readonly blocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[];
   /** Newly final heights, ascending, each once. `certificate` proves the last of them. */
   readonly finality: readonly FinalityEntry[];
@@ -121,7 +122,7 @@ export interface OperationEntry {
   readonly height: Height;
   readonly blockHash: BlockHash;
   readonly stateRoot: StateRoot;
-  readonly receipts: readonly TransactionReceipt[];
+  readonly receipts: Receipts;
   /** Receipts of the bundle's transactions that were included, in the order in which they ran. */
   readonly bundleReceipts: readonly TransactionReceipt[];
   /** What the sealed lane and the bundle turned out to be, in order: with the block it is all that executing it again needs. */
@@ -139,7 +140,7 @@ export interface FinalizedBlock {
   readonly header: BlockHeader;
   readonly certificate: Certificate;
   readonly stateRoot: StateRoot;
-  readonly receipts: readonly TransactionReceipt[];
+  readonly receipts: Receipts;
   /** Undefined: its proposer built it. */
   readonly built?: BuiltBlock | undefined;
   /** The groups of the bundle; absent where it had none, or could not be read. */
@@ -150,7 +151,7 @@ export interface FinalizedBlock {
 export interface OrderedBlock {
   readonly blockHash: BlockHash;
   readonly height: Height;
-  readonly transactionHashes: readonly TransactionHash[] | undefined;
+  readonly transactionHashes: Sequence<TransactionHash> | undefined;
 }
 
 export type ReplicaEffect =
@@ -293,6 +294,8 @@ export interface SealingStatus {
 
 export interface Replica {
   step(input: ReplicaInput, moment: Moment): Step;
+  /** SP3: the driver no longer reads the blocks of any step so far, so the memory of their transactions may be used again. */
+  noteSaved(): void;
   readonly status: ReplicaStatus;
   /** The message delay Δ that consensus assumes. This and the next field are cheaper than `status`. */
   readonly deltaMs: number;

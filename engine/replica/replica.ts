@@ -67,7 +67,7 @@ class Machine implements Replica {
   }
 
   get waiting(): Replica["waiting"] {
-    return this.#context.pool;
+    return this.#context.batches.total;
   }
 
   get waitingSealed(): Replica["waitingSealed"] {
@@ -81,11 +81,20 @@ class Machine implements Replica {
   readonly answer: Replica["answer"] = (request) => answer(this.#context, request);
   readonly heldBlock: Replica["heldBlock"] = (blockHash) => heldBlock(this.#context, blockHash);
   readonly isJustified: Replica["isJustified"] = (block) => this.#context.isJustified(block);
-  readonly isPending: Replica["isPending"] = (hash) => this.#context.pool.has(hash) || this.#context.sealing?.pool.has(hash) === true;
-  readonly expiryOf: Replica["expiryOf"] = (hash) => (this.#context.pool.get(hash) ?? this.#context.sealing?.pool.get(hash))?.expiryHeight;
+  readonly noteSaved: Replica["noteSaved"] = () => this.#context.batches.noteSaved();
+  readonly isPending: Replica["isPending"] = (hash) => {
+    const { batches, pool, sealing } = this.#context;
+    return batches.has(hash) || (pool.count > 0 && pool.has(hash)) || sealing?.pool.has(hash) === true;
+  };
+  readonly expiryOf: Replica["expiryOf"] = (hash) => {
+    const { batches, pool, sealing } = this.#context;
+    if (batches.has(hash)) return batches.rows.expiryOf(batches.rows.rowOf(hash));
+    return (pool.get(hash) ?? sealing?.pool.get(hash))?.expiryHeight;
+  };
   readonly waitingNoncesOf: Replica["waitingNoncesOf"] = (sender) => {
-    const { pool, sealing } = this.#context;
-    return [...pool.noncesOf(sender), ...(sealing?.pool.noncesOf(sender) ?? [])].sort((left, right) => left - right);
+    const { batches, pool, sealing } = this.#context;
+    const nonces = [...pool.noncesOf(sender), ...(batches.rows.noncesOf(sender) ?? []), ...(sealing?.pool.noncesOf(sender) ?? [])];
+    return nonces.sort((left, right) => left - right);
   };
   readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
   readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
@@ -132,7 +141,7 @@ class Machine implements Replica {
     const { execution, tipView, work } = context.blocks;
     // A new chain orders its first block at once, so that users see that the network is live.
     const isYoung = this.#isStarted && execution.final.height === Height.ZERO && tipView === View.ZERO;
-    const waiting = { open: context.pool.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
+    const waiting = { open: context.batches.total.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
     // E3: only more blocks end the pause of the sealed lane.
     const isPaused = isLanePaused(context.sealing, execution.final.height);
     const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));

@@ -32,8 +32,8 @@ export function statusOf(context: Context): ReplicaStatus {
     rules: context.blocks.finalHeader?.rules ?? LATEST_RULES,
     view: status.view,
     leader: status.leader,
-    poolTransactions: context.pool.count,
-    poolBytes: context.pool.bytes,
+    poolTransactions: context.batches.total.count,
+    poolBytes: context.batches.total.bytes,
     votesHeld: status.votesHeld,
     isCatchingUp,
     checkpointPages: context.blocks.checkpoint.pages,
@@ -111,7 +111,7 @@ export function answer(context: Context, request: SyncRequest): SyncResponse | u
 
 export function heldBlock(context: Context, blockHash: BlockHash): Block | undefined {
   const body = context.blocks.bodies.get(blockHash);
-  return body?.state === "valid" ? blockOf(body) : undefined;
+  return body?.state === "valid" && body.transactions.isWhole ? blockOf(body, "copied") : undefined;
 }
 
 function findTransactions(context: Context, hashes: readonly TransactionHash[]): readonly Uint8Array[] {

@@ -3,9 +3,10 @@
 import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Store } from "../../storage/interface.ts";
+import type { TransactionReceipt } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
-import type { TransactionHash } from "../../types/ids.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { Message } from "../../types/message.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
@@ -67,7 +68,9 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
     // Transactions executed in a bundle have left the pool, but the header does not count them as work.
     for (const { hash } of blocks.flatMap(receiptsOfBundle)) options.admissionControl.noteDropped(hash);
     options.admissionControl.noteFinal(blocks);
-    for (const block of blocks) tracker.noteFinal(executedIn(block), nowMs);
+    for (const block of blocks) {
+      for (const receipts of [block.receipts, receiptsOfBundle(block)]) tracker.noteFinal(hashesOf(receipts), nowMs);
+    }
     options.onFinalized(blocks);
   }
 
@@ -170,12 +173,8 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
   };
 }
 
-/** All transactions with a receipt: each of the block's own, and those of its bundle whose group had an effect. */
-function executedIn(block: FinalizedBlock): readonly TransactionHash[] {
-  return [...block.receipts, ...receiptsOfBundle(block)].map(({ hash }) => hash);
-}
-
-function receiptsOfBundle({ bundle = [] }: FinalizedBlock): FinalizedBlock["receipts"] {
+/** The receipts of the bundle's groups that had an effect. */
+function receiptsOfBundle({ bundle = [] }: FinalizedBlock): readonly TransactionReceipt[] {
   return bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 

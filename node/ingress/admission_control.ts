@@ -8,6 +8,7 @@
 
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import { type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createClientQueue, type Submission } from "./client_queue.ts";
 import { createWorkRate } from "./work_rate.ts";
@@ -59,7 +60,7 @@ export interface AdmissionControl {
 
 export interface FinalWork {
   readonly header: Pick<BlockHeader, "transactionCount" | "sealedCount" | "bodyBytes">;
-  readonly receipts: readonly { readonly hash: TransactionHash }[];
+  readonly receipts: HashedSequence<{ readonly hash: TransactionHash }>;
 }
 
 /** The number of bytes that cost as much as one transaction. Seals and decryption shares cost the same at any size. */
@@ -193,7 +194,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
         const { transactionCount, sealedCount, bodyBytes } = header;
         const count = lane === "sealed" ? sealedCount : transactionCount - sealedCount;
         if (count > 0) work += workOf(lane, { count, bytes: (bodyBytes * count) / transactionCount });
-        if (clients.clientCount > 0) for (const { hash } of receipts) ownWork += clients.remove(hash);
+        if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
       }
       // A stall says nothing about the chain's throughput.
       if (queuedSinceMs !== undefined && !isStill())

@@ -1,5 +1,6 @@
 /** D6: validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged
  *  transaction rejects the whole batch and lowers the author's score. Transactions that are already pending are skipped.
+ *  SP10: its signatures are one job for the workers, and the batch has one verdict.
  *
  *  The validity of sealed and DKG transactions depends on a node's state, so they are validated one by one, like gossip. */
 

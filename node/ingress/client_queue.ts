@@ -1,6 +1,8 @@
 /** Tracks the pending transactions of our own clients, by client (W3). Final and dropped ones are removed; above the bound the oldest is
  *  forgotten. */
 
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import { HashMap } from "../../types/collections/hash_map.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 
 /** One client transaction, as admission control sees it. */
@@ -17,6 +19,8 @@ export interface ClientQueue {
   add(hash: TransactionHash, submission: Submission): void;
   /** Returns the transaction's work, or 0 if it is not from one of our clients. */
   remove(hash: TransactionHash): number;
+  /** Returns the work of those that are from our clients. */
+  removeAll(hashes: HashColumn): number;
   workOf(client: string): number;
   readonly work: number;
   readonly clientCount: number;
@@ -25,8 +29,7 @@ export interface ClientQueue {
 }
 
 export function createClientQueue(countMax: number): ClientQueue {
-  /** Oldest first. */
-  const waiting = new Map<TransactionHash, Submission>();
+  const waiting = new HashMap<Submission>(countMax);
   const byClient = new Map<string, number>();
   let work = 0;
   let offered = 0;
@@ -39,10 +42,8 @@ export function createClientQueue(countMax: number): ClientQueue {
     else byClient.delete(client);
   }
 
-  function remove(hash: TransactionHash): number {
-    const known = waiting.get(hash);
+  function forget(known: Submission | undefined): number {
     if (known === undefined) return 0;
-    waiting.delete(hash);
     count(known, -1);
     // Very large offers leave rounding errors behind.
     if (waiting.size === 0) offered = 0;
@@ -51,13 +52,15 @@ export function createClientQueue(countMax: number): ClientQueue {
 
   return {
     add(hash, submission) {
-      remove(hash);
-      const [oldest] = waiting.size < countMax ? [] : waiting.keys();
-      if (oldest !== undefined) remove(oldest);
-      waiting.set(hash, submission);
+      forget(waiting.set(hash, submission));
       count(submission, 1);
     },
-    remove,
+    remove: (hash) => forget(waiting.take(hash)),
+    removeAll(hashes) {
+      let removed = 0;
+      for (let position = 0, { length } = hashes; position < length; position++) removed += forget(waiting.takeAt(hashes, position));
+      return removed;
+    },
     workOf: (client) => byClient.get(client) ?? 0,
     get work() {
       return work;

@@ -5,6 +5,9 @@
 
 import type { Refusal } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
+import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
+import { HashMap } from "../../types/collections/hash_map.ts";
+import type { Sequence } from "../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
@@ -27,9 +30,9 @@ export interface TransactionTracker {
   noteAccepted(hash: TransactionHash, arrival: Arrival): void;
   noteDropped(hash: TransactionHash, refusal: Refusal): void;
   /** Call when the transactions' position is final. */
-  noteOrdered(hashes: readonly TransactionHash[], nowMs: number): void;
+  noteOrdered(hashes: Sequence<TransactionHash>, nowMs: number): void;
   /** Call when the transactions are executed. */
-  noteFinal(hashes: readonly TransactionHash[], nowMs: number): void;
+  noteFinal(hashes: Sequence<TransactionHash>, nowMs: number): void;
   /** When a recent transaction arrived, even if it is already final. */
   acceptedAtMs(hash: TransactionHash): number | undefined;
   droppedBecause(hash: TransactionHash): Refusal | undefined;
@@ -43,9 +46,9 @@ export interface TransactionTracker {
 }
 
 export function createTransactionTracker(limits: TransactionTrackerLimits): TransactionTracker {
-  const acceptedAt = createBoundedMap<TransactionHash, Arrival>(limits.acceptedMax);
+  const acceptedAt = new HashMap<Arrival>(limits.acceptedMax);
   /** The arrival times of transactions whose latency has been measured. */
-  const measuredSince = createBoundedMap<TransactionHash, number>(limits.droppedMax);
+  const measuredSince = new HashMap<Arrival>(limits.droppedMax);
   const dropped = createBoundedMap<TransactionHash, Refusal>(limits.droppedMax);
   const waiters = new Map<TransactionHash, Set<() => void>>();
   const histograms = { open: createHistogram(), sealed: createHistogram() };
@@ -77,34 +80,32 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
     });
   }
 
-  function measure(hash: TransactionHash, nowMs: number): void {
-    const since = acceptedAt.get(hash);
-    if (since === undefined) return;
-    histograms[since.isSealed ? "sealed" : "open"].record(nowMs - since.atMs);
-    acceptedAt.delete(hash);
-    measuredSince.set(hash, since.atMs);
+  function measure(hashes: HashColumn, nowMs: number): void {
+    for (let position = 0, { length } = hashes; position < length && acceptedAt.size > 0; position++) {
+      const since = acceptedAt.takeAt(hashes, position);
+      if (since === undefined) continue;
+      (since.isSealed ? histograms.sealed : histograms.open).record(nowMs - since.atMs);
+      measuredSince.setAt(hashes, position, since);
+    }
   }
 
   return {
     noteAccepted(hash, arrival) {
-      dropped.delete(hash);
-      if (!acceptedAt.has(hash)) acceptedAt.set(hash, arrival);
+      if (dropped.size > 0) dropped.delete(hash);
+      if (acceptedAt.get(hash) === undefined) acceptedAt.set(hash, arrival);
     },
     noteDropped(hash, refusal) {
-      acceptedAt.delete(hash);
+      acceptedAt.take(hash);
       dropped.set(hash, refusal);
       release(hash);
     },
     noteFinal(hashes, nowMs) {
-      for (const hash of hashes) {
-        measure(hash, nowMs);
-        release(hash);
-      }
+      const column = columnOf(hashes);
+      measure(column, nowMs);
+      if (column.length > 0) for (const hash of waiters.keys()) if (column.indexOf(hash) >= 0) release(hash);
     },
-    noteOrdered(hashes, nowMs) {
-      for (const hash of hashes) measure(hash, nowMs);
-    },
-    acceptedAtMs: (hash) => acceptedAt.get(hash)?.atMs ?? measuredSince.get(hash),
+    noteOrdered: (hashes, nowMs) => measure(columnOf(hashes), nowMs),
+    acceptedAtMs: (hash) => (acceptedAt.get(hash) ?? measuredSince.get(hash))?.atMs,
     droppedBecause: (hash) => dropped.get(hash),
     wait,
     get finality() {

@@ -1,7 +1,7 @@
 /** Disk and ledger counters since startup, for metrics only. They cost a few additions for each write and each receipt. */
 
 import type { Files, OpenFile } from "../../storage/files/files.ts";
-import type { ExecutionResult, TransactionReceipt } from "../../types/application.ts";
+import type { ExecutionResult, Receipts } from "../../types/application.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
@@ -56,7 +56,7 @@ export function createMeters(elapsedMs: () => number): Meters {
     close: () => file.close(),
   });
 
-  function count(receipts: readonly TransactionReceipt[]): void {
+  function count(receipts: Receipts): void {
     const { transactions, operations } = counts;
     for (const { code, operationCodes } of receipts) {
       transactions[code] = (transactions[code] ?? 0) + 1;

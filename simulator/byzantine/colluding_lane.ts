@@ -23,7 +23,7 @@ function move(proposal: UnsignedProposal, { stream }: ByzantineContext): Unsigne
   const lane = transactionHashes.slice(0, sealedCount);
   const tail = transactionHashes.slice(sealedCount);
   const [first, ...others] = lane;
-  if (first === undefined) return tail.length === 0 ? undefined : withOrder(proposal, transactionHashes, 1);
+  if (first === undefined) return tail.length === 0 ? undefined : withOrder(proposal, tail, 1);
   const moves = [
     () => withOrder(proposal, [...lane, ...tail], sealedCount - 1),
     () => withOrder(proposal, [...others, ...tail, first], sealedCount - 1),

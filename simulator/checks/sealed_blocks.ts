@@ -2,6 +2,7 @@
 
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { Block } from "../../types/blocks/block.ts";
+import type { Sequence } from "../../types/collections/sequence.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -40,7 +41,7 @@ export function createSealedBlocks(): SealedBlocks {
   const bundles = new RecentMap<string, Bid>(BLOCKS_MAX);
   let last: Fact | undefined;
 
-  function learn({ header, lists, bid }: Pick<Block, "header" | "lists" | "bid">, hashes: readonly string[]): void {
+  function learn({ header, lists, bid }: Pick<Block, "header" | "lists" | "bid">, hashes: Sequence<string>): void {
     const blockHash = hashOf(header);
     if (blocks.get(blockHash) !== undefined) return;
     const { height, view, parentHash, sealedCount } = header;

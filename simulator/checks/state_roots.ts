@@ -1,7 +1,7 @@
 /** State roots: every validator, builder and full node that executes a height gets the same root and receipts, also after restarts, and
  *  final blocks name those roots. A node that reports its own divergence is a violation too. */
 
-import type { TransactionReceipt } from "../../types/application.ts";
+import type { Receipts, TransactionReceipt } from "../../types/application.ts";
 import { type Fact, type FactOf, isOfBuilders } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -23,7 +23,7 @@ const accuse = accuserOf("stateRoots", "safety");
 
 export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, chain: FinalChain): Checker {
   const claims: (Claim | undefined)[] = [];
-  const receipts = new RecentMap<number, readonly TransactionReceipt[]>(RECEIPTS_HEIGHTS_MAX);
+  const receipts = new RecentMap<number, Receipts>(RECEIPTS_HEIGHTS_MAX);
 
   function claim(atUs: number, height: number, next: Claim): Violation | undefined {
     const first = claims[height];
@@ -36,7 +36,7 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
   function compareReceipts(
     atUs: number,
     validator: number,
-    result: { readonly height: number; readonly receipts: readonly TransactionReceipt[] },
+    result: { readonly height: number; readonly receipts: Receipts },
   ): Violation | undefined {
     const { height } = result;
     const first = receipts.get(height);
@@ -95,10 +95,10 @@ function describe({ root, validator, namedAt }: Claim): string {
     : `the final block of height ${namedAt}, by validator ${validator}, names state root ${brief(root)}`;
 }
 
-function areSame(left: readonly TransactionReceipt[], right: readonly TransactionReceipt[]): boolean {
+function areSame(left: Receipts, right: Receipts): boolean {
   if (left.length !== right.length) return false;
   return left.every((receipt, index) => {
-    const other = right[index] as TransactionReceipt;
+    const other = right.at(index) as TransactionReceipt;
     const { operationCodes } = receipt;
     if (receipt.hash !== other.hash || receipt.code !== other.code || operationCodes.length !== other.operationCodes.length) return false;
     return operationCodes.every((code, position) => code === other.operationCodes[position]);

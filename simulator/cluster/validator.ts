@@ -23,6 +23,7 @@ import type { SimulatedDisk } from "./disk.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
+import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorState } from "./simulated_validator.ts";
@@ -336,6 +337,7 @@ class Validator implements SimulatedValidator {
   #saved(written: Durable | undefined, durable: Durable, effects: readonly ReplicaEffect[]): void {
     const { life } = this;
     if (this.#isDiskFull) return this.stop({ why: "diskFull", unsynced: "lost" });
+    returnLentBytes(durable, this.#running());
     if (written !== undefined) {
       const isSaved = this.#guard(() => {
         this.disk.commit();

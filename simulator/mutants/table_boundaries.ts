@@ -102,7 +102,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     rule: "E38",
     class: "epochs",
     file: "engine/replica/blocks/body_flow.ts",
-    find: "body.transactions, body.proposal.header)",
+    find: "body.transactions.objects, body.proposal.header)",
     replace: "[], body.proposal.header)",
     what: "Below the switch, voters take blocks with requests of members, which other nodes cannot read.",
     scenario: "epochs/upgrade",

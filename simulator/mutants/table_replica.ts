@@ -42,8 +42,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     also: [
       {
         file: "engine/replica/blocks/bodies.ts",
-        find: "if (body.hashes.size !== named.length || bodyRootOf(named) !== proposal.header.bodyRoot) {",
-        replace: "if (body.hashes.size !== named.length) {",
+        find: "if (named.hasRepeats || bodyRootOf(named) !== proposal.header.bodyRoot) {",
+        replace: "if (named.hasRepeats) {",
       },
     ],
     scenario: "strategy_wrong_header",
@@ -52,9 +52,9 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "carried-transactions-repeated",
     rule: "R1",
     class: "bodies",
-    file: "engine/replica/builders/build_flow.ts",
-    find: "if (carried.has(hash) || ",
-    replace: "if (carried.size < 0 || ",
+    file: "engine/mempool/selection.ts",
+    find: " < height || isCarried(pooled)) return;",
+    replace: " < height) return;",
     what: "A leader repeats transactions that an unfinished ancestor carries.",
   },
   {
@@ -75,6 +75,17 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     find: "  pool.remove(hashes);\n",
     replace: "",
     what: "Transactions stay in the pool after they became final.",
+  },
+  {
+    name: "final-transactions-stay-in-batches",
+    rule: "M2",
+    class: "finality",
+    file: FINAL_FLOW,
+    find: "context.batches.remove(hashesOf(ordered));",
+    replace: "void ordered;",
+    what: "Transactions go on waiting in their batches after they became final.",
+    needs: "The null application, whose transactions have no nonces.",
+    scenario: "late_copies",
   },
   {
     name: "final-transaction-admitted-again",

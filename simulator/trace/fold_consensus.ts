@@ -1,6 +1,7 @@
 /** Folds consensus messages into a trace, field by field. */
 
 import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
+import type { Sequence } from "../../types/collections/sequence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { Fold } from "./fold.ts";
@@ -75,7 +76,7 @@ export function foldProposal(fold: Fold, proposal: Proposal): void {
 }
 
 /** Folds the number of hashes, then each hash. */
-export function foldHashes(fold: Fold, hashes: readonly string[]): void {
+export function foldHashes(fold: Fold, hashes: Sequence<string>): void {
   fold.integer(hashes.length);
   for (const hash of hashes) fold.hash(hash);
 }

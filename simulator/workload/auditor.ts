@@ -302,7 +302,7 @@ class Audit {
     }
     const height = this.#heights.get(entry.height);
     if (height === undefined || height.block.blockHash !== entry.blockHash) return;
-    const error = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts, this.#describeCode);
+    const error = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts.slice(), this.#describeCode);
     const wrongRoot =
       height.root !== undefined && height.root !== entry.stateRoot ? `state root ${entry.stateRoot}, predicted ${height.root}` : undefined;
     const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.reported);
@@ -321,7 +321,7 @@ class Audit {
       // If a crash lost the report and no other can come, the prediction takes its place.
       const isOver = this.#isFinished || this.#followed + REPORTS_WITHIN < this.#predictor.height;
       const { block } = next;
-      const receipts = next.reported?.receipts ?? (isOver ? predictedReceipts(next) : undefined);
+      const receipts = next.reported?.receipts.slice() ?? (isOver ? predictedReceipts(next) : undefined);
       if (receipts === undefined) return;
       this.#followed += 1;
       const isHonestProposer = this.#cluster.honest.has(this.#sets.proposerOf(block.header));

@@ -3,6 +3,7 @@
 import { Buffer } from "node:buffer";
 import { writeHex } from "../../types/bytes.ts";
 import { HASH_BYTES } from "../../types/codec.ts";
+import { copyHash, type HashColumn } from "../../types/collections/hash_column.ts";
 
 export class ByteWriter {
   #bytes: Uint8Array;
@@ -50,6 +51,13 @@ export class ByteWriter {
   hash(hash: string): this {
     this.#reserve(HASH_BYTES);
     writeHex(hash, this.#bytes, this.#length);
+    this.#length += HASH_BYTES;
+    return this;
+  }
+
+  hashAt(column: HashColumn, position: number): this {
+    this.#reserve(HASH_BYTES);
+    copyHash(column, position, this.#view, this.#length);
     this.#length += HASH_BYTES;
     return this;
   }

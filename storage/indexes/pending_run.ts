@@ -1,10 +1,10 @@
 /** Executed transactions that are not in a run of the index yet: whole heights, held in memory. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { type HashColumn, hashesOf } from "../../types/collections/hash_column.ts";
 import { HashList } from "../../types/collections/hash_list.ts";
 import { Height, type TransactionHash } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
-import { receiptPositions } from "./receipt_positions.ts";
 import type { HashStart } from "./run_pages.ts";
 
 /** The end of the transactions that are in runs. Ordinals number all positions of all heights across the whole chain. */
@@ -49,12 +49,19 @@ export class PendingRun {
   add(entry: OperationEntry): void {
     const { height } = entry;
     const { ordinal } = this.#end;
-    const positions = receiptPositions(entry);
-    // The first position wins: a transaction that is ordered again does not execute again.
-    for (const { hash, index } of positions) if (this.#hashes.add(hash)) this.#positions.push(ordinal - this.first + index);
-    if (positions.length > 0) this.starts.push({ height, ordinal });
-    this.#end = { height, ordinal: ordinal + positions.length };
+    const { receipts, bundleReceipts } = entry;
+    const count = receipts.length + bundleReceipts.length;
+    // The first position wins: a transaction that is ordered again does not execute again. A bundle runs before the tail.
+    this.#addAll(hashesOf(bundleReceipts), ordinal - this.first + receipts.length);
+    this.#addAll(hashesOf(receipts), ordinal - this.first);
+    if (count > 0) this.starts.push({ height, ordinal });
+    this.#end = { height, ordinal: ordinal + count };
     this.#heightCount += 1;
+  }
+
+  #addAll(hashes: HashColumn, first: number): void {
+    for (let index = 0, { length } = hashes; index < length; index++)
+      if (this.#hashes.addAt(hashes, index)) this.#positions.push(first + index);
   }
 
   find(hash: TransactionHash): TransactionLocation | undefined {

@@ -9,7 +9,7 @@ type Receipts = Pick<OperationEntry, "receipts" | "bundleReceipts">;
 
 /** The receipt at a position that `locate` returned; undefined if there is none. */
 export function receiptAt({ receipts, bundleReceipts }: Receipts, index: number): TransactionReceipt | undefined {
-  return index < receipts.length ? receipts[index] : bundleReceipts[index - receipts.length];
+  return index < receipts.length ? receipts.at(index) : bundleReceipts[index - receipts.length];
 }
 
 /** All positions in order of precedence. A transaction that is in both the bundle and the tail ran in the bundle and was rejected in the

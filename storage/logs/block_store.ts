@@ -4,6 +4,7 @@
 
 import { assert } from "../../types/assert.ts";
 import { type Block, blockCodec } from "../../types/blocks/block.ts";
+import { encodeBlockParts } from "../../types/blocks/block_parts.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import { type BoundedCache, createBoundedCache } from "../../types/collections/bounded_map.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -34,7 +35,7 @@ export class BlockStore extends PrunableLog {
 
   /** Not durable until `sync`. */
   append(blockHash: BlockHash, block: Block): FrameLocation {
-    const [location] = this.log.append([[fromHex(blockHash), blockCodec.encode(block)]]);
+    const [location] = this.log.append([[fromHex(blockHash), ...encodeBlockParts(block)]]);
     assert(location !== undefined, "each block has a location");
     return location;
   }
@@ -42,7 +43,7 @@ export class BlockStore extends PrunableLog {
   /** Appends; syncs unless the journal can carry the blocks. */
   save(blocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[]): SavedBlocks {
     if (blocks.length === 0) return { locations: [], payloads: [], isSynced: false };
-    const parts = blocks.map(({ blockHash, block }) => [fromHex(blockHash), blockCodec.encode(block)]);
+    const parts = blocks.map(({ blockHash, block }) => [fromHex(blockHash), ...encodeBlockParts(block)]);
     const locations = this.log.append(parts);
     const bytes = parts.flat().reduce((sum, { length }) => sum + length, 0);
     if (bytes <= this.#journaledBytesMax) return { locations, payloads: parts.map(concatBytes), isSynced: false };

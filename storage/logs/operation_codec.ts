@@ -7,13 +7,15 @@
  *  Written by hand because a block may carry 16,384 receipts and this is on the path of every final block. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
-import type { TransactionReceipt } from "../../types/application.ts";
+import type { Receipts, TransactionReceipt } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, BUNDLE_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
 import { type Opening, type ProvenShare, SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import { outcomeAt } from "../../types/transactions/uniform_receipts.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 
 export function encodeOperation(entry: OperationEntry): Uint8Array {
@@ -72,10 +74,12 @@ function withoutProofs(entry: OperationEntry): OperationEntry {
   return { ...entry, openings: entry.openings.map((opening) => (opening.type === "seed" ? opening : { type: "failed", shares: [] })) };
 }
 
-function writeReceipts(writer: ByteWriter, receipts: readonly TransactionReceipt[]): void {
+function writeReceipts(writer: ByteWriter, receipts: Receipts): void {
+  const hashes = hashesOf(receipts);
   writer.u32(receipts.length);
-  for (const receipt of receipts) {
-    writer.hash(receipt.hash).u16(code(receipt.code)).u16(receipt.operationCodes.length);
+  for (let index = 0, { length } = receipts; index < length; index++) {
+    const receipt = outcomeAt(receipts, index);
+    writer.hashAt(hashes, index).u16(code(receipt.code)).u16(receipt.operationCodes.length);
     for (const operationCode of receipt.operationCodes) writer.u16(code(operationCode));
   }
 }

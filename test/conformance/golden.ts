@@ -1,6 +1,7 @@
 /** Builds the contents of the golden files from samples.ts. `golden.test.ts` compares them with what is stored;
  *  `regenerate.ts` stores them. Bytes are written as hex, bigints as decimal text, absent values as null. */
 
+import { HashColumn } from "../../types/collections/hash_column.ts";
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import {
@@ -276,6 +277,6 @@ export function toJson(value: unknown): Json {
   if (value instanceof Uint8Array) return toHex(value);
   if (typeof value === "bigint") return value.toString();
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return value;
-  if (Array.isArray(value)) return value.map(toJson);
+  if (Array.isArray(value) || value instanceof HashColumn) return value.map(toJson);
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, toJson(inner)]));
 }

@@ -5,6 +5,7 @@ import type { ChunkName } from "../../types/application.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import {
   type AccountId,
@@ -150,7 +151,10 @@ export const firstBlock: Block = {
 };
 
 const { transactions: _, ...unproposed } = block;
-export const proposal: Proposal = { ...unproposed, transactionHashes: [hash<TransactionHash>(0x90), hash<TransactionHash>(0xa0)] };
+export const proposal: Proposal = {
+  ...unproposed,
+  transactionHashes: columnOf([hash<TransactionHash>(0x90), hash<TransactionHash>(0xa0)]),
+};
 
 const validatorOf = (first: number, weight: number): Validator => ({
   blsPublicKey: counting(48, first),
@@ -279,7 +283,7 @@ export const syncRequests: readonly SyncRequest[] = [
   { type: "finalBlocks", fromHeight: Height.of(9), count: 256 },
   { type: "block", hash: hash<BlockHash>(0x50) },
   { type: "timeoutCertificates", fromView: View.of(5), toView: View.of(260) },
-  { type: "transactions", hashes: proposal.transactionHashes },
+  { type: "transactions", hashes: proposal.transactionHashes.slice() },
   { type: "headers", fromHeight: Height.of(9), last: undefined },
   { type: "headers", fromHeight: Height.of(9), last: hash<BlockHash>(0x50) },
   { type: "blocks", fromHeight: Height.of(9), hashes: [hash<BlockHash>(0x50), hash<BlockHash>(0x51)], openingsFrom: 0 },

@@ -4,9 +4,8 @@ import t from "tap";
 import { createClock } from "../../node/driver/clock.ts";
 import { createTransactionTracker } from "../../node/ingress/transaction_tracker.ts";
 import { createHistogram, HISTOGRAM_BOUNDS_MS, quantileMs } from "../../node/rpc/readers/histogram.ts";
-import type { TransactionHash } from "../../types/ids.ts";
+import { hashNamed as hash } from "../support/named_hash.ts";
 
-const hash = (text: string) => text as TransactionHash;
 const never = new AbortController().signal;
 
 t.test("R14 createClock: one reading an hour ahead, durations and later readings know nothing of it", async (t) => {

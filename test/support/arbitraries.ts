@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import {
   type AccountId,
@@ -166,7 +167,7 @@ export const proposals: fc.Arbitrary<Proposal> = record({
 }).map(({ header, justification, transactionHashes, bid, bidHash, signature }) => ({
   header: { ...header, transactionCount: transactionHashes.length, ...namesOf(bid, bidHash) },
   ...justification,
-  transactionHashes,
+  transactionHashes: columnOf(transactionHashes),
   lists: [],
   bid,
   signature,

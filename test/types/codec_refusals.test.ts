@@ -239,7 +239,7 @@ t.test("decode: lists one beyond their limit, refused; at their limit, accepted"
   const [operation] = payload.operations;
   const asset = { asset: 1, decimals: 2, issuer: payload.sender };
   const balance = { account: payload.sender, asset: 1, amount: 2n };
-  const hash = proposal.transactionHashes[0] as TransactionHash;
+  const hash = proposal.transactionHashes.at(0) as TransactionHash;
   const byte = Uint8Array.of(1);
   const table: readonly (readonly [string, number, (count: number) => boolean])[] = [
     [

@@ -3,8 +3,11 @@
 import fc from "fast-check";
 import t from "tap";
 import { hexWordAt } from "../../types/bytes.ts";
+import { columnOf, HashColumn } from "../../types/collections/hash_column.ts";
 import { createRecentHashes, HashList, useBucketSecret } from "../../types/collections/hash_list.ts";
+import { HashMap } from "../../types/collections/hash_map.ts";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import { holds } from "../support/property.ts";
 
 /** Alike but for one digit anywhere: many come twice, and most share their bucket. */
@@ -63,6 +66,46 @@ t.test("createRecentHashes: remembers and forgets as createRecentSet does", asyn
       const isSame = added.every((hash) => recent.has(hash) === model.has(hash));
       recent.clear();
       return isSame && !added.some((hash) => recent.has(hash));
+    }),
+    100,
+  );
+});
+
+t.test("SP6: a column of hashes reads and searches like their array", async (t) => {
+  holds(
+    t,
+    fc.property(hashes, hashes, fc.integer({ min: -9, max: 9 }), (given, sought, start) => {
+      const column = new HashColumn(columnOf(given as TransactionHash[]).bytes);
+      const other = columnOf(sought as TransactionHash[]);
+      const isRead = [...column].join() === given.join() && column.slice(start).join() === given.slice(start).join();
+      const isFound = sought.every(
+        (hash, at) => column.indexOf(hash as TransactionHash) === given.indexOf(hash) && column.hasAt(other, at) === given.includes(hash),
+      );
+      return isRead && isFound && column.at(start) === given.at(start) && column.hasRepeats === new Set(given).size < given.length;
+    }),
+    100,
+  );
+});
+
+t.test("Y5: HashMap is a Map that forgets its oldest entry, by text and by column", async (t) => {
+  const steps = fc.array(fc.record({ hash: nearHash, isSet: fc.boolean(), isInPlace: fc.boolean() }), { maxLength: 300, size: "max" });
+  holds(
+    t,
+    fc.property(steps, fc.integer({ min: 1, max: 60 }), (list, countMax) => {
+      const map = new HashMap<number>(countMax);
+      const model = new Map<TransactionHash, number>();
+      const isAlike = list.every(({ hash: text, isSet, isInPlace }, value) => {
+        const hash = text as TransactionHash;
+        const before = model.get(hash);
+        model.delete(hash);
+        if (!isSet) return (isInPlace ? map.takeAt(columnOf([hash]), 0) : map.take(hash)) === before;
+        if (model.size === countMax) model.delete([...model.keys()][0] as TransactionHash);
+        model.set(hash, value);
+        if (isInPlace) map.setAt(columnOf([hash]), 0, value);
+        else map.set(hash, value);
+        return map.size === model.size;
+      });
+      return isAlike && list.every(({ hash }) => map.get(hash as TransactionHash) === model.get(hash as TransactionHash));
     }),
     100,
   );

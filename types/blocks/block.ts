@@ -2,7 +2,9 @@
  *  that is stored and served. R1: parent's QC and a TC for every skipped view justify a header; they are not hashed,
  *  since two nodes may hold different aggregates of one ballot. */
 
-import { type Codec, defineCodec, eitherCodec, HASH_BYTES, hashesFromBytes, hashesToBytes, ssz } from "../codec.ts";
+import { type Codec, defineCodec, eitherCodec, HASH_BYTES, ssz } from "../codec.ts";
+import { columnOf, HashColumn } from "../collections/hash_column.ts";
+import type { Sequence } from "../collections/sequence.ts";
 import type { TransactionHash } from "../ids.ts";
 import {
   BLOCK_BODY_BYTES_MAX,
@@ -41,8 +43,8 @@ export interface Justification {
 
 /** The data that a header's roots commit to. */
 export interface ProposalContents {
-  /** The sealed lane first, then the open one. */
-  readonly transactionHashes: readonly TransactionHash[];
+  /** The sealed lane first, then the open one. SP6: a node holds them as a `HashColumn`. */
+  readonly transactionHashes: Sequence<TransactionHash>;
   /** The inclusion lists that the sealed lane was computed from, by validator; empty where the block needs none. */
   readonly lists: readonly InclusionList[];
   /** The builder's bid; absent if the proposer built the block. */
@@ -137,7 +139,7 @@ const proposalCodecOf = (version: number, form: HeaderForm): Codec<Proposal> =>
     toSsz: (proposal: Proposal) => ({
       header: form.toSsz(proposal.header),
       ...justificationToSsz(proposal),
-      transactionHashes: hashesToBytes(proposal.transactionHashes),
+      transactionHashes: columnOf(proposal.transactionHashes).bytes,
       lists: listsToSsz(proposal.lists),
       bid: optionalBidToSsz(proposal.bid),
       signature: proposal.signature,
@@ -146,8 +148,8 @@ const proposalCodecOf = (version: number, form: HeaderForm): Codec<Proposal> =>
       const header = form.fromSsz(value.header);
       const justification = justificationFromSsz(value);
       if (header === undefined || justification === undefined) return undefined;
-      const transactionHashes = hashesFromBytes<TransactionHash>(value.transactionHashes);
-      if (transactionHashes?.length !== header.transactionCount) return undefined;
+      if (value.transactionHashes.length !== HASH_BYTES * header.transactionCount) return undefined;
+      const transactionHashes = new HashColumn(value.transactionHashes);
       const rest = listsAndBidFromSsz(value, header);
       return rest === undefined ? undefined : { header, ...justification, transactionHashes, ...rest, signature: value.signature };
     },

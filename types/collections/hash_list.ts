@@ -1,30 +1,25 @@
-/** Remembers tens of thousands of transaction hashes in order of arrival (Y5). They are stored in typed arrays, which the garbage
- *  collector need not trace and in which a failed lookup touches little memory. Lookups are exact: whole hashes are compared.
- *
- *  Senders can choose their hashes, so a node keeps its bucket function secret. No result depends on that secret. */
+/** Remembers tens of thousands of transaction hashes, each under an index (Y5). They are stored in typed arrays, which the garbage
+ *  collector need not trace and in which a failed lookup touches little memory. Lookups are exact: whole hashes are compared. A hash is
+ *  given as text, or in place (the methods that end in `At`). */
 
 import { assert } from "../assert.ts";
 import { hexWordAt } from "../bytes.ts";
+import { bucketMultiplier, type HashColumn, type HashWords, WORD_DIGITS, HASH_WORDS as WORDS } from "./hash_column.ts";
 import type { RecentSet } from "./recent_set.ts";
 
-const WORDS = 8;
-const WORD_DIGITS = 8;
+export { useBucketSecret } from "./hash_column.ts";
+
 const CAPACITY_MIN = 16;
 
-let multiplier = 0x9e3779b1 | 0;
-
-/** Sets the 32 random bits used by lists created from now on. A bucket is the top bits of a product with them (Dietzfelbinger et al.,
- *  1997). */
-export function useBucketSecret(secret: number): void {
-  multiplier = secret | 1;
-}
-
-export class HashList<T extends string> {
-  readonly #multiplier = multiplier;
+/** Indices count from 0 in order of arrival, but that of a removed hash is given out again. */
+export class HashList<T extends string> implements HashWords {
+  readonly #multiplier = bucketMultiplier();
   #words = new Int32Array(WORDS * CAPACITY_MIN);
   /** The newest entry of each bucket, and each entry's predecessor in its bucket. Entries count from 1, so that 0 means none. */
   #newest = new Int32Array(2 * CAPACITY_MIN);
   #before = new Int32Array(CAPACITY_MIN);
+  /** The entry that was removed last. Removed entries are chained through `#before`. */
+  #removed = 0;
   #size = 0;
 
   get size(): number {
@@ -46,25 +41,86 @@ export class HashList<T extends string> {
     return -1;
   }
 
-  /** Appends the hash. Returns false if it is already present, in which case it keeps its index. */
+  indexAt(column: HashColumn, position: number): number {
+    if (this.#size === 0) return -1;
+    const words = this.#words;
+    const bucket = this.#bucketOf(column.wordAt(position, 0));
+    for (let entry = this.#newest[bucket] as number; entry !== 0; entry = this.#before[entry - 1] as number) {
+      let word = 0;
+      while (word < WORDS && words[WORDS * (entry - 1) + word] === column.wordAt(position, word)) word++;
+      if (word === WORDS) return entry - 1;
+    }
+    return -1;
+  }
+
+  /** Returns false if the hash is already present, in which case it keeps its index. */
   add(hash: T): boolean {
-    assert(hash.length === WORDS * WORD_DIGITS, "a hash has 64 digits");
     if (this.indexOf(hash) >= 0) return false;
-    if (this.#size === this.#before.length) this.#grow();
-    for (let word = 0; word < WORDS; word++) this.#words[WORDS * this.#size + word] = hexWordAt(hash, WORD_DIGITS * word);
-    this.#link(this.#size++);
+    this.insert(hash);
     return true;
+  }
+
+  addAt(column: HashColumn, position: number): boolean {
+    if (this.indexAt(column, position) >= 0) return false;
+    this.insertAt(column, position);
+    return true;
+  }
+
+  /** Adds a hash that is known to be absent, and returns its index. */
+  insert(hash: T): number {
+    assert(hash.length === WORDS * WORD_DIGITS, "a hash has 64 digits");
+    const index = this.#take();
+    const words = this.#words;
+    for (let word = 0; word < WORDS; word++) words[WORDS * index + word] = hexWordAt(hash, WORD_DIGITS * word);
+    this.#link(index);
+    return index;
+  }
+
+  insertAt(column: HashColumn, position: number): number {
+    const index = this.#take();
+    const words = this.#words;
+    for (let word = 0; word < WORDS; word++) words[WORDS * index + word] = column.wordAt(position, word);
+    this.#link(index);
+    return index;
+  }
+
+  remove(index: number): void {
+    const before = this.#before;
+    const bucket = this.#bucketOf(this.#words[WORDS * index] as number);
+    let entry = this.#newest[bucket] as number;
+    if (entry === index + 1) this.#newest[bucket] = before[index] as number;
+    else {
+      while (entry !== 0 && before[entry - 1] !== index + 1) entry = before[entry - 1] as number;
+      assert(entry !== 0, "what is removed is in the list");
+      before[entry - 1] = before[index] as number;
+    }
+    before[index] = this.#removed;
+    this.#removed = index + 1;
+    this.#size--;
+  }
+
+  wordAt(index: number, word: number): number {
+    return this.#words[WORDS * index + word] as number;
   }
 
   /** Eight digits of an entry as an unsigned number; word 0 has the first ones. */
   wordOf({ index, word }: { readonly index: number; readonly word: number }): number {
-    return (this.#words[WORDS * index + word] as number) >>> 0;
+    return this.wordAt(index, word) >>> 0;
   }
 
   /** Empties the list but keeps its allocated memory. */
   clear(): void {
     this.#newest.fill(0);
+    this.#removed = 0;
     this.#size = 0;
+  }
+
+  #take(): number {
+    const index = this.#removed === 0 ? this.#size : this.#removed - 1;
+    if (this.#removed !== 0) this.#removed = this.#before[index] as number;
+    else if (index === this.#before.length) this.#grow();
+    this.#size++;
+    return index;
   }
 
   #bucketOf(first: number): number {
@@ -77,6 +133,7 @@ export class HashList<T extends string> {
     this.#newest[bucket] = index + 1;
   }
 
+  /** The list is full, so no index is free. */
   #grow(): void {
     const capacity = 2 * this.#before.length;
     const words = new Int32Array(WORDS * capacity);
@@ -88,18 +145,32 @@ export class HashList<T extends string> {
   }
 }
 
+export interface RecentHashes<T extends string> extends RecentSet<T> {
+  addAll(column: HashColumn): void;
+}
+
 /** As `createRecentSet`, for hashes of 32 bytes. */
-export function createRecentHashes<T extends string>(countMax: number): RecentSet<T> {
+export function createRecentHashes<T extends string>(countMax: number): RecentHashes<T> {
   assert(countMax > 0, "a memory holds at least one hash");
   let young = new HashList<T>();
   let old = new HashList<T>();
+
+  function turn(): void {
+    [young, old] = [old, young];
+    young.clear();
+  }
+
   return {
     add(hash) {
-      if (young.size >= countMax && young.indexOf(hash) < 0) {
-        [young, old] = [old, young];
-        young.clear();
-      }
+      if (young.size >= countMax && young.indexOf(hash) < 0) turn();
       young.add(hash);
+    },
+    addAll(column) {
+      for (let position = 0, { length } = column; position < length; position++) {
+        if (young.indexAt(column, position) >= 0) continue;
+        if (young.size >= countMax) turn();
+        young.insertAt(column, position);
+      }
     },
     has: (hash) => young.indexOf(hash) >= 0 || old.indexOf(hash) >= 0,
     clear() {

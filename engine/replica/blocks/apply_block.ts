@@ -8,6 +8,7 @@ import type {
   EpochUpdate,
   GroupResult,
   ParsedTransaction,
+  Receipts,
   TransactionReceipt,
 } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -17,7 +18,6 @@ import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import { entryOf } from "../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
-import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
@@ -30,10 +30,11 @@ import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
 import type { ParseTransaction } from "./bodies.ts";
+import { type BlockTransactions, objectsOf } from "./contents.ts";
 
 export interface ApplicableBlock {
   readonly header: BlockHeader;
-  readonly transactions: readonly ParsedTransaction[];
+  readonly transactions: BlockTransactions;
   readonly bid: Bid | undefined;
   readonly lists: readonly InclusionList[];
   /** The decryption result of each sealed transaction, then of the bundle. */
@@ -56,7 +57,7 @@ export interface ExecutionParts {
 
 export interface AppliedBlock {
   readonly stateRoot: StateRoot;
-  readonly receipts: readonly TransactionReceipt[];
+  readonly receipts: Receipts;
   /** Receipts of the bundle's included transactions, in execution order. */
   readonly bundleReceipts: readonly TransactionReceipt[];
   /** The bundle's included transactions. */
@@ -77,12 +78,9 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   const { header, transactions, opened } = block;
   const { height, timeMs, rules } = header;
   assert(opened.length === openingCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
-  const messages: SignedKeygenMessage[] = [];
-  const ledgerTransactions: ParsedTransaction[] = [];
-  for (const transaction of transactions) {
-    if (!isMessage(transaction)) ledgerTransactions.push(transaction);
-    else if (transaction.keygen !== undefined) messages.push(transaction.keygen);
-  }
+  const protocolMessages = objectsOf(transactions).filter(isMessage);
+  const messages = protocolMessages.flatMap((transaction) => transaction.keygen ?? []);
+  const ledgerTransactions = protocolMessages.length === 0 ? transactions : transactions.filter((transaction) => !isMessage(transaction));
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
   const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
@@ -95,17 +93,16 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     height,
     timeMs,
     rules,
-    transactions: [
-      ...order.map((position) => ledgerTransactions[position] as ParsedTransaction),
-      ...ledgerTransactions.slice(order.length),
-    ],
+    transactions:
+      order.length === 0
+        ? ledgerTransactions
+        : [...order.map((position) => ledgerTransactions.at(position) as ParsedTransaction), ...ledgerTransactions.slice(order.length)],
     opened: order.map((position) => opened[position] as OpenResult),
     built,
     bundle: groups,
     ...(turned === undefined ? {} : { epoch: turned.update }),
   });
-  const receipts = [...result.receipts];
-  for (const [turn, position] of order.entries()) receipts[position] = result.receipts[turn] as TransactionReceipt;
+  const receipts = inBlockOrder(result.receipts, order);
   const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
   const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
   return {
@@ -126,7 +123,7 @@ function applyToEpochs(
   { header, transactions }: ApplicableBlock,
 ): { readonly verdicts: readonly string[]; readonly update: EpochUpdate } | undefined {
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
-  const answers = transactions.flatMap(({ readinessProof }) => readinessProof ?? []);
+  const answers = objectsOf(transactions).flatMap(({ readinessProof }) => readinessProof ?? []);
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });
@@ -150,6 +147,13 @@ function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists
   if (rules === 1 || lane.length === 0) return lane.map((_, position) => position);
   const threshold = validators.length - listQuorumOf(validators.length) + 1;
   return orderOfExecution({ lane, lists, openings: openings.slice(0, sealedCount), threshold });
+}
+
+function inBlockOrder(executed: Receipts, laneOrder: readonly number[]): Receipts {
+  if (laneOrder.length === 0) return executed;
+  const receipts = executed.slice();
+  for (const [turn, position] of laneOrder.entries()) receipts[position] = executed.at(turn) as TransactionReceipt;
+  return receipts;
 }
 
 function bundleOf(parts: ExecutionParts, { header, bid, opened }: ApplicableBlock): OpenedBundle | undefined {
@@ -182,13 +186,13 @@ function reportGroups({ groups }: OpenedBundle, results: readonly GroupResult[])
 }
 
 function mergeReceipts(
-  transactions: readonly ParsedTransaction[],
-  receipts: readonly TransactionReceipt[],
+  transactions: BlockTransactions,
+  receipts: Receipts,
   verdicts: { readonly keygen: string[]; readonly epochs: string[] },
 ): readonly TransactionReceipt[] {
   let nextReceipt = 0;
   return transactions.map((transaction): TransactionReceipt => {
-    if (!isMessage(transaction)) return receipts[nextReceipt++] as TransactionReceipt;
+    if (!isMessage(transaction)) return receipts.at(nextReceipt++) as TransactionReceipt;
     const verdict = (transaction.keygen === undefined ? verdicts.epochs : verdicts.keygen).shift();
     const code = verdict === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored;
     return { hash: transaction.hash, code, operationCodes: [] };

@@ -1,7 +1,7 @@
 /** The replica's state for the blocks between the last executed one and the tip. */
 
 import type { BlockHeader } from "../../../types/blocks/block.ts";
-import type { RecentSet } from "../../../types/collections/recent_set.ts";
+import type { RecentHashes } from "../../../types/collections/hash_list.ts";
 import type { BlockHash, TransactionHash, View } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Bodies, Body } from "./bodies.ts";
@@ -33,7 +33,7 @@ export interface Blocks {
   /** Final bodies kept for peers that are still fetching them, oldest first. */
   readonly retained: BlockHash[];
   /** Recently finalized transaction hashes, so that late gossip does not order them again. */
-  readonly recentlyFinal: RecentSet<TransactionHash>;
+  readonly recentlyFinal: RecentHashes<TransactionHash>;
   readonly work: PendingWork;
   tipView: View;
   certifiedTip: { readonly view: View; readonly blockHash: BlockHash } | undefined;

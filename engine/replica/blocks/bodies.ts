@@ -4,22 +4,24 @@
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult } from "../../../types/application.ts";
 import type { Block, Proposal } from "../../../types/blocks/block.ts";
+import { columnOf } from "../../../types/collections/hash_column.ts";
 import type { BlockHash, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_REPORTS_MAX } from "../../../types/members/member_report.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import type { Sender } from "../../../types/sender.ts";
+import type { BatchPool } from "../../mempool/batch_pool.ts";
+import { type BatchRows, NO_ROW } from "../../mempool/batch_rows.ts";
+import type { Pooled } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
+import { Contents } from "./contents.ts";
 
 export interface Body {
   readonly blockHash: BlockHash;
   readonly proposal: Proposal;
   readonly from: Sender;
-  /** In block order; undefined where not yet held. */
-  readonly transactions: (ParsedTransaction | undefined)[];
+  readonly transactions: Contents;
   /** Positions of the transactions that we lack, by hash. */
   readonly missing: Map<TransactionHash, number>;
-  /** The named hashes with their positions. */
-  readonly hashes: ReadonlyMap<TransactionHash, number>;
   /** "invalid" is permanent. "valid" covers the body alone; the state root is validated elsewhere. */
   state: "incomplete" | "valid" | "invalid";
   /** Whether the block was handed to storage. */
@@ -32,7 +34,7 @@ export interface Body {
 
 export interface Bodies {
   get(blockHash: BlockHash): Body | undefined;
-  /** Starts collecting a body; `find` supplies transactions that are already held. */
+  /** Starts collecting a body; `find` supplies transactions that are already held outside of batches. */
   open(body: {
     blockHash: BlockHash;
     proposal: Proposal;
@@ -41,17 +43,17 @@ export interface Bodies {
   }): Body;
   /** Gives a verified transaction to every body that lacks it; returns the bodies that became complete by it. */
   offer(transaction: ParsedTransaction): readonly Body[];
-  /** A transaction of any held body, for peers that ask. */
+  /** A transaction that a held body has as an object, for peers that ask. */
   find(hash: TransactionHash): ParsedTransaction | undefined;
   delete(blockHash: BlockHash): void;
   incomplete(): readonly Body[];
   readonly count: number;
 }
 
-export function createBodies(): Bodies {
+export function createBodies(batches: BatchPool): Bodies {
   const bodies = new Map<BlockHash, Body>();
   const wanted = new Map<TransactionHash, Set<Body>>();
-  /** Transactions of all bodies: a lookup must not depend on the number of bodies. */
+  /** The objects of all bodies: a lookup must not depend on the number of bodies. */
   const held = new Map<TransactionHash, ParsedTransaction>();
   /** For transactions in several bodies, the number of additional bodies. */
   const shared = new Map<TransactionHash, number>();
@@ -79,7 +81,8 @@ export function createBodies(): Bodies {
     const body = bodies.get(blockHash);
     if (body === undefined) return;
     bodies.delete(blockHash);
-    for (const transaction of heldTransactions(body)) release(transaction);
+    for (const transaction of body.transactions.objects) release(transaction);
+    body.transactions.release();
     for (const hash of body.missing.keys()) {
       const waiting = wanted.get(hash);
       waiting?.delete(body);
@@ -92,9 +95,9 @@ export function createBodies(): Bodies {
     open({ blockHash, proposal, from, find }) {
       const known = bodies.get(blockHash);
       if (known !== undefined) return known;
-      const body = gather({ blockHash, proposal, from, find });
+      const transactions = new Contents(columnOf(proposal.transactionHashes), batches, hold);
+      const body = gather({ blockHash, proposal, from, transactions }, batches.rows, find);
       bodies.set(blockHash, body);
-      for (const transaction of heldTransactions(body)) hold(transaction);
       if (body.state === "incomplete") for (const hash of body.missing.keys()) want(hash, body);
       return body;
     },
@@ -103,8 +106,9 @@ export function createBodies(): Bodies {
       if (waiting === undefined) return NONE;
       wanted.delete(transaction.hash);
       const completed: Body[] = [];
+      const row = batches.rows.rowOf(transaction.hash);
       for (const body of waiting) {
-        if (fill(body, transaction)) hold(transaction);
+        fill(body, transaction.hash, row === NO_ROW ? transaction : row);
         if (body.missing.size === 0) completed.push(body);
       }
       return completed;
@@ -121,74 +125,64 @@ export function createBodies(): Bodies {
 const NONE: readonly Body[] = [];
 
 /** The block as storage keeps it and peers are served it; the body must be complete. */
-export function blockOf(body: Body): Block {
+export function blockOf(body: Body, how: "lent" | "copied"): Block {
   const { header, parentCertificate, timeoutCertificates, lists, bid, signature } = body.proposal;
-  const transactions = heldTransactions(body).map(({ bytes }) => bytes);
-  return { header, parentCertificate, timeoutCertificates, transactions, lists, bid, signature };
+  return { header, parentCertificate, timeoutCertificates, transactions: body.transactions.encoded(how), lists, bid, signature };
 }
 
-/** The body's transactions in order; as many as the header names once it is complete. */
-export function heldTransactions(body: Body): readonly ParsedTransaction[] {
-  return body.transactions.filter((transaction) => transaction !== undefined);
-}
-
-function gather(source: {
-  blockHash: BlockHash;
-  proposal: Proposal;
-  from: Sender;
-  find: (hash: TransactionHash) => ParsedTransaction | undefined;
-}): Body {
-  const { blockHash, proposal, from, find } = source;
-  const named = proposal.transactionHashes;
-  const hashes = new Map<TransactionHash, number>();
-  for (let index = 0; index < named.length; index++) hashes.set(named[index] as TransactionHash, index);
+function gather(
+  { blockHash, proposal, from, transactions }: Pick<Body, "blockHash" | "proposal" | "from" | "transactions">,
+  rows: BatchRows,
+  find: (hash: TransactionHash) => ParsedTransaction | undefined,
+): Body {
+  const named = transactions.hashes;
   const body: Body = {
     blockHash,
     proposal,
     from,
-    transactions: new Array(named.length),
+    transactions,
     missing: new Map(),
-    hashes,
     state: "incomplete",
     isStored: false,
     fetches: 0,
     graceEndMs: undefined,
   };
   // A body with a duplicate hash, or with hashes that do not match the root, can never be valid, so nothing is fetched for it.
-  if (body.hashes.size !== named.length || bodyRootOf(named) !== proposal.header.bodyRoot) {
+  if (named.hasRepeats || bodyRootOf(named) !== proposal.header.bodyRoot) {
     body.state = "invalid";
     return body;
   }
-  for (const [index, hash] of named.entries()) {
+  for (let position = 0, { length } = named; position < length; position++) {
+    const row = rows.rowAt(named, position);
+    if (row !== NO_ROW) {
+      transactions.put(position, row);
+      continue;
+    }
+    const hash = named.at(position) as TransactionHash;
     const held = find(hash);
-    body.transactions[index] = held;
-    if (held === undefined) body.missing.set(hash, index);
+    if (held === undefined) body.missing.set(hash, position);
+    else transactions.put(position, held);
   }
   if (body.missing.size === 0) body.state = validate(body);
   return body;
 }
 
-function fill(body: Body, transaction: ParsedTransaction): boolean {
-  const index = body.missing.get(transaction.hash);
-  if (index === undefined) return false;
-  body.transactions[index] = transaction;
-  body.missing.delete(transaction.hash);
+function fill(body: Body, hash: TransactionHash, pooled: Pooled): void {
+  const position = body.missing.get(hash);
+  if (position === undefined) return;
+  body.transactions.put(position, pooled);
+  body.missing.delete(hash);
   if (body.missing.size === 0) body.state = validate(body);
-  return true;
 }
 
 /** The verdict depends only on the block, so that honest validators always agree on it. */
-function validate(body: Body): "valid" | "invalid" {
-  const { header } = body.proposal;
-  let bytes = 0;
-  const transactions = heldTransactions(body);
-  for (let index = 0; index < transactions.length; index++) {
-    const transaction = transactions[index] as ParsedTransaction;
-    const isSealed = transaction.sealed !== undefined;
-    if (transaction.expiryHeight < header.height || isSealed !== index < header.sealedCount) return "invalid";
-    bytes += transaction.bytes.length;
+function validate({ proposal: { header }, transactions }: Body): "valid" | "invalid" {
+  if (transactions.expiryHeightMin < header.height || transactions.bytes !== header.bodyBytes) return "invalid";
+  for (let position = 0, { length } = transactions; position < length; position++) {
+    const isSealed = transactions.objectAt(position)?.sealed !== undefined;
+    if (isSealed !== position < header.sealedCount) return "invalid";
   }
-  return bytes === header.bodyBytes && areMessagesFew(transactions) ? "valid" : "invalid";
+  return areMessagesFew(transactions.objects) ? "valid" : "invalid";
 }
 
 /** Checks the per-block limits on key generation messages and readiness proofs. */

@@ -23,6 +23,7 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
   const find = (hash: ParsedTransaction["hash"]) => context.blocks.transactionCache.find(hash) ?? findListed(context, hash);
   noteContent(context, blockHash, proposal);
   const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
+  context.blocks.transactionCache.noteOpened(proposal.transactionHashes);
   if (body.state !== "incomplete") return settle(context, body);
   body.graceEndMs ??= context.nowMs + context.config.bodyGraceMs;
   armTimer(context, "bodies", context.config.bodyGraceMs);
@@ -95,7 +96,7 @@ function settle(context: Context, body: Body): void {
     if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
     return;
   }
-  if (isAnyTooEarly(context.application, body.transactions, body.proposal.header)) body.state = "invalid";
+  if (isAnyTooEarly(context.application, body.transactions.objects, body.proposal.header)) body.state = "invalid";
   const verdict = body.state === "invalid" ? "invalid" : validateRoot(context, body);
   if (verdict === "skipped") return;
   if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
@@ -133,7 +134,7 @@ function isBranchAwaited(context: Context, { proposal: { header, bid } }: Body):
 export function storeBody(context: Context, body: Body): void {
   if (body.isStored) return;
   body.isStored = true;
-  context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body) });
+  context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body, "lent") });
 }
 
 /** unknown: we have not executed that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave

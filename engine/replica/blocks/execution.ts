@@ -1,7 +1,6 @@
 /** Executes final blocks in order and remembers recent state roots, against which header roots are validated. R7: each height exactly
  *  once, in order. It never decides what is final. */
 
-import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Bid } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
@@ -16,6 +15,7 @@ import { encodeEpochPart } from "../epochs/snapshot_part.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import type { Outbox } from "../outbox.ts";
 import { type AppliedBlock, applyBlock, type ExecutionParts } from "./apply_block.ts";
+import type { BlockTransactions } from "./contents.ts";
 import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 
 /** How far back roots are remembered: enough for any header within the execution lag of any block of the tree. */
@@ -47,7 +47,7 @@ export interface Execution {
 export interface ExecutableFinalBlock {
   readonly blockHash: BlockHash;
   readonly header: BlockHeader;
-  readonly transactions: readonly ParsedTransaction[];
+  readonly transactions: BlockTransactions;
   readonly bid: Bid | undefined;
   readonly lists: readonly InclusionList[];
   readonly certificate: Certificate;

@@ -4,6 +4,7 @@
 import { upToClosing } from "../../../consensus/finality.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { type BlockHeader, isClosing, openingCountOf } from "../../../types/blocks/block.ts";
+import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { noteBuilt } from "../builders/bid_flow.ts";
@@ -18,9 +19,9 @@ import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import type { QueuedFinal } from "./blocks.ts";
-import { heldTransactions } from "./bodies.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
+import { accountableOf } from "./contents.ts";
 import type { ExecutableFinalBlock } from "./execution.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
@@ -91,7 +92,7 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
   }
   const body = context.blocks.bodies.get(next.blockHash);
   if (body === undefined || body.state === "incomplete") return undefined;
-  const isEarly = isAnyTooEarly(context.application, body.transactions, next.header);
+  const isEarly = isAnyTooEarly(context.application, body.transactions.objects, next.header);
   if (body.state === "invalid" || isEarly || differsFromOurs(context, next.header)) {
     diverge(context, next.header);
     return undefined;
@@ -101,7 +102,7 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
   if (open === undefined) return undefined;
   context.blocks.finalHeader = next.header;
   const { bid, lists } = body.proposal;
-  return execute(context, { ...next, bid, lists, transactions: heldTransactions(body), ...open });
+  return execute(context, { ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
 /** Executes a downloaded block with the openings that came with it. */
@@ -156,7 +157,9 @@ function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
   noteBuilt(context, finalized);
   const { sealing, application } = context;
   sealing?.lanes.execute(next.blockHash);
-  const transactions = [...next.transactions, ...applied.bundleTransactions];
+  const transactions = [...accountableOf(next.transactions), ...applied.bundleTransactions];
+  for (const ordered of [next.transactions, applied.bundleTransactions]) context.batches.remove(hashesOf(ordered));
+  context.blocks.bodies.get(next.blockHash)?.transactions.noteExecuted();
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
     for (const conflicting of pool.conflicts(transactions)) {
       const checked = application.check(conflicting);
@@ -209,18 +212,20 @@ function afterExecution(context: Context, executed: readonly FinalizedBlock[]): 
   if (last === undefined) return;
   context.outbox.effects.push({ type: "finalized", blocks: executed });
   for (const { blockHash, receipts, bundle } of executed) {
-    const hashes = [...receipts, ...receiptsOf(bundle)].map(({ hash }) => hash);
-    for (const hash of hashes) context.blocks.recentlyFinal.add(hash);
+    for (const ordered of [receipts, receiptsOf(bundle)]) context.blocks.recentlyFinal.addAll(hashesOf(ordered));
     context.blocks.retained.push(blockHash);
   }
   for (const blockHash of context.blocks.retained.splice(0, Math.max(0, context.blocks.retained.length - RETAINED_BODIES)))
     context.blocks.bodies.delete(blockHash);
   const height = Height.next(last.header.height);
   context.builders.auction.advance(last.header);
+  const refusal = { code: "expired", canRetry: false, advice: "sign it again with a later expiry height" };
   for (const expired of [...context.pool.expire(height), ...(context.sealing?.pool.expire(height) ?? [])]) {
-    const refusal = { code: "expired", canRetry: false, advice: "sign it again with a later expiry height" };
     context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });
   }
+  context.batches.expire(height, refusal);
+  context.batches.recheck((transaction) => context.application.check(transaction));
+  context.batches.collect();
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);
   recountWork(context);

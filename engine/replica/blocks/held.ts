@@ -4,9 +4,10 @@ import type { ParsedTransaction } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { Context } from "../context.ts";
 
-/** Finds a transaction in the pools or in a held body. */
+/** Finds a transaction in the pools, in a batch or in a held body. The result may be kept. */
 export function findHeld(context: Context, hash: ParsedTransaction["hash"]): ParsedTransaction | undefined {
-  return context.pool.get(hash) ?? context.sealing?.pool.get(hash) ?? context.epochs?.answers.get(hash) ?? context.blocks.bodies.find(hash);
+  const { pool, sealing, epochs, blocks, batches } = context;
+  return pool.get(hash) ?? sealing?.pool.get(hash) ?? epochs?.answers.get(hash) ?? blocks.bodies.find(hash) ?? batches.find(hash);
 }
 
 /** Also finds transactions that only inclusion lists name: they may be proposed, voted for and served, although they are not pooled. */

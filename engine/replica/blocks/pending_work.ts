@@ -2,8 +2,11 @@
  *  transaction, or if a failed view left content that is not final yet. Beyond the execution lag blocks are empty, so only the heartbeat
  *  makes them. A final block that waits to be opened is no work, since more blocks do not speed that up. */
 
+import { concatBytes } from "../../../types/bytes.ts";
+import { HashColumn, type HashWords } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import type { BatchRows } from "../../mempool/batch_rows.ts";
 import type { Bodies, Body } from "./bodies.ts";
 
 export interface PoolCounts {
@@ -17,7 +20,10 @@ export interface FinalHeads {
   readonly finalHeight: Height;
 }
 
-export type Carried = Pick<ReadonlySet<TransactionHash>, "has">;
+export interface Carried {
+  has(hash: TransactionHash): boolean;
+  hasAt(hashes: HashWords, position: number): boolean;
+}
 
 export interface PendingWork {
   /** The block that would be extended next: a valid proposal of the current view, else the highest certified block. */
@@ -53,9 +59,10 @@ const LISTS_ASKED_MAX = 3;
 
 export function createPendingWork(sources: {
   readonly bodies: Bodies;
+  readonly rows: Pick<BatchRows, "rowAt" | "isWaiting">;
   readonly isPooled: (hash: TransactionHash, pool: keyof PoolCounts) => boolean;
 }): PendingWork {
-  const { bodies, isPooled } = sources;
+  const { bodies, rows, isPooled } = sources;
   let tip: BlockHash | undefined;
   let heads: FinalHeads = { executedHeight: Height.ZERO, finalHeight: Height.ZERO };
   let underWay: UnderWay | undefined;
@@ -71,20 +78,18 @@ export function createPendingWork(sources: {
   }
 
   function carriedBy(from: BlockHash | undefined, head: BlockHash): Carried {
-    const lists = [...bodiesDown(from, ({ blockHash }) => blockHash === head)].map(({ hashes }) => hashes).filter(({ size }) => size > 0);
-    if (lists.length <= LISTS_ASKED_MAX) return { has: (hash) => lists.some((hashes) => hashes.has(hash)) };
-    return new Set(lists.flatMap((hashes) => [...hashes.keys()]));
+    return carriedIn([...bodiesDown(from, ({ blockHash }) => blockHash === head)]);
   }
 
   function survey(): UnderWay {
     const under = [...bodiesDown(tip, (body) => body.proposal.header.height <= heads.executedHeight)];
     let contentView: View | undefined;
     let transactionCount = 0;
-    for (const { hashes, proposal } of under) {
+    for (const { transactions, proposal } of under) {
       const { height, view, bundleCount } = proposal.header;
       // A bundle is content too, although its transactions are still encrypted.
-      if (height > heads.finalHeight && (hashes.size > 0 || bundleCount > 0)) contentView = view;
-      transactionCount += hashes.size;
+      if (height > heads.finalHeight && (transactions.length > 0 || bundleCount > 0)) contentView = view;
+      transactionCount += transactions.length;
     }
     const tipHeader = tip === undefined ? undefined : bodies.get(tip)?.proposal.header;
     const isEnding = tipHeader?.end !== undefined && tipHeader.height > heads.finalHeight;
@@ -99,17 +104,16 @@ export function createPendingWork(sources: {
 
   function countCarried(under: readonly Body[]): PoolCounts {
     const carried = { open: 0, sealed: 0 };
-    const above: Body["hashes"][] = [];
-    const seen = new Set<TransactionHash>();
-    for (const { hashes } of under) {
-      // Usually one block is in flight, and nothing needs to be remembered.
-      for (const hash of above.pop()?.keys() ?? []) seen.add(hash);
-      above.push(hashes);
-      for (const hash of hashes.keys()) {
-        if (seen.has(hash)) continue;
-        if (isPooled(hash, "open")) carried.open++;
-        else if (isPooled(hash, "sealed")) carried.sealed++;
+    const hashes = joinedHashesOf(under);
+    for (let position = 0, { length, hasRepeats } = hashes; position < length; position++) {
+      if (hasRepeats && hashes.indexOf(hashes.at(position) as TransactionHash) !== position) continue;
+      if (rows.isWaiting(rows.rowAt(hashes, position))) {
+        carried.open++;
+        continue;
       }
+      const hash = hashes.at(position) as TransactionHash;
+      if (isPooled(hash, "open")) carried.open++;
+      else if (isPooled(hash, "sealed")) carried.sealed++;
     }
     return carried;
   }
@@ -148,4 +152,19 @@ export function createPendingWork(sources: {
     carriedByTip: (finalHash) => carriedBy(tip, finalHash),
     carriedBy,
   };
+}
+
+function carriedIn(under: readonly Body[]): Carried {
+  const filled = under.filter(({ transactions }) => transactions.length > 0);
+  const columns = filled.length <= LISTS_ASKED_MAX ? filled.map(({ transactions }) => transactions.hashes) : [joinedHashesOf(filled)];
+  return {
+    has: (hash) => columns.some((column) => column.indexOf(hash) >= 0),
+    hasAt: (hashes, position) => columns.some((column) => column.hasAt(hashes, position)),
+  };
+}
+
+/** Usually one block is in flight, and its own column serves. */
+function joinedHashesOf(under: readonly Body[]): HashColumn {
+  const columns = under.map(({ transactions }) => transactions.hashes).filter(({ length }) => length > 0);
+  return columns.length === 1 ? (columns[0] as HashColumn) : new HashColumn(concatBytes(columns.map(({ bytes }) => bytes)));
 }

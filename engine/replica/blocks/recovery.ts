@@ -7,6 +7,7 @@ import { genesisBlockHash, hashHeader, hashTransaction } from "../../../crypto/h
 import type { Application, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { type Block, type BlockHeader, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
+import { columnOf } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, type ChainId, Height, type StateRoot, type TimestampMs, View } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { Opening, OpenResult, SealingSuite } from "../../../types/sealing/sealing.ts";
@@ -220,7 +221,7 @@ export function proposalOf(block: Block): Proposal {
     header,
     parentCertificate,
     timeoutCertificates,
-    transactionHashes: block.transactions.map(hashTransaction),
+    transactionHashes: columnOf(block.transactions.map(hashTransaction)),
     lists,
     bid,
     signature,

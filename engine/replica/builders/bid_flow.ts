@@ -5,7 +5,6 @@
 import { rulesOfChild } from "../../../consensus/proposal_check.ts";
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
-import { assert } from "../../../types/assert.ts";
 import { type Bid, hasBundle, NO_BID, type OfferedBid, promiseOf } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { BuildingMaterial, Opportunity } from "../../../types/blocks/building.ts";
@@ -224,10 +223,7 @@ export function validateBid(context: Context, body: Body): Verdict {
   if (bid === undefined) return "valid";
   const { builders } = context;
   if (!context.application.takesBids || !isBundleInTime(bid, header)) return "invalid";
-  const tail = body.transactions.slice(header.sealedCount).map((transaction) => {
-    assert(transaction !== undefined, "the body is complete");
-    return transaction;
-  });
+  const tail = body.transactions.slice(header.sealedCount);
   if (faultOfTail(bid, tail) !== undefined) return "invalid";
   const cover = validateCover(builders, bid, header);
   if (cover !== "valid") return cover;

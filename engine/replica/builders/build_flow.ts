@@ -9,7 +9,7 @@ import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { hasBundle } from "../../../types/blocks/bid.ts";
 import type { BlockHeader, EpochEnd } from "../../../types/blocks/block.ts";
-import { Height, type TransactionHash, type ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
+import { Height, type ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX, EXECUTION_LAG_MAX } from "../../../types/limits.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
@@ -17,7 +17,9 @@ import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import { nameableAbove } from "../../../types/sync/common_heights.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
+import { type Pooled, selectOpen } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
+import { Contents } from "../blocks/contents.ts";
 import { findListed, isBranchKnown } from "../blocks/held.ts";
 import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
@@ -67,8 +69,8 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const built = isEmpty ? undefined : chooseBid(context, { ...effect, ...executed, isPaid });
   const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, { ...effect, ...executed }, lane.transactions));
   const bid = built?.bid;
-  const transactions = [...lane.transactions, ...open];
-  const transactionHashes = transactions.map(({ hash }) => hash);
+  const transactions = Contents.of([...lane.transactions, ...open], context.batches);
+  const transactionHashes = transactions.hashes;
   const header: BlockHeader = {
     epoch: author.domain.epoch,
     height: effect.height,
@@ -79,7 +81,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
     timeMs: effect.timeMs,
     bodyRoot: bodyRootOf(transactionHashes),
     transactionCount: transactions.length,
-    bodyBytes: bytesOf(transactions),
+    bodyBytes: transactions.bytes,
     ...position,
     rules: effect.rules,
     sealedCount: lane.transactions.length,
@@ -170,45 +172,55 @@ function isDescribed(context: Context, sealing: Sealing, entry: ListEntry): bool
   return envelope !== undefined && envelope.keyId === keyId && isSameEntry(entry, entryOf(entry.id, envelope));
 }
 
-/** Selects transactions that can pay, in pool order. Those that never can are evicted; those that may pay once earlier blocks are
+/** Selects transactions that can pay, in the order of `selectOpen`. Those that never can are evicted; those that may pay once earlier blocks are
  *  executed stay without taking block space. */
 function selectTransactions(
   context: Context,
   effect: BuildEffect & Pick<BlockHeader, "executedHeight">,
   lane: readonly ParsedTransaction[],
-): readonly ParsedTransaction[] {
+): readonly Pooled[] {
+  const { rows } = context.batches;
   const solvency = createSolvency(context, { parentHash: effect.parentHash, lane });
   const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
   // E45: a header may name a lower executed height than ours (E26), and so one below the plan that activated members.
   const isDue = (transaction: ParsedTransaction): boolean => !isTooEarly(context.application, transaction, effect);
   const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
-  const dropped: TransactionHash[] = [];
+  const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
   let keygenCount = 0;
   let memberCount = answers.length;
   let checkedCount = 0;
 
-  function isWorthy(transaction: ParsedTransaction): boolean {
-    const { hash, keygen } = transaction;
-    if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax || !isDue(transaction)) return false;
+  function isWorthy(pooled: Pooled): boolean {
+    // A row without a sender was checked when it came, and no account can change that verdict.
+    if (typeof pooled === "number" && rows.senderOf(pooled) === "") return true;
+    const transaction = typeof pooled === "number" ? rows.transactionOf(pooled) : pooled;
+    const { keygen } = transaction;
+    if (checkedCount === CHECKED_SHARE * countMax || !isDue(transaction)) return false;
     if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
     const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
     if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;
     if (verdict === "later" || verdict === "unclear") return false;
-    dropped.push(hash);
-    context.outbox.effects.push({ type: "dropped", hash, refusal: verdict });
+    dropped.push({ pooled, refusal: verdict });
     return false;
   }
 
-  const worthy = context.pool.select({
+  const worthy = selectOpen(context, {
     bytesMax: Math.min(context.config.blockBytesMax, BLOCK_BODY_BYTES_MAX - bytesOf(lane) - bytesOf(answers)),
     countMax,
     height: effect.height,
-    isExcluded: (_, transaction) => !isWorthy(transaction),
+    isCarried: (pooled) => (typeof pooled === "number" ? carried.hasAt(rows.hashes, pooled) : carried.has(pooled.hash)),
+    isWorthy,
   });
-  context.pool.remove(dropped);
+  for (const { pooled, refusal } of dropped) drop(context, pooled, refusal);
   return answers.length === 0 ? worthy : [...answers, ...worthy];
+}
+
+function drop({ pool, batches, outbox }: Context, pooled: Pooled, refusal: Refusal): void {
+  if (typeof pooled === "number") return batches.drop(pooled, refusal);
+  pool.remove([pooled.hash]);
+  outbox.effects.push({ type: "dropped", hash: pooled.hash, refusal });
 }
 
 /** later: its phase has not begun. */

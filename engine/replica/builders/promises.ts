@@ -116,7 +116,7 @@ export function createSolvency(
     const body = context.blocks.bodies.get(hash);
     if (body === undefined || body.missing.size > 0) isAllRead = false;
     if (body === undefined) break;
-    for (const transaction of body.transactions) if (transaction !== undefined) put(transaction);
+    for (const transaction of body.transactions.accountable()) put(transaction);
     hash = body.proposal.header.parentHash;
   }
 

@@ -22,6 +22,7 @@ export function submitDueMessage(context: Context): void {
   const parsed = context.parse(due.bytes);
   if (!parsed.ok || noteWaiting(context, parsed.transaction, due.message) !== undefined) return;
   if (!context.pool.add(parsed.transaction).ok) return;
+  context.batches.trim();
   context.outbox.effects.push({ type: "gossipTransactions", transactions: [due.bytes] });
   context.republisher.note(hash, context.nowMs);
   armTimer(context, "republish", context.config.republishMs);
@@ -82,6 +83,7 @@ export function poolEarlyMessages(context: Context): void {
     if (mayCountLater(context, message)) continue;
     early?.delete(key);
     if (refusalOfKeygen(context, transaction, message) === undefined) context.pool.add(transaction);
+    context.batches.trim();
   }
 }
 

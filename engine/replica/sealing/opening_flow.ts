@@ -3,7 +3,6 @@
  *  opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
  *  are not released. */
 
-import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert, unreachable } from "../../../types/assert.ts";
 import { type Bid, bundleLabelOf, hasBundle } from "../../../types/blocks/bid.ts";
 import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
@@ -14,7 +13,8 @@ import { type Opening, type OpenResult, RETURNED } from "../../../types/sealing/
 import type { Sender } from "../../../types/sender.ts";
 import type { OpeningEffect, SealedItem } from "../../sealing/opening/interface.ts";
 import { resultOf, validateOpenings } from "../../sealing/opening/validate.ts";
-import { type Body, heldTransactions } from "../blocks/bodies.ts";
+import type { Body } from "../blocks/bodies.ts";
+import type { BlockTransactions } from "../blocks/contents.ts";
 import type { Context } from "../context.ts";
 import type { Sealing } from "./sealing.ts";
 
@@ -27,7 +27,7 @@ export function holdBlock(context: Context, body: Body): void {
   assert(live !== undefined && live.key.keyId === header.keyId, "SL1, B3: a block that has something to open names the live key");
   const { blockHash } = body;
   const { height, view } = header;
-  const items = itemsToOpen({ header, bid: body.proposal.bid, transactions: heldTransactions(body) }, sealing);
+  const items = itemsToOpen({ header, bid: body.proposal.bid, transactions: body.transactions }, sealing);
   const { isHeld, effects } = sealing.openings.hold({ blockHash, height, view, key: live.key, items });
   if (isHeld) sealing.unheld.delete(blockHash);
   else sealing.unheld.add(blockHash);
@@ -43,7 +43,7 @@ export function holdBlock(context: Context, body: Body): void {
 export interface OpenableBlock {
   readonly header: BlockHeader;
   readonly bid: Bid | undefined;
-  readonly transactions: readonly ParsedTransaction[];
+  readonly transactions: BlockTransactions;
 }
 
 /** The sealed lane in its order, then the bundle. */
@@ -60,7 +60,7 @@ export function itemsOf({ header, bid, transactions }: OpenableBlock, chainId: C
 function itemsToOpen(block: OpenableBlock, { domain: { chainId }, keygen }: Sealing): readonly SealedItem[] {
   const { keyId, sealedCount } = block.header;
   return itemsOf(block, chainId).map((item, position) => {
-    const ownShare = position < sealedCount ? block.transactions[position]?.ownShare : undefined;
+    const ownShare = position < sealedCount ? block.transactions.at(position)?.ownShare : undefined;
     return ownShare?.keyId === keyId && ownShare.epoch === keygen.live?.handed?.epoch ? { ...item, share: ownShare.share } : item;
   });
 }

@@ -11,6 +11,7 @@ import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import type { Sequence } from "../../../types/collections/sequence.ts";
 import { type BlockHash, type Height, type TransactionHash, type ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
@@ -215,16 +216,16 @@ export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
   if (validateLists({ lists, view, epoch: domain.epoch, quorumCount, validatorCount, verify }) !== undefined) return false;
   const { lane } = lanes.laneOver(parentHash, { height, rules, lists });
   if (lane.length !== header.sealedCount) return false;
-  return lane.every((entry, index) => transactionHashes[index] === entry.id && isEntryTrue(body, index, { entry, keyId }));
+  return lane.every((entry, index) => transactionHashes.at(index) === entry.id && isEntryTrue(body, index, { entry, keyId }));
 }
 
 /** Does the held envelope say what its list entry says, and is it sealed to the live key? */
 function isEntryTrue(body: Body, index: number, named: { readonly entry: ListEntry; readonly keyId: KeyId }): boolean {
-  const envelope = body.transactions[index]?.sealed;
+  const envelope = body.transactions.objectAt(index)?.sealed;
   return envelope?.keyId === named.keyId && isSameEntry(named.entry, entryOf(named.entry.id, envelope));
 }
 
 /** Ids of the sealed lane that a proposal names. */
-export function laneIdsOf(header: BlockHeader, transactionHashes: readonly TransactionHash[]): readonly TransactionHash[] {
+export function laneIdsOf(header: BlockHeader, transactionHashes: Sequence<TransactionHash>): readonly TransactionHash[] {
   return transactionHashes.slice(0, header.sealedCount);
 }

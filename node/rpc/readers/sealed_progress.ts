@@ -5,6 +5,7 @@
 
 import type { FinalizedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { columnOf } from "../../../types/collections/hash_column.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { createHistogram, type HistogramSnapshot } from "./histogram.ts";
 
@@ -75,7 +76,7 @@ export function createSealedProgress(limits: { readonly blocksMax: number }): Se
     },
     locate(hash) {
       for (const { block } of waiting.values()) {
-        const index = block.transactionHashes?.indexOf(hash) ?? -1;
+        const index = columnOf(block.transactionHashes ?? []).indexOf(hash);
         if (index >= 0) return { height: block.height, index };
       }
       return undefined;

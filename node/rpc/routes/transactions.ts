@@ -45,7 +45,11 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
       return failureResponse(badRequest(`the body is no batch of transactions (${decoded.reason})`, advice));
     }
     const results = await core.submit(decoded.value, connectionOf(context));
-    return { results: results.map(batchResultOf) };
+    if (results.some(({ refusal }) => refusal !== undefined)) return { results: results.map(batchResultOf) };
+    // SP8: the usual response is written straight from the hashes.
+    const accepted = results.map(({ hash }) => hash).join('","status":"accepted"},{"hash":"');
+    const text = `{"results":[{"hash":"${accepted}","status":"accepted"}]}`;
+    return context.body(text, 200, { "content-type": "application/json" });
   }),
 
   serve(transactionRoute, async ({ hash, waitMs }, context) => {

@@ -17,7 +17,7 @@ t.test("R7: four replicas finalize what a client submits, in one order and with 
   const hashes = Array.from({ length: 50 }, (_, index) => cluster.submit(index % 4, payloadOf(`payload ${index}`)));
   t.ok(cluster.run({ forMs: 5_000, until: isFinalEverywhere(cluster.nodes, hashes) }), "all are final within 5 s of simulated time");
   t.same(disagreements(cluster.nodes), []);
-  const count = cluster.nodes[0]?.finalized.flatMap(({ receipts }) => receipts).length;
+  const count = cluster.nodes[0]?.finalized.flatMap(({ receipts }) => receipts.slice()).length;
   t.equal(count, 50, "each exactly once");
 });
 

@@ -5,7 +5,7 @@ import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createEffects, type EffectsOptions } from "../../../node/driver/effects.ts";
 import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import { ADMISSION_LIMITS } from "../../../node/limits.ts";
-import type { TransactionHash } from "../../../types/ids.ts";
+import { hashNamed } from "../../support/named_hash.ts";
 
 t.test("W1: what a builder's bundle has executed of our clients' transactions is no longer ahead of anybody", async (t) => {
   const admissionControl = createAdmissionControl({
@@ -23,7 +23,7 @@ t.test("W1: what a builder's bundle has executed of our clients' transactions is
   const full = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;
   let taken = 0;
   while (taken < 2 * full && admissionControl.admissionRequest().enter(submission) === undefined) {
-    const hash = `${taken++}` as TransactionHash;
+    const hash = hashNamed(`${taken++}`);
     admissionControl.leave(submission, hash);
     const bundle = [{ hashes: [hash], result: { isIncluded: true, receipts: [{ hash, code: 0, operationCodes: [] }] } }];
     const block = { header: { transactionCount: 0, sealedCount: 0, bodyBytes: 0 }, receipts: [], bundle };

@@ -6,6 +6,7 @@ import type { Submission } from "../../../node/ingress/client_queue.ts";
 import { ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { Refusal } from "../../../types/application.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
+import { hashNamed } from "../../support/named_hash.ts";
 import { type ModelOptions, runModel } from "./admission_model.ts";
 
 /** Work that is ahead for exactly the bound, before anything was measured. */
@@ -28,7 +29,7 @@ function bench(change: Partial<AdmissionControlOptions> = {}) {
   /** One request with so much work of one client; with its hash where the pool took it. */
   function enter(client: string, work = 1, offer = 1): { readonly refusal: Refusal | undefined; readonly hash: TransactionHash } {
     const submission: Submission = { client, work, offer };
-    const hash = `${number++}` as TransactionHash;
+    const hash = hashNamed(`${number++}`);
     const refusal = admissionControl.admissionRequest().enter(submission);
     if (refusal === undefined) {
       admissionControl.leave(submission, hash);

@@ -4,6 +4,7 @@
 import { type AdmissionControl, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import { ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
+import { hashNamed } from "../../support/named_hash.ts";
 
 export interface ModelOptions {
   readonly validators: number;
@@ -88,7 +89,7 @@ export function runModel(options: ModelOptions): ModelResult {
         return;
       }
       client.due -= 1;
-      const waiting = { hash: `${number++}` as TransactionHash, by, atMs: now };
+      const waiting = { hash: hashNamed(`${number++}`), by, atMs: now };
       pools[by]?.add(waiting);
       spreading.push({ atMs: now + spreadMs, waiting });
       admissionControl.leave(submission, waiting.hash);

@@ -50,7 +50,7 @@ for (const [name, bad] of [
   ["malformed", 0],
   ["forged", 201],
 ] as const) {
-  t.test(`D6: one ${name} transaction refuses the whole batch and costs its author's score, once`, async (t) => {
+  t.test(`D6, SP10: one ${name} transaction refuses the whole batch and costs its author's score, once`, async (t) => {
     const { send, taken, penalties, others, verdicts } = bench();
     send(1, 160, bad, 2);
     t.same([taken, others], [[], []]);

@@ -5,6 +5,7 @@ import { type AdmissionControlOptions, createAdmissionControl } from "../../../n
 import { joinAdmissionControls } from "../../../node/ingress/lane_admission.ts";
 import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
+import { hashNamed } from "../../support/named_hash.ts";
 
 const VALIDATORS = 4;
 /** Sealed transactions that are ahead for exactly the bound, before anything was measured. */
@@ -29,7 +30,7 @@ function bench() {
     const submission = { client: `${number}`, work: 1, offer, isSealed: lane === "sealed" };
     const refusal = admissionControl.admissionRequest().enter(submission);
     if (refusal !== undefined) return refusal.code;
-    const hash = `${number++}` as TransactionHash;
+    const hash = hashNamed(`${number++}`);
     admissionControl.leave(submission, hash);
     taken.push({ hash });
     state[lane]++;

@@ -101,6 +101,15 @@ t.test("POST /v1/transactions/batch: mixed results, one line for each in order",
   });
 });
 
+t.test("SP8: POST /v1/transactions/batch: the response for one accepted transaction, and for several", async (t) => {
+  for (const hashes of [[HASH], [HASH, "ef".repeat(32), "01".repeat(32)]]) {
+    const app = appOf({ submit: async () => hashes.map((hash) => ({ hash, refusal: undefined })) });
+    const body = new Uint8Array(transactionBatchCodec.encode(hashes.map((_, byte) => Uint8Array.of(byte))));
+    const results = hashes.map((hash) => ({ hash, status: "accepted" }));
+    t.strictSame(await call(app, "/v1/transactions/batch", bytesPost(body)), { status: 200, body: { results } });
+  }
+});
+
 t.test("GET /v1/transactions/:hash: unknown, dropped, pending and final", async (t) => {
   const path = `/v1/transactions/${HASH}`;
   t.same((await call(appOf(), path)).body, { hash: HASH, status: "unknown" });

@@ -3,9 +3,9 @@
 import t from "tap";
 import type { FinalizedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
 import { createSealedProgress } from "../../../node/rpc/readers/sealed_progress.ts";
-import { type BlockHash, Height, type TransactionHash } from "../../../types/ids.ts";
+import { type BlockHash, Height } from "../../../types/ids.ts";
+import { hashNamed as hash } from "../../support/named_hash.ts";
 
-const hash = (name: string) => name as TransactionHash;
 const ordered = (height: number, ...names: string[]): OrderedBlock => {
   return { blockHash: `${height}` as BlockHash, height: Height.of(height), transactionHashes: names.map(hash) };
 };

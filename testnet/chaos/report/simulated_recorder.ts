@@ -47,7 +47,7 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
     if (own === undefined || height === undefined) return;
     own.finalHeight = Math.max(own.finalHeight ?? 0, height);
     finalHeight = Math.max(finalHeight, height);
-    for (const { hash } of blocks.flatMap(({ receipts }) => receipts)) {
+    for (const { hash } of blocks.flatMap(({ receipts }) => receipts.slice())) {
       const fromMs = submittedMs.get(hash);
       if (fromMs !== undefined) latencies.push({ atMs, ms: atMs - fromMs });
       submittedMs.delete(hash);

@@ -19,6 +19,7 @@ import {
 } from "../../../../types/ids.ts";
 import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../../types/limits.ts";
 import { payloadOf } from "../../../support/chain.ts";
+import { createBatches, plain } from "../../mempool/batches.ts";
 
 const transaction = (text: string, expiryHeight = 100): ParsedTransaction => {
   const bytes = payloadOf(text);
@@ -53,9 +54,10 @@ const [a, b, c] = ["a", "bb", "ccc"].map((text) => transaction(text)) as [Parsed
 const hashOf = (text: string) => text.padStart(64, "0") as BlockHash;
 const from = { type: "self" } as const;
 const findNone = () => undefined;
+const emptyBatches = () => createBatches().batches;
 
 t.test("createBodies: a body completes as its transactions arrive, in any order and once", async (t) => {
-  const bodies = createBodies();
+  const bodies = createBodies(emptyBatches());
   const body = bodies.open({
     blockHash: hashOf("1"),
     proposal: proposalOf([a, b, c]),
@@ -68,12 +70,12 @@ t.test("createBodies: a body completes as its transactions arrive, in any order 
   t.same(bodies.offer(c), [], "a second copy changes nothing");
   t.same(bodies.offer(a), [body]);
   t.equal(body.state, "valid");
-  t.same(blockOf(body).transactions, [a.bytes, b.bytes, c.bytes]);
+  t.same(blockOf(body, "copied").transactions, [a.bytes, b.bytes, c.bytes]);
   t.equal(bodies.find(b.hash), b);
 });
 
 t.test("createBodies: one transaction completes every body that waits for it", async (t) => {
-  const bodies = createBodies();
+  const bodies = createBodies(emptyBatches());
   const first = bodies.open({ blockHash: hashOf("1"), proposal: proposalOf([a]), from, find: findNone });
   const second = bodies.open({ blockHash: hashOf("2"), proposal: proposalOf([a]), from, find: findNone });
   t.same(bodies.offer(a), [first, second]);
@@ -81,7 +83,12 @@ t.test("createBodies: one transaction completes every body that waits for it", a
 
 t.test("R2: a body that contradicts its header is invalid", async (t) => {
   const open = (proposal: Proposal) =>
-    createBodies().open({ blockHash: hashOf("1"), proposal, from, find: (hash) => [a, b, c].find((held) => held.hash === hash) }).state;
+    createBodies(emptyBatches()).open({
+      blockHash: hashOf("1"),
+      proposal,
+      from,
+      find: (hash) => [a, b, c].find((held) => held.hash === hash),
+    }).state;
   t.equal(open(proposalOf([a, b])), "valid");
   t.equal(open(proposalOf([a, b], { bodyRoot: bodyRootOf([a.hash]) })), "invalid", "root over other hashes");
   t.equal(open(proposalOf([a, a])), "invalid", "one transaction twice");
@@ -90,19 +97,62 @@ t.test("R2: a body that contradicts its header is invalid", async (t) => {
 });
 
 t.test("createBodies: a deleted body no longer waits", async (t) => {
-  const bodies = createBodies();
+  const bodies = createBodies(emptyBatches());
   bodies.open({ blockHash: hashOf("1"), proposal: proposalOf([a]), from, find: findNone });
   bodies.delete(hashOf("1"));
   t.same(bodies.offer(a), []);
   t.equal(bodies.count, 0);
 });
 
+/** A body of two transactions from author 1's batch, and a flood that goes round that author's ring. */
+function batchedBody() {
+  const { batches, bring } = createBatches({ bytesMax: 400_000 });
+  const bodies = createBodies(batches);
+  bring(1, [a]);
+  const body = bodies.open({ blockHash: hashOf("1"), proposal: proposalOf([a, b]), from, find: findNone });
+  bring(1, [b]);
+  bodies.offer(b);
+  const flood = (): void => {
+    for (let name = 0; name < 40; name++) bring(1, [plain(name, { bytes: 20_000 })]);
+  };
+  return { batches, bodies, body, flood };
+}
+
+t.test("SP2, SP3: a body names rows, and copies them out before their author's flood overwrites them", async (t) => {
+  const { batches, bodies, body, flood } = batchedBody();
+  t.same([body.state, body.transactions.objects], ["valid", []]);
+  flood();
+  t.equal(batches.find(a.hash), undefined);
+  t.strictSame(body.transactions.slice(), [a, b]);
+  t.same(bodies.find(b.hash), b, "peers are still served");
+  bodies.delete(hashOf("1"));
+  t.equal(bodies.find(b.hash), undefined);
+});
+
+t.test("SP3: the bytes of a block that is not saved yet outlast its body and a flood", async (t) => {
+  const { bodies, body, flood } = batchedBody();
+  const { transactions } = blockOf(body, "lent");
+  bodies.delete(hashOf("1"));
+  flood();
+  t.same(transactions, [a.bytes, b.bytes]);
+});
+
+t.test("SP3: an executed body serves peers until its room is needed, and copies nothing", async (t) => {
+  const { batches, body, flood } = batchedBody();
+  batches.remove(body.transactions.hashes);
+  body.transactions.noteExecuted();
+  batches.collect();
+  t.same(batches.find(a.hash), a);
+  flood();
+  t.same([body.transactions.isWhole, body.transactions.objects], [false, []]);
+});
+
 const open = (count: number) => ({ open: count, sealed: 0 });
 
 t.test("createPendingWork: what the tip carries is no work, what a lost view leaves unfinished is", async (t) => {
-  const bodies = createBodies();
+  const bodies = createBodies(emptyBatches());
   const pooled = new Set<TransactionHash>([a.hash, b.hash]);
-  const work = createPendingWork({ bodies, isPooled: (hash, pool) => pool === "open" && pooled.has(hash) });
+  const work = createPendingWork({ bodies, rows: emptyBatches().rows, isPooled: (hash, pool) => pool === "open" && pooled.has(hash) });
   t.equal(work.isAvailable(open(2)), true, "two in the pool, none carried");
   bodies.open({
     blockHash: hashOf("1"),
@@ -121,8 +171,8 @@ t.test("createPendingWork: what the tip carries is no work, what a lost view lea
 });
 
 t.test("createPendingWork: beyond the execution lag nothing is work, whatever waits; a sealed lane ends earlier", async (t) => {
-  const bodies = createBodies();
-  const work = createPendingWork({ bodies, isPooled: () => false });
+  const bodies = createBodies(emptyBatches());
+  const work = createPendingWork({ bodies, rows: emptyBatches().rows, isPooled: () => false });
   const heads = (executedHeight: number) => ({ executedHeight: Height.of(executedHeight), finalHeight: Height.of(executedHeight) });
   const tipAt = (height: number): void => {
     const blockHash = hashOf(`${height}`);
@@ -145,8 +195,8 @@ t.test("createPendingWork: beyond the execution lag nothing is work, whatever wa
 });
 
 t.test("createPendingWork: content above the last lost view waits for its CC in peace", async (t) => {
-  const bodies = createBodies();
-  const work = createPendingWork({ bodies, isPooled: () => true });
+  const bodies = createBodies(emptyBatches());
+  const work = createPendingWork({ bodies, rows: emptyBatches().rows, isPooled: () => true });
   const proposal = proposalOf([a], { view: View.of(5) });
   bodies.open({ blockHash: hashOf("1"), proposal, from, find: () => a });
   work.noteViewLost(View.of(4));

@@ -204,6 +204,7 @@ function lookUpsFor(
     config: { takesBids: true },
     epochs: more.epochs,
     pool: { get },
+    batches: { find: () => undefined },
     application: {
       takesBids: true,
       query: createQuery(() => ({ candidates: () => ({ activation: { fromHeight: 0, executedHeightMin: 0 } }) })),

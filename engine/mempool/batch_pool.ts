@@ -1,0 +1,303 @@
+/** The open transactions that came in batches, by author. They wait as rows (SP2) with their bytes in the author's ring (SP3), and cost no
+ *  object while they wait. Pure: the caller has checked signatures and state.
+ *  M1 Batches and the open pool together keep to the pool's limits.
+ *  M2 A hash, and a sender's nonce, waits once in both together.
+ *  D8 Each author has an equal part of those limits. Beyond it, or when its ring is full, its own oldest batches are evicted. */
+
+import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import type { Height, MonotonicMs, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
+import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { BATCH_BODY_BYTES_MAX, BATCH_TRANSACTIONS_MAX } from "../../types/transactions/batch.ts";
+import { type Batch, BatchRows, NO_ROW, type Row, type Waiting } from "./batch_rows.ts";
+import type { OpenPool, OpenPoolLimits } from "./open_pool.ts";
+import { POOL_REFUSALS } from "./refusals.ts";
+import { Ring } from "./ring.ts";
+
+/** "self": our own clients. Nobody else is sure to hold their transactions, so they never make room for each other. */
+export type BatchAuthor = ValidatorIndex | "self";
+
+export interface BatchPoolOptions {
+  readonly limits: OpenPoolLimits;
+  readonly authorCount: number;
+  readonly pool: Pick<OpenPool, "count" | "bytes" | "addedCount" | "has" | "hasNonce">;
+  /** Called for a transaction that stops waiting without being ordered. */
+  readonly onDropped: (hash: TransactionHash, refusal: Refusal) => void;
+}
+
+interface Author extends Waiting {
+  readonly ring: Ring;
+  /** All that lie in the ring, oldest first. */
+  readonly batches: Set<Batch>;
+}
+
+/** The rings together may be this much larger than what may wait, for the batches of final blocks that peers still ask for. */
+const RINGS_PART = 1.5;
+const RING_BYTES_FIRST = 4 * 1024;
+const RING_BYTES_MIN = 256 * 1024;
+/** What a row and a batch cost outside the ring. They are charged to it, so that tiny transactions cannot make the table grow beyond it. */
+const ROW_BYTES = 96;
+const BATCH_BYTES = 256;
+/** `recheck` ends when this many transactions have passed. */
+const RECHECKS_PASSED_MAX = 64;
+
+assert(BATCH_BYTES + BATCH_BODY_BYTES_MAX + ROW_BYTES * BATCH_TRANSACTIONS_MAX <= RING_BYTES_MIN, "a ring holds the fullest batch");
+assert(BATCH_BYTES + TRANSACTION_BYTES_MAX + ROW_BYTES <= RING_BYTES_MIN, "a ring holds the largest transaction");
+
+export class BatchPool {
+  readonly rows = new BatchRows();
+  readonly #options: BatchPoolOptions;
+  readonly #authors = new Map<BatchAuthor, Author>();
+  #authorCount: number;
+  /** The number of the save that gets the blocks of the current steps. */
+  #save = 0;
+
+  constructor(options: BatchPoolOptions) {
+    this.#options = options;
+    this.#authorCount = options.authorCount;
+  }
+
+  /** What waits here and in the open pool together. */
+  get total(): Readonly<Waiting> {
+    const { pool } = this.#options;
+    return { count: this.rows.count + pool.count, bytes: this.rows.bytes + pool.bytes };
+  }
+
+  /** How many authors have something waiting. */
+  get waitingAuthorCount(): number {
+    return [...this.#authors.values()].filter(({ count }) => count > 0).length;
+  }
+
+  get isOwnWaiting(): boolean {
+    return (this.#authors.get("self")?.count ?? 0) > 0;
+  }
+
+  /** The size of all rings. */
+  get ringBytes(): number {
+    return [...this.#authors.values()].reduce((sum, { ring }) => sum + ring.capacity, 0);
+  }
+
+  /** E8: batches of the last epoch stay in the ring of their index, whoever has that index now. */
+  setAuthorCount(count: number): void {
+    this.#authorCount = count;
+  }
+
+  has(hash: TransactionHash): boolean {
+    return this.rows.isWaiting(this.rows.rowOf(hash));
+  }
+
+  hasNonce({ sender, nonce }: ParsedTransaction): boolean {
+    return sender !== "" && this.rows.noncesOf(sender)?.has(nonce) === true;
+  }
+
+  /** M1: does the transaction fit without any eviction? */
+  hasRoomFor({ bytes }: ParsedTransaction): boolean {
+    const { pool, limits } = this.#options;
+    return this.rows.count + pool.count < limits.countMax && this.rows.bytes + pool.bytes + bytes.length <= limits.bytesMax;
+  }
+
+  /** A copy of a transaction that has a row, waiting or not. */
+  find(hash: TransactionHash): ParsedTransaction | undefined {
+    const row = this.rows.rowOf(hash);
+    return row === NO_ROW ? undefined : this.rows.copyOf(row, hash);
+  }
+
+  /** Takes plain transactions of one author, and returns those that it did not take, in order: they are known, conflict, or do not fit. */
+  add(from: BatchAuthor, transactions: readonly ParsedTransaction[], nowMs: MonotonicMs): readonly ParsedTransaction[] {
+    const author = this.#authors.get(from) ?? { ring: new Ring(), batches: new Set(), count: 0, bytes: 0 };
+    this.#authors.set(from, author);
+    const left: ParsedTransaction[] = [];
+    for (const part of splitIntoBatches(transactions)) {
+      const fresh = part.filter((transaction) => this.#isNew(transaction));
+      const batch = fresh.length === 0 ? undefined : this.#begin(author, fresh, nowMs);
+      let offset = batch === undefined ? 0 : batch.position % batch.memory.length;
+      let next = 0;
+      for (const transaction of part) {
+        const isFresh = transaction === fresh[next];
+        if (isFresh) next++;
+        // A batch may repeat a hash or a nonce of its own.
+        if (batch !== undefined && isFresh && this.#isNewHere(transaction) && this.hasRoomFor(transaction)) {
+          this.rows.append(batch, transaction, offset);
+          offset += transaction.bytes.length;
+        } else left.push(transaction);
+      }
+      if (batch !== undefined && batch.count > 0) author.batches.add(batch);
+    }
+    return left;
+  }
+
+  /** M1: call it after the open pool has grown. Evicts the oldest transactions of the author that has most. */
+  trim(): void {
+    const { countMax, bytesMax } = this.#options.limits;
+    for (let { total } = this; this.rows.count > 0 && (total.count > countMax || total.bytes > bytesMax); { total } = this) {
+      const measure = total.count > countMax ? "count" : "bytes";
+      const largest = [...this.#authors.values()].reduce((most, author) => (author[measure] > most[measure] ? author : most));
+      const oldest = [...largest.batches].find(({ count }) => count > 0);
+      const row = oldest?.rows.find((each) => this.rows.isWaiting(each));
+      assert(row !== undefined, "the largest author has something waiting");
+      this.drop(row, POOL_REFUSALS.evicted);
+    }
+  }
+
+  /** Removes what was ordered; unknown hashes are ignored. */
+  remove(hashes: HashColumn): void {
+    const { rows } = this;
+    for (let position = 0, { length } = hashes; position < length && rows.count > 0; position++) rows.retire(rows.rowAt(hashes, position));
+  }
+
+  drop(row: Row, refusal: Refusal): void {
+    if (!this.rows.isWaiting(row)) return;
+    this.rows.retire(row);
+    this.#options.onDropped(this.rows.hashOf(row), refusal);
+  }
+
+  /** M3: drops what can no longer be ordered when `height` is the lowest height still to be ordered. */
+  expire(height: Height, refusal: Refusal): void {
+    const { rows } = this;
+    for (const batch of rows.waitingBatches) {
+      if (batch.expiryHeightMin >= height) continue;
+      batch.expiryHeightMin = Number.MAX_SAFE_INTEGER;
+      for (const row of batch.rows) {
+        if (rows.expiryOf(row) < height) this.drop(row, refusal);
+        else batch.expiryHeightMin = Math.min(batch.expiryHeightMin, rows.expiryOf(row));
+      }
+    }
+  }
+
+  /** SP5: drops the oldest transactions that `check` refuses, until a few have passed. Those lead to another block and so to another call.
+   *  Thus nothing that no leader would propose is left to look like work. */
+  recheck(check: (transaction: ParsedTransaction) => CheckResult): void {
+    const { rows } = this;
+    let passed = 0;
+    for (const batch of rows.hasSenders ? rows.waitingBatches : []) {
+      for (const row of batch.rows) {
+        if (!rows.isWaiting(row)) continue;
+        const checked = check(rows.transactionOf(row));
+        if (!checked.ok) this.drop(row, checked.refusal);
+        else if (++passed === RECHECKS_PASSED_MAX) return;
+      }
+    }
+  }
+
+  /** Frees the oldest batches as far as nobody needs them, and the rings of former validators. */
+  collect(): void {
+    for (const [from, author] of this.#authors) {
+      for (const batch of author.batches) {
+        if (this.#isNeeded(batch)) break;
+        this.#free(author, batch);
+      }
+      if (author.batches.size === 0 && from !== "self" && from >= this.#authorCount) this.#authors.delete(from);
+    }
+  }
+
+  /** Copies of what waits in the batch of our own that was published longest ago, if that was at `dueMs` or earlier. */
+  republish({ dueMs, nowMs }: { readonly dueMs: number; readonly nowMs: MonotonicMs }): readonly Uint8Array[] {
+    let oldest: Batch | undefined;
+    for (const batch of this.#authors.get("self")?.batches ?? []) {
+      if (batch.count > 0 && batch.publishedAtMs <= dueMs && batch.publishedAtMs < (oldest?.publishedAtMs ?? nowMs)) oldest = batch;
+    }
+    if (oldest === undefined) return [];
+    oldest.publishedAtMs = nowMs;
+    return oldest.rows.filter((row) => this.rows.isWaiting(row)).map((row) => this.rows.viewOf(row).slice());
+  }
+
+  /** A view of the row that stays valid until `noteSaved`. */
+  lend(row: Row): Uint8Array {
+    this.rows.batchOf(row).lentTo = this.#save;
+    return this.rows.viewOf(row);
+  }
+
+  noteSaved(): void {
+    this.#save++;
+  }
+
+  #isNew(transaction: ParsedTransaction): boolean {
+    const { pool } = this.#options;
+    return this.#isNewHere(transaction) && (pool.count === 0 || !(pool.has(transaction.hash) || pool.hasNonce(transaction)));
+  }
+
+  #isNewHere(transaction: ParsedTransaction): boolean {
+    return this.rows.rowOf(transaction.hash) === NO_ROW && !this.hasNonce(transaction);
+  }
+
+  #isNeeded(batch: Batch): boolean {
+    return batch.count > 0 || batch.holders.length > 0 || batch.lentTo === this.#save;
+  }
+
+  /** Makes room for the transactions, and returns their empty batch. Undefined if our own ring is full. */
+  #begin(author: Author, transactions: readonly ParsedTransaction[], nowMs: MonotonicMs): Batch | undefined {
+    const count = transactions.length;
+    const bytes = transactions.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
+    const isOwn = author === this.#authors.get("self");
+    if (!isOwn) this.#keepToQuota(author, { count, bytes });
+    const size = BATCH_BYTES + ROW_BYTES * count + bytes;
+    if (!this.#makeRoom(author, { size, isOwn })) return undefined;
+    return {
+      author,
+      memory: author.ring.bytes,
+      position: author.ring.take(size),
+      rows: [],
+      pooledBefore: this.#options.pool.addedCount,
+      holders: [],
+      count: 0,
+      bytes: 0,
+      expiryHeightMin: Number.MAX_SAFE_INTEGER,
+      lentTo: -1,
+      publishedAtMs: nowMs,
+    };
+  }
+
+  /** D8. A batch that is larger than the quota stays, alone. */
+  #keepToQuota(author: Author, added: Waiting): void {
+    const { countMax, bytesMax } = this.#options.limits;
+    const isOver = (): boolean =>
+      author.count + added.count > Math.ceil(countMax / this.#authorCount) ||
+      author.bytes + added.bytes > Math.ceil(bytesMax / this.#authorCount);
+    for (const batch of author.batches) {
+      if (!isOver()) return;
+      if (batch.count > 0) for (const row of batch.rows) this.drop(row, POOL_REFUSALS.evicted);
+    }
+  }
+
+  /** A ring grows only while its oldest batch is needed, so a quiet validator has small ones. */
+  #makeRoom(author: Author, { size, isOwn }: { readonly size: number; readonly isOwn: boolean }): boolean {
+    const { ring, batches } = author;
+    const capacityMax = Math.max(RING_BYTES_MIN, Math.floor((RINGS_PART * this.#options.limits.bytesMax) / this.#authorCount));
+    if (ring.capacity > capacityMax) ring.renew(capacityMax);
+    for (let [oldest] = batches; !ring.fits(size, oldest?.position); [oldest] = batches) {
+      if (oldest !== undefined && !this.#isNeeded(oldest)) this.#free(author, oldest);
+      else if (ring.capacity < capacityMax) ring.renew(Math.min(capacityMax, Math.max(RING_BYTES_FIRST, 2 * ring.capacity)));
+      else {
+        assert(oldest !== undefined, "an empty ring holds any batch");
+        if (isOwn && oldest.count > 0) return false;
+        this.#evict(author, oldest);
+      }
+    }
+    return true;
+  }
+
+  #evict(author: Author, batch: Batch): void {
+    for (const holder of [...batch.holders]) holder.onEviction();
+    if (batch.count > 0) for (const row of batch.rows) this.drop(row, POOL_REFUSALS.evicted);
+    // A block that is not written yet has views of this buffer.
+    if (batch.lentTo === this.#save && batch.memory === author.ring.bytes) author.ring.renew(author.ring.capacity);
+    this.#free(author, batch);
+  }
+
+  #free(author: Author, batch: Batch): void {
+    author.batches.delete(batch);
+    this.rows.free(batch);
+  }
+}
+
+/** D4. Earlier releases send longer lists. */
+function* splitIntoBatches(transactions: readonly ParsedTransaction[]): Generator<readonly ParsedTransaction[]> {
+  for (let start = 0, end = 0; start < transactions.length; start = end) {
+    for (let bytes = 0; end < transactions.length && end - start < BATCH_TRANSACTIONS_MAX; end++) {
+      bytes += (transactions[end] as ParsedTransaction).bytes.length;
+      if (bytes > BATCH_BODY_BYTES_MAX && end > start) break;
+    }
+    yield transactions.slice(start, end);
+  }
+}

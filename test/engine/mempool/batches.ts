@@ -1,0 +1,23 @@
+/** A pool of batches beside an open pool, and plain transactions to put into them. */
+
+import { BatchPool } from "../../../engine/mempool/batch_pool.ts";
+import { createOpenPool, type OpenPoolLimits } from "../../../engine/mempool/open_pool.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import { Height, MonotonicMs, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
+import { hashNamed } from "../../support/named_hash.ts";
+
+export function plain(name: number, { bytes = 10, sender = "", nonce = 0, expiryHeight = 9 } = {}): ParsedTransaction {
+  const encoded = new Uint8Array(bytes).fill(name + 1);
+  return { hash: hashNamed(`${name}`), bytes: encoded, sender, nonce, expiryHeight: Height.of(expiryHeight), operationCount: 1 };
+}
+
+/** There are four authors. */
+export function createBatches(change: Partial<OpenPoolLimits> = {}) {
+  const limits = { countMax: 1_000, bytesMax: 100_000, senderCountMax: 10, ...change };
+  const pool = createOpenPool(limits);
+  const dropped: [TransactionHash, string][] = [];
+  const batches = new BatchPool({ limits, authorCount: 4, pool, onDropped: (hash, { code }) => dropped.push([hash, code]) });
+  const bring = (author: number | "self", transactions: readonly ParsedTransaction[], nowMs = 0) =>
+    batches.add(author === "self" ? author : ValidatorIndex.of(author), transactions, MonotonicMs.of(nowMs));
+  return { pool, batches, bring, dropped };
+}

@@ -1,0 +1,30 @@
+/** A block's encoding in parts, against its codec. */
+
+import fc from "fast-check";
+import t from "tap";
+import { blockCodec } from "../../types/blocks/block.ts";
+import { encodeBlockParts } from "../../types/blocks/block_parts.ts";
+import { bytesEqual, concatBytes } from "../../types/bytes.ts";
+import { block } from "../conformance/samples.ts";
+import { blocks } from "../support/arbitraries.ts";
+import { holds } from "../support/property.ts";
+
+t.test("SP1, SP7: the parts of a block are its encoding, also at the end of an epoch", async (t) => {
+  const end = { nextSetHash: "11".repeat(32), closingHash: "22".repeat(32) };
+  holds(
+    t,
+    fc.property(blocks, fc.boolean(), (given, isEnd) => {
+      const each = isEnd ? { ...given, header: { ...given.header, end } } : given;
+      return bytesEqual(concatBytes(encodeBlockParts(each)), blockCodec.encode(each));
+    }),
+    100,
+  );
+});
+
+t.test("SP7: neighbours in memory make one part, which is a view and no copy", async (t) => {
+  const [ring, other] = [Uint8Array.of(1, 2, 3, 4, 5, 6, 7), Uint8Array.of(9, 9, 9, 9, 9, 9, 9, 8)];
+  const transactions = [ring.subarray(0, 2), ring.subarray(2, 3), ring.subarray(4, 7), other.subarray(7)];
+  const parts = encodeBlockParts({ ...block, transactions }).slice(2, -1);
+  t.same(parts, [Uint8Array.of(1, 2, 3), Uint8Array.of(5, 6, 7), Uint8Array.of(8)]);
+  t.equal(parts[0]?.buffer, ring.buffer);
+});
