@@ -1,6 +1,7 @@
 /** V1: decides how long a leader with pending work waits before it proposes, so that views leave CPU time for everything else. The cost
  *  of a view is measured locally, so validators on a shared or slow machine make fewer and fuller blocks. There is no delay after an
  *  idle period, when waiting would gather nothing, or while the sealed lane is paused (E3), since that pause lasts a number of blocks.
+ *  SP13: during a backlog views get less of the time, so blocks are fuller.
  *
  *  It reads no clock. Consensus takes the delay once, when a view begins (consensus/pacemaker.ts). */
 
@@ -18,6 +19,10 @@ export interface ViewPacing {
 
 /** Views may use one part in this many of the time. Messages, clients and other threads need as much again, and the rest is headroom. */
 const TIME_PARTS = 3;
+/** SP13: the same during a backlog. */
+const BACKLOG_TIME_PARTS = 10;
+/** SP13: fewer transactions are no backlog. They cost less than a view, and a longer wait would only delay them. */
+const BACKLOG_MIN = 128;
 /** The weight of the latest view in the moving average of view costs. */
 const COST_PART = 1 / 8;
 /** A view waits only if this many transactions arrived since the previous proposal. With fewer, views keep up with the load. */
@@ -43,6 +48,9 @@ export function createViewPacing({
   /** Transactions since the latest proposal, and since the latest one that we voted for. They differ because anybody may send a proposal. */
   let sinceProposal = 0;
   let arrivals = 0;
+  /** The transactions in those two proposals. */
+  let proposed = 0;
+  let carried = 0;
 
   function spend(nowMs: number): void {
     costMs = costMs === undefined ? busyMs : costMs + COST_PART * (busyMs - costMs);
@@ -58,7 +66,10 @@ export function createViewPacing({
     },
     note(input, nowMs) {
       if (fixedMs !== undefined) return;
-      if (input.type === "proposal" || input.type === "signedProposal") sinceProposal = 0;
+      if (input.type === "proposal" || input.type === "signedProposal") {
+        sinceProposal = 0;
+        proposed = input.proposal.header.transactionCount;
+      }
       if (input.type === "transactions") {
         sinceProposal += input.transactions.length;
         arrivals += input.transactions.length;
@@ -67,9 +78,11 @@ export function createViewPacing({
       if (input.type === "signedVote" && input.vote.ballot.kind === "vote" && input.vote.ballot.view !== lastView) {
         lastView = input.vote.ballot.view;
         arrivals = sinceProposal;
+        carried = proposed;
         spend(nowMs);
       }
-      delayMs = arrivals < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - TIME_PARTS * creditMs - nowMs));
+      const parts = arrivals > Math.max(carried, BACKLOG_MIN) ? BACKLOG_TIME_PARTS : TIME_PARTS;
+      delayMs = arrivals < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - parts * creditMs - nowMs));
     },
     noteBusy(ms) {
       busyMs += ms;

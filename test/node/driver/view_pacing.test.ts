@@ -9,7 +9,8 @@ const START: ReplicaInput = { type: "start" };
 
 /** Pacing counts them and reads none. */
 const arrivalOf = (count: number): ReplicaInput => ({ type: "transactions", source: { type: "client" }, transactions: new Array(count) });
-const PROPOSAL = { type: "proposal" } as ReplicaInput;
+const proposalOf = (transactionCount: number) => ({ type: "proposal", proposal: { header: { transactionCount } } }) as ReplicaInput;
+const PROPOSAL = proposalOf(0);
 
 function voteIn(view: number): ReplicaInput {
   const ballot = {
@@ -121,4 +122,19 @@ t.test("V1, E3: while the sealed lane pauses, no view waits but by the operator'
     return pacings.map(({ delayMs }) => delayMs).join();
   });
   t.strictSame(delays, ["90,15", "0,15", "90,15"]);
+});
+
+t.test("SP13: while more waits than the last block carried, views get a tenth of the time", async (t) => {
+  const delayOf = ({ carried, arrivals, costMs = 5 }) => {
+    const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
+    for (const view of [1, 2]) {
+      pacing.noteBusy(costMs);
+      for (const input of [proposalOf(carried), voteIn(view), arrivalOf(arrivals)]) pacing.note(input, 1_000);
+    }
+    return pacing.delayMs;
+  };
+  t.equal(delayOf({ carried: 500, arrivals: 501 }), 50);
+  t.equal(delayOf({ carried: 500, arrivals: 500 }), 15, "a third while blocks keep up");
+  t.equal(delayOf({ carried: 10, arrivals: 128 }), 15, "a few transactions are no backlog");
+  t.equal(delayOf({ carried: 500, arrivals: 501, costMs: 20 }), 100, "the followers' timers still bound the wait");
 });
