@@ -8,10 +8,11 @@ import { type Bid, bidCodec, NO_BID } from "../types/blocks/bid.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { HASH_BYTES } from "../types/codec.ts";
-import { columnOf, type HashColumn } from "../types/collections/hash_column.ts";
+import { columnOf, HashColumn } from "../types/collections/hash_column.ts";
 import type { Sequence } from "../types/collections/sequence.ts";
 import { type Genesis, genesisCodec } from "../types/genesis.ts";
 import {
+  type BatchId,
   type BidHash,
   type BlockHash,
   type BodyRoot,
@@ -32,6 +33,8 @@ export interface HashRoutines {
   /** 32 bytes in a fresh array. */
   readonly sha256: (bytes: Uint8Array) => Uint8Array;
   readonly sha256Hex: (bytes: Uint8Array) => string;
+  /** The hashes of all `items`, one after the other, in a fresh array. */
+  readonly sha256Each: (items: readonly Uint8Array[]) => Uint8Array;
 }
 
 let native: HashRoutines | undefined;
@@ -85,6 +88,24 @@ export function hashHeader(header: BlockHeader): BlockHash {
 /** A transaction's hash is the plain SHA-256 of its whole encoding, signature included. The bytes are opaque here. */
 export function hashTransaction(bytes: Uint8Array): TransactionHash {
   return sha256Hex(bytes);
+}
+
+/** A received list is immutable, and both the network and the ingress need its hashes, so they are cached. */
+const listHashes = new WeakMap<readonly Uint8Array[], HashColumn>();
+
+/** SP2: the hashes of encoded transactions, as a column. */
+export function hashEach(transactions: readonly Uint8Array[]): HashColumn {
+  let hashes = listHashes.get(transactions);
+  if (hashes === undefined) {
+    hashes = new HashColumn(native?.sha256Each(transactions) ?? concatBytes(transactions.map((bytes) => digest(bytes))));
+    listHashes.set(transactions, hashes);
+  }
+  return hashes;
+}
+
+/** D5: SHA-256(tag ‖ the hashes of a batch's transactions). So the id binds their order and every byte, signatures included. */
+export function batchIdOf(hashes: HashColumn): BatchId {
+  return hashTagged(TAGS.batch, hashes.bytes);
 }
 
 /** Binary Merkle root over transaction hashes, padded with zero leaves to the next power of two, then hashed with the count

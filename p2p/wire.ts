@@ -31,11 +31,15 @@ export const CONSENSUS_PROTOCOL = "/sealstone/consensus/1";
 /** The consensus protocol between validators, extended by reports of held signatures (R16) and notices. Older releases negotiate version
  *  1. */
 export const CONSENSUS_V2_PROTOCOL = "/sealstone/consensus/2";
-/** Between validators that speak CONSENSUS_V2_PROTOCOL: length-prefixed batches of transactions from the sender's clients
+/** Version 2, and the frames that name batches by their ids (D5). Releases before 0.3 negotiate an earlier version. */
+export const CONSENSUS_V3_PROTOCOL = "/sealstone/consensus/3";
+/** What validators offer each other, in order of preference. */
+export const VALIDATOR_PROTOCOLS: readonly string[] = [CONSENSUS_V3_PROTOCOL, CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL];
+/** Between validators that speak CONSENSUS_V2_PROTOCOL or later: length-prefixed batches of transactions from the sender's clients
  *  (types/transactions/batch.ts). */
 export const BATCH_PROTOCOL = "/sealstone/batches/1";
 /** The protocols of all streams that make up a direct link. */
-export const LINK_PROTOCOLS: readonly string[] = [CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL, BATCH_PROTOCOL];
+export const LINK_PROTOCOLS: readonly string[] = [...VALIDATOR_PROTOCOLS, BATCH_PROTOCOL];
 /** Peer exchange between validators (peers/address_exchange.ts). Releases before 0.3 refuse it. */
 export const ADDRESSES_PROTOCOL = "/sealstone/addresses/1";
 export const SYNC_PROTOCOL = "/sealstone/sync/1";

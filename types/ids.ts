@@ -15,6 +15,8 @@ export type MonotonicMs = Brand<number, "MonotonicMs">;
 /** 32 bytes each, as lower-case hex (64 characters): usable as map keys, compared with ===. */
 export type BlockHash = Brand<string, "BlockHash">;
 export type TransactionHash = Brand<string, "TransactionHash">;
+/** D5: names a batch by its contents. */
+export type BatchId = Brand<string, "BatchId">;
 export type ChainId = Brand<string, "ChainId">;
 export type StateRoot = Brand<string, "StateRoot">;
 export type ValidatorSetHash = Brand<string, "ValidatorSetHash">;

@@ -4,12 +4,35 @@
  *
  *  The validity of sealed and DKG transactions depends on a node's state, so they are validated one by one, like gossip. */
 
+import { batchIdOf } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParsedTransaction, ParseResult, SignatureCheck } from "../../types/application.ts";
-import type { TransactionHash } from "../../types/ids.ts";
+import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
+import type { BatchId, TransactionHash } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 
+/** A well-formed batch that waits for its verdict. The replica knows nothing of it, so nothing in it is pending, proposed or voted for.
+ *  Its holder ends it with one call of `accept` or `drop`. */
+export interface HeldBatch {
+  /** D5: the same at all receivers. */
+  readonly id: BatchId;
+  readonly author: Sender;
+  readonly hashes: HashColumn;
+  /** The size of its transactions. */
+  readonly bytes: number;
+  /** How many signatures `check` would verify. Those of pending transactions are not among them, nor those that are checked one by one. */
+  readonly signatureCount: number;
+  /** Verifies the signatures as one job, also after `accept`. A forgery lowers the author's score. "busy": the queue of checks is full. */
+  check(done: (verdict: "valid" | "forged" | "busy") => void): void;
+  /** Gives it to the replica. */
+  accept(): void;
+  /** Dropping is safe: a transaction that a block names is fetched by its hash. */
+  drop(): void;
+}
+
 export interface BatchIngressOptions {
+  /** Decides when a batch is good. Without it, every batch is checked at once. */
+  readonly decide?: (batch: HeldBatch) => void;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly isPending: (hash: TransactionHash) => boolean;
   /** Verifies all signatures together. Returns false if the verification queue is full. */
@@ -27,6 +50,7 @@ interface Sorted {
   readonly open: readonly ParsedTransaction[];
   readonly checks: readonly SignatureCheck[];
   readonly others: readonly Uint8Array[];
+  readonly hashes: HashColumn;
 }
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
@@ -35,10 +59,12 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     const open: ParsedTransaction[] = [];
     const checks: SignatureCheck[] = [];
     const others: Uint8Array[] = [];
+    const hashes: TransactionHash[] = [];
     for (const bytes of transactions) {
       const parsed = options.parse(bytes);
       if (!parsed.ok) return undefined;
       const { transaction, signature } = parsed;
+      hashes.push(transaction.hash);
       if (transaction.sealed !== undefined || transaction.keygen !== undefined) others.push(bytes);
       // The replica detects duplicates itself, so the lookup is worthwhile only when it saves a signature check.
       else if (signature === undefined) open.push(transaction);
@@ -47,25 +73,41 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         checks.push(signature);
       }
     }
-    return { open, checks, others };
+    return { open, checks, others, hashes: columnOf(hashes) };
   }
 
-  return (sender, transactions, done) => {
-    const refuse = (): void => {
-      options.penalize(sender, "invalidTransaction");
-      done(false);
-    };
+  return (author, transactions, done) => {
     const sorted = sort(transactions);
-    if (sorted === undefined) return refuse();
-    const { open, checks, others } = sorted;
-    const take = (): void => {
-      if (open.length > 0) options.submit({ type: "transactions", source: { type: "peer", sender }, transactions: open });
-      if (others.length === 0) done(true);
-      else options.fromGossip(sender, others, done);
-    };
-    if (checks.length === 0) return take();
-    const isTaken = options.verify(checks, (verdicts) => (verdicts.every(({ isValid }) => isValid) ? take() : refuse()));
-    // Dropping is safe: a transaction that a block names is fetched by its hash.
-    if (!isTaken) done(false);
+    if (sorted === undefined) {
+      options.penalize(author, "invalidTransaction");
+      return done(false);
+    }
+    const { open, checks, others, hashes } = sorted;
+    (options.decide ?? checkAtOnce)({
+      id: batchIdOf(hashes),
+      author,
+      hashes,
+      bytes: transactions.reduce((sum, { length }) => sum + length, 0),
+      signatureCount: checks.length,
+      check(onVerdict) {
+        if (checks.length === 0) return onVerdict("valid");
+        const isTaken = options.verify(checks, (verdicts) => {
+          const isValid = verdicts.every(({ isValid }) => isValid);
+          if (!isValid) options.penalize(author, "invalidTransaction");
+          onVerdict(isValid ? "valid" : "forged");
+        });
+        if (!isTaken) onVerdict("busy");
+      },
+      accept() {
+        if (open.length > 0) options.submit({ type: "transactions", source: { type: "peer", sender: author }, transactions: open });
+        if (others.length === 0) done(true);
+        else options.fromGossip(author, others, done);
+      },
+      drop: () => done(false),
+    });
   };
+}
+
+function checkAtOnce(batch: HeldBatch): void {
+  batch.check((verdict) => (verdict === "valid" ? batch.accept() : batch.drop()));
 }

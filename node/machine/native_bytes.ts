@@ -5,6 +5,7 @@ import { Buffer } from "node:buffer";
 import { hash, randomInt } from "node:crypto";
 import { useHashRoutines } from "../../crypto/hashes.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
+import { HASH_BYTES } from "../../types/codec.ts";
 import { useBucketSecret } from "../../types/collections/hash_list.ts";
 
 /** These methods are missing from our TypeScript target's types, and from Node 24. */
@@ -26,7 +27,19 @@ export function useNativeBytes(): void {
     // The result is copied, because Node's small buffers are slices of a shared pool.
     sha256: (bytes) => new Uint8Array(hash("sha256", bytes, "buffer")),
     sha256Hex: (bytes) => hash("sha256", bytes, "hex"),
+    sha256Each,
   });
+}
+
+/** A result as text costs half as much as one with a buffer of its own. */
+function sha256Each(items: readonly Uint8Array[]): Uint8Array {
+  const hashes = new Uint8Array(HASH_BYTES * items.length);
+  let at = 0;
+  for (const item of items) {
+    const text = hash("sha256", item, "binary");
+    for (let index = 0; index < HASH_BYTES; index++) hashes[at++] = text.charCodeAt(index);
+  }
+  return hashes;
 }
 
 const bufferToHex = ({ buffer, byteOffset, length }: Uint8Array): string => Buffer.from(buffer, byteOffset, length).toString("hex");

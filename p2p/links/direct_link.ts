@@ -10,6 +10,7 @@ import {
   addressOf,
   batchBytesMax,
   CONSENSUS_V2_PROTOCOL,
+  CONSENSUS_V3_PROTOCOL,
   CONTROL_DUPLICATE,
   CONTROL_PING,
   CONTROL_PONG,
@@ -57,9 +58,11 @@ export interface DirectLink {
   readonly lastSeenMs: number;
   /** The send time of the last ping that was answered. */
   readonly answeredMs: number;
-  /** Whether our outbound stream, and the inbound one, use CONSENSUS_V2_PROTOCOL. */
+  /** Whether our outbound stream, and the inbound one, use CONSENSUS_V2_PROTOCOL or a later one. */
   readonly isOutboundV2: boolean;
   readonly isInboundV2: boolean;
+  /** Whether the peer reads the frames of CONSENSUS_V3_PROTOCOL. */
+  readonly isOutboundV3: boolean;
   /** Frames dropped from the queue since the last call. */
   takeDropped(): number;
   /** `frame` is length-prefixed. */
@@ -199,10 +202,13 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       return answeredMs;
     },
     get isOutboundV2() {
-      return outbound?.protocol === CONSENSUS_V2_PROTOCOL;
+      return outbound?.protocol === CONSENSUS_V2_PROTOCOL || link.isOutboundV3;
     },
     get isInboundV2() {
-      return inbound?.protocol === CONSENSUS_V2_PROTOCOL;
+      return inbound?.protocol === CONSENSUS_V2_PROTOCOL || inbound?.protocol === CONSENSUS_V3_PROTOCOL;
+    },
+    get isOutboundV3() {
+      return outbound?.protocol === CONSENSUS_V3_PROTOCOL;
     },
     takeDropped() {
       const count = dropped;

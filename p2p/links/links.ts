@@ -16,7 +16,7 @@ import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { createDeadline } from "../requests/stream_io.ts";
-import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, CONSENSUS_V2_PROTOCOL, type LinkStatus } from "../wire.ts";
+import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, VALIDATOR_PROTOCOLS } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
 import type { TurnEnd } from "./turn_end.ts";
@@ -132,7 +132,7 @@ export function createLinks(options: LinksOptions): Links {
   async function open(peer: Peer, link: DirectLink): Promise<void> {
     const deadline = createDeadline(limits.handshakeDeadlineMs, "opening the consensus stream");
     try {
-      const protocols = peer.linkRole === "peerValidator" ? [CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL] : [CONSENSUS_PROTOCOL];
+      const protocols = peer.linkRole === "peerValidator" ? [...VALIDATOR_PROTOCOLS] : [CONSENSUS_PROTOCOL];
       const stream = await peer.connection.newStream(protocols, { signal: deadline.signal });
       if (peer.link !== link) return refuse(stream, "the link has ended");
       link.attachOutbound(stream);

@@ -43,6 +43,7 @@ export const TAGS = {
   seatAnswer: tag("sls/answer/1"),
   upgradePlan: tag("sls/upgrade/1"),
   addresses: tag("sls/addresses/1"),
+  batch: tag("sls/batch/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */
