@@ -176,12 +176,13 @@ function attemptOf(answer: HttpAnswer): Attempt {
     return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
   const response = { httpStatus, json };
   if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
-  return { type: "unproven", response, rank: rankOf(json), claim: `${textOf(json.status)} ${textOf(json.hash)}` };
+  const accepted = Array.isArray(json.results) ? json.results.map((each: unknown) => objectOf(each)?.status === "accepted") : undefined;
+  const rank = accepted?.filter((isAccepted) => isAccepted).length ?? rankOf(json);
+  return { type: "unproven", response, rank, accepted, claim: `${textOf(json.status)} ${textOf(json.hash)}` };
 }
 
-/** Ranks a batch by how much was accepted, and a known transaction above an unknown one. */
-function rankOf({ results, status, dropped }: JsonObject): number {
-  if (Array.isArray(results)) return results.filter((result: unknown) => objectOf(result)?.status === "accepted").length;
+/** Ranks a known transaction above an unknown one. */
+function rankOf({ status, dropped }: JsonObject): number {
   if (status !== "unknown") return 2;
   return objectOf(dropped) === undefined ? 0 : 1;
 }

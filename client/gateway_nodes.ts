@@ -15,8 +15,17 @@ export interface NodeResponse {
  *  busy: it says that one may. failed: no response, or an invalid one. */
 export type Attempt =
   | { readonly type: "proven" | "partial" | "busy"; readonly response: NodeResponse }
-  | { readonly type: "unproven" | "refused"; readonly response: NodeResponse; readonly rank: number; readonly claim: string }
+  | Claimed
   | { readonly type: "failed"; readonly reason: string; readonly retryAfterMs?: number | undefined };
+
+interface Claimed {
+  readonly type: "unproven" | "refused";
+  readonly response: NodeResponse;
+  readonly rank: number;
+  readonly claim: string;
+  /** For a batch: whether each of its transactions was accepted. */
+  readonly accepted?: readonly boolean[] | undefined;
+}
 
 export interface NodeFailure {
   readonly node: string;
@@ -77,18 +86,19 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
 
   return async ({ ask, successesEnough, successesMin, successesMinIfLimited, signal }) => {
     const tried: Tried[] = [];
-    const ranks: number[] = [];
+    const successes: Claimed[] = [];
     let needed = successesMin;
     let isFirst = true;
     for (const source of sources.toSorted((left, right) => left.pausedUntilMs - right.pausedUntilMs)) {
-      if (ranks.filter((rank) => rank === Math.max(...ranks)).length >= successesEnough) break;
+      const rankMax = Math.max(...successes.map(({ rank }) => rank));
+      if (successes.some((each) => each.rank === rankMax && backersOf(each, successes) >= successesEnough)) break;
       const { limit } = source;
       if (limit !== undefined && limit.untilMs > nowMs()) {
         tried.push({ source, attempt: { type: "busy", response: { ...limit.response, retryAfterMs: limit.untilMs - nowMs() } } });
         needed = successesMinIfLimited;
         continue;
       }
-      const attempt = await ask(source.node, { isSecondOpinion: ranks.length > 0, isOptional: ranks.length >= needed });
+      const attempt = await ask(source.node, { isSecondOpinion: successes.length > 0, isOptional: successes.length >= needed });
       if (signal?.aborted === true) break;
       note({ source, attempt });
       // Moves the node to the end, so that a caller who retries reaches another node first.
@@ -99,7 +109,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
         return attempt.response;
       }
       tried.push({ source, attempt });
-      if (attempt.type === "unproven") ranks.push(attempt.rank);
+      if (attempt.type === "unproven") successes.push(attempt);
       if (attempt.type === "busy" && attempt.response.httpStatus === 429) needed = successesMinIfLimited;
     }
     const attempts = tried.map(({ attempt }) => attempt);
@@ -131,8 +141,13 @@ function choose(attempts: readonly Attempt[], successesMin: number): NodeRespons
 function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused", countMin = 1): readonly NodeResponse[] {
   const said = attempts.flatMap((attempt) => (attempt.type === type ? [attempt] : []));
   const countOf = (claim: string): number => said.filter((each) => each.claim === claim).length;
-  const backed = said.filter(({ rank }) => said.filter((each) => each.rank >= rank).length >= countMin);
+  const backed = said.filter((each) => backersOf(each, said) >= countMin);
   return backed.sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim)).map(({ response }) => response);
+}
+
+/** How many of `all` claim as much. For a batch they must have accepted the same transactions, not just as many. */
+function backersOf({ rank, accepted = [] }: Claimed, all: readonly Claimed[]): number {
+  return all.filter((each) => each.rank >= rank && accepted.every((isAccepted, index) => !isAccepted || each.accepted?.[index])).length;
 }
 
 function reasonOf(attempt: Attempt): string {

@@ -1,4 +1,4 @@
-/** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and no request is sent twice (CL5). */
+/** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and none is retried (CL5). */
 
 import "./codecs.ts";
 
@@ -37,6 +37,7 @@ import type { Answer, RequestBody } from "./http.ts";
 import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
 import { callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
+import { gatherSubmissions } from "./submissions.ts";
 
 export type { RpcOptions };
 
@@ -45,7 +46,8 @@ export interface CallOptions {
 }
 
 export interface Rpc extends MarketRpc {
-  /** Submits an encoded transaction, open or sealed. A rejection is a failure of type "refused" with the node's code. */
+  /** Submits an encoded transaction, open or sealed. A rejection is a failure of type "refused" with the node's code. The
+   *  submissions of one turn of the event loop share a request. */
   submit(bytes: Uint8Array, options?: CallOptions): Promise<Answer<TransactionHash>>;
   /** Submits at least one transaction and returns their outcomes in order. Together the encodings must stay below 1 MiB. */
   submitMany(transactions: readonly Uint8Array[], options?: CallOptions): Promise<Answer<readonly SubmitOutcome[]>>;
@@ -88,16 +90,18 @@ export interface Rpc extends MarketRpc {
 export function createRpc(options: RpcOptions): Rpc {
   const node = { baseUrl: options.baseUrl, deadlineMs: options.deadlineMs, fetch: options.fetch };
   const call = createRouteCaller(node);
+  const one: Rpc["submit"] = (bytes, { signal } = {}) => call(submitRoute, {}, { body: octets(bytes), read: acceptedOf, signal });
+  const many: Rpc["submitMany"] = (transactions, { signal } = {}) => {
+    const read = (json: unknown) => {
+      const outcomes = outcomesOf(json);
+      return outcomes?.length === transactions.length ? outcomes : undefined;
+    };
+    return call(submitBatchRoute, {}, { body: octets(transactionBatchCodec.encode(transactions)), read, signal });
+  };
   return {
     ...createMarketRpc((path, read, { signal } = {}) => callPath(node, `/v1${path}`, { read, signal })),
-    submit: (bytes, { signal } = {}) => call(submitRoute, {}, { body: octets(bytes), read: acceptedOf, signal }),
-    submitMany: (transactions, { signal } = {}) => {
-      const read = (json: unknown) => {
-        const outcomes = outcomesOf(json);
-        return outcomes?.length === transactions.length ? outcomes : undefined;
-      };
-      return call(submitBatchRoute, {}, { body: octets(transactionBatchCodec.encode(transactions)), read, signal });
-    },
+    submit: gatherSubmissions({ one, many }),
+    submitMany: many,
     transaction: (hash, { waitMs = 0, signal } = {}) =>
       call(transactionRoute, { hash, waitMs: waitMs > 0 ? Math.floor(waitMs) : undefined }, { read: transactionStatusOf, waitMs, signal }),
     sealing: ({ signal } = {}) => call(sealingRoute, {}, { read: sealingOf, signal }),

@@ -260,6 +260,13 @@ t.test("CL11: one node of four does not decide how much of a batch was accepted"
   }
 });
 
+t.test("CL11: a node that accepts as many of a batch as the others, but other ones, is not believed", async (t) => {
+  const batch = (...statuses: readonly string[]) => saying({ results: statuses.map((status) => ({ status })) });
+  const honest = batch("refused", "accepted");
+  const response = await gatewayOf([batch("accepted", "refused"), honest, honest, honest]).ask("transactions/batch", POST);
+  t.match(response, { results: [{ status: "refused" }, { status: "accepted" }], nodesAsked: "012" });
+});
+
 t.test("CL11: the nodes take turns at waiting for a transaction", async (t) => {
   const { ask } = gatewayOf(Array.from({ length: 3 }, () => saying({ status: "unknown" })));
   for (const order of ["012", "120", "201"]) t.equal((await ask(`${TRANSACTION}?waitMs=500`)).nodesAsked, order);

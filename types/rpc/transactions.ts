@@ -25,6 +25,8 @@ import {
 /** The longest that a node holds a request for a transaction's status. */
 export const WAIT_MS_MAX = 60_000;
 export const HISTORY_PAGE_MAX = 100;
+/** W2: while admission control rejects transactions, a node does not read a longer submission. */
+export const ALWAYS_READ_BYTES_MAX = 16 * 1024;
 
 const OCTETS = { type: "string", format: "binary" };
 const TOO_LARGE = "the body exceeds its limit";

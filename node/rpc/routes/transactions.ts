@@ -6,7 +6,7 @@ import type { TransactionHash } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
-import { submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
+import { ALWAYS_READ_BYTES_MAX, submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
 import type { SubmitResult } from "../../ingress/transaction_ingress.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
@@ -18,8 +18,6 @@ import { transactionFromJson } from "./transaction_json.ts";
 /** JSON is at most this much longer than the encoding: every byte as two digits, names and punctuation of each operation. */
 const JSON_BYTES_MAX = 8 * TRANSACTION_BYTES_MAX;
 const BATCH_BYTES_MAX = FRAME_BYTES_MAX;
-/** While admission control rejects transactions, a longer body is not read. */
-const READ_BYTES_MAX = 16 * 1024;
 
 export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
   serve(submitRoute, async (_, context) => {
@@ -64,7 +62,7 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
 
 /** W2: rejects a large request before reading its body. A small body is read, since it may hold a transaction that is known already. */
 function refuseUnread(context: Context, core: NodeCore): Response | undefined {
-  if (Number(context.req.header("content-length") ?? 0) <= READ_BYTES_MAX) return undefined;
+  if (Number(context.req.header("content-length") ?? 0) <= ALWAYS_READ_BYTES_MAX) return undefined;
   const { closed } = core;
   return closed === undefined ? undefined : failureResponse(refused(closed));
 }
