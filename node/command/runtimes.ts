@@ -31,7 +31,8 @@ export const COMPILE_CACHE = join(CACHE, "compile");
 
 /** Transactions stay in memory for half a second. Half of this semi-space makes the main thread a sixth slower under load, and more of it
  *  only costs memory. */
-const V8_FLAGS = "--max-semi-space-size=8";
+const SEMI_SPACE_FLAG = "--max-semi-space-size=8";
+const FLAG_VARIABLES = { node: "NODE_OPTIONS", deno: "DENO_V8_FLAGS" } as const;
 const VERSION_DEADLINE_MS = 20_000;
 
 /** Which runtime validator `index` runs on; mixed alternates, so that no runtime has a quorum of its own. */
@@ -64,12 +65,14 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   }
   // Another checkout always runs from its sources, even if this process does not.
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
+  // SP9: a flag on the command line would override the operator's.
+  const flags = /max.semi.space.size/.test(process.env[FLAG_VARIABLES[name]] ?? "") ? [] : [SEMI_SPACE_FLAG];
   if (name === "node") {
     const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
     const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
-    return { command: runtime.executable, args: [V8_FLAGS, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
+    return { command: runtime.executable, args: [...flags, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
   }
-  const options = ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`];
+  const options = ["run", "-A", "--no-prompt", ...flags.map((flag) => `--v8-flags=${flag}`)];
   if (checkout !== undefined) options.push("--config", join(checkout, "deno.json"));
   return { command: runtime.executable, args: [...options, path, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };
 }

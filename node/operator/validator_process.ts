@@ -13,6 +13,7 @@ import type { NodeModuleEntry } from "../modules/entry.ts";
 import { type RunningNode, startNode } from "../node.ts";
 import type { NodeExit } from "../shutdown.ts";
 import { requireFreeSpace, waitForFreeSpace } from "./free_space.ts";
+import { tuneHeap } from "./heap.ts";
 import { createLogger, type Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 
@@ -66,7 +67,9 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   const start = (port: number, vouchedFor = { acceptMissingCounter: false, resumeSigning: false }): Promise<RunningNode> =>
     startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
-  for (let node = await start(config.rpc.port, vouched); ; ) {
+  let node = await start(config.rpc.port, vouched);
+  tuneHeap();
+  for (;;) {
     process.stdout.write(`${readyLine(node)}\n`);
     const end = await Promise.race([asked, node.ended, crashed]);
     if (typeof end === "string") {

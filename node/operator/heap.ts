@@ -1,0 +1,41 @@
+/** SP9: makes V8 collect the whole heap less often. Before version 15 it does so for every 64 MiB of buffers, however small the heap is
+ *  otherwise. The flag makes buffers count towards the heap's ordinary limit, which grows with the load. It is set from inside the
+ *  process, so it holds however a node is started. */
+
+import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+import { OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
+
+export interface HeapSurroundings {
+  readonly runtime: RuntimeName;
+  readonly v8Version: string;
+  /** The runtime's own flags, as in `process.execArgv`. */
+  readonly givenFlags: readonly string[];
+  /** The limit of the container or service; 0 if there is none. */
+  readonly memoryBytesMax: number;
+}
+
+const FLAG = "external-memory-accounted-in-global-limit";
+/** From this version on it is V8's default. */
+const V8_MAJOR_DEFAULT = 15;
+/** The flag leaves about 100 MB more garbage under load, which a smaller limit may not have to spare. */
+const MEMORY_BYTES_MIN = 2 ** 30;
+
+/** Undefined if V8 needs no flag, memory is short, or the operator has given the flag or its negation. */
+export function heapFlagFor({ runtime, v8Version, givenFlags, memoryBytesMax }: HeapSurroundings): string | undefined {
+  if (runtime !== "node" || Number.parseInt(v8Version, 10) >= V8_MAJOR_DEFAULT) return undefined;
+  if (memoryBytesMax > 0 && memoryBytesMax < MEMORY_BYTES_MIN) return undefined;
+  return givenFlags.some((flag) => flag.replaceAll("_", "-").includes(FLAG)) ? undefined : `--${FLAG}`;
+}
+
+/** Returns the flag that it set. Call it after the code is loaded, since cached code is valid only for the flags it was compiled with. */
+export function tuneHeap(): string | undefined {
+  const flag = heapFlagFor({
+    runtime: OWN_RUNTIME,
+    v8Version: process.versions.v8,
+    givenFlags: process.execArgv,
+    memoryBytesMax: process.constrainedMemory?.() ?? 0,
+  });
+  if (flag !== undefined) setFlagsFromString(flag);
+  return flag;
+}
