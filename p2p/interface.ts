@@ -57,8 +57,8 @@ export interface DuplicateNode {
 export interface NetworkHandlers {
   /** A decoded frame from a direct stream or the consensus topic. Malformed ones never get here. */
   onMessage(from: Sender, message: Message): void;
-  /** Transactions from a gossip topic or, at a validator, from a builder's link. Resolves to whether the network may forward them. Never
-   *  rejects. */
+  /** Transactions that the network may have to forward: from a gossip topic, from a builder's link, or from a validator's link if a full
+   *  node depends on us for them. Resolves to whether it may. Never rejects. */
   onGossipedTransactions(from: Sender, transactions: readonly Uint8Array[]): Promise<boolean>;
   onRequest(from: Sender, request: SyncRequest): Promise<SyncResponse>;
   onPeerStatus(peer: PeerKey, status: PeerStatus): void;

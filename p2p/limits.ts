@@ -81,8 +81,6 @@ export interface NetworkLimits {
   /** A forwarded transaction is not forwarded again for this long. The next limit is the minimum number remembered. */
   readonly passedForMs: number;
   readonly passedTransactionsMax: number;
-  /** If full nodes are subscribed, validators publish a builder's transactions one after another, this far apart. */
-  readonly passStaggerMs: number;
   /** Requests a second of a builder with a link. */
   readonly builderRequestsPerSecond: number;
 
@@ -189,7 +187,6 @@ export const NETWORK_LIMITS: NetworkLimits = {
   builderPassedBytesPerSecond: MIB,
   passedForMs: 1_000,
   passedTransactionsMax: 16_384,
-  passStaggerMs: 50,
   builderRequestsPerSecond: 50,
 
   statusIntervalMs: 1_000,

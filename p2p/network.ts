@@ -8,6 +8,7 @@ import type { AccountId, ValidatorIndex } from "../types/ids.ts";
 import { encodeMessage, type Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import { describeError, NetworkError } from "./errors.ts";
+import { createFullNodeRelay, type FullNodeRelay } from "./gossip/full_node_relay.ts";
 import { createGossip, type Gossip } from "./gossip/gossip.ts";
 import { createTransactionBatcher, type TransactionBatcher } from "./gossip/transaction_batcher.ts";
 import { createTransactionSpread } from "./gossip/transaction_spread.ts";
@@ -28,12 +29,13 @@ import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peers/
 import { createScoreTable, type ScoreTable } from "./peers/scores.ts";
 import { createSessions, type Sessions } from "./peers/sessions.ts";
 import { silentMs } from "./peers/silence.ts";
+import { createSourceReports, type SourceReports } from "./peers/sources.ts";
 import { createStatusExchange, type StatusExchange } from "./peers/status_exchange.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
 import { createHost, type Host } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
-import { HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES } from "./wire.ts";
+import { HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
 
 const TICK_MS = 250;
 
@@ -75,6 +77,8 @@ class LibP2pNetwork implements Network {
   readonly #statuses: StatusExchange;
   readonly #inquiries: Inquiries;
   readonly #builderRelay: BuilderRelay;
+  readonly #fullNodeRelay: FullNodeRelay;
+  readonly #sources: SourceReports;
   /** The last peer id that proved each validator's key, so that penalties apply while the validator is disconnected. */
   readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
   readonly #throttled = new Set<PeerKey>();
@@ -98,7 +102,7 @@ class LibP2pNetwork implements Network {
       onMessage: (peer, message) => options.handlers.onMessage({ type: "relay", peer: peer.key }, message),
       onTransactions: (peer, transactions) => options.handlers.onGossipedTransactions({ type: "relay", peer: peer.key }, transactions),
       penalize: (peer, reason) => this.penalize({ type: "relay", peer: peer.key }, reason),
-      onPublishFailed: (detail) => this.#report("frameDropped", `gossip: ${detail}`, undefined),
+      onDropped: (detail) => this.#report("frameDropped", `gossip: ${detail}`, undefined),
     });
     this.#requests = createRequests({
       ...{ ...shared, penalize },
@@ -117,6 +121,8 @@ class LibP2pNetwork implements Network {
     });
     this.#inquiries = createInquiries({ ...shared, wallMs: options.wallMs ?? Date.now, inquiries: options.inquiries ?? [] });
     this.#builderRelay = createBuilderRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
+    this.#fullNodeRelay = createFullNodeRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
+    this.#sources = createSourceReports({ ...shared, peerOf: (connection) => this.#sessions.peerOf(connection) });
     const admission = createAdmission({ ...shared, scores, isBuilder });
     this.#sessions = createSessions({
       network: options,
@@ -178,15 +184,13 @@ class LibP2pNetwork implements Network {
 
   async start(): Promise<void> {
     const host = this.#host;
-    const { limits } = this.#options;
     // libp2p's limits are set just above ours, so that our refusals, which give a reason, come first.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...this.#inquiries.protocols], this.#inquiries.serve, { maxInboundStreams: 1 });
-    await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), {
-      maxInboundStreams: 1,
-    });
+    await host.handle(SOURCES_PROTOCOL, this.#sources.serve, { maxInboundStreams: 1 });
+    await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...REQUEST_PROTOCOLS], (stream, connection) => this.#requests.serve(stream, connection), {
-      maxInboundStreams: limits.requestsInPerPeerMax + 1,
+      maxInboundStreams: this.#options.limits.requestsInPerPeerMax + 1,
     });
     host.addEventListener("connection:open", ({ detail }) => this.#sessions.onOpen(detail));
     host.addEventListener("connection:close", ({ detail }) => this.#onConnectionClosed(detail));
@@ -207,6 +211,7 @@ class LibP2pNetwork implements Network {
       else if (link?.isOutboundV2 === true || !needsV2(message.type)) link?.queueFrame(message.type, frame);
     }
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
+    else this.#fullNodeRelay.publish(message, body);
     if (message.type === "proposal") this.#turnEnd.now(); // V9.
   }
 
@@ -308,7 +313,7 @@ class LibP2pNetwork implements Network {
   }
 
   #onTransactions(peer: Peer, transactions: readonly Uint8Array[]): void {
-    if (this.#isRead(peer)) this.#options.handlers.onMessage(peer.sender, { type: "transactions", transactions });
+    if (this.#isRead(peer)) this.#fullNodeRelay.takeTransactions(peer, peer.sender, transactions);
   }
 
   #onFrame(peer: Peer, body: Uint8Array): void {
@@ -319,16 +324,15 @@ class LibP2pNetwork implements Network {
       this.penalize(peer.sender, "malformedMessage");
       return this.#drop(peer, message);
     }
-    if (role !== "peerBuilder") this.#gossip.noteDirectFrame(body);
-    if (this.#statuses.isRelayNeeded(message) && this.#options.isCutOff?.(peer.key) !== true) this.#gossip.publishConsensus(body);
-    if (role === "peerValidator") this.#builderRelay.passOn(peer, message, body);
-    if (message.type === "transactions") {
-      if (role === "peerBuilder") return this.#builderRelay.takeTransactions(peer, message.transactions);
-      if (role === "toValidator" && this.#builderRelay.isRepeated(body)) return;
-    }
     // A validator may relay another validator's messages to a builder, but opening messages are always its own.
-    const isOwn = role !== "toValidator" || isNeverRelayed(message.type);
-    this.#options.handlers.onMessage(isOwn ? peer.sender : { type: "relay", peer: peer.key }, message);
+    const from: Sender = role !== "toValidator" || isNeverRelayed(message.type) ? peer.sender : { type: "relay", peer: peer.key };
+    if (message.type !== "transactions") {
+      if (role !== "peerBuilder") this.#gossip.noteDirectFrame(body);
+      this.#fullNodeRelay.passOn(peer, message, body);
+      this.#options.handlers.onMessage(from, message);
+    } else if (role === "peerBuilder") this.#builderRelay.takeTransactions(peer, message.transactions);
+    else if (role !== "toValidator" || !this.#builderRelay.isRepeated(body))
+      this.#fullNodeRelay.takeTransactions(peer, from, message.transactions);
   }
 
   /** Ends a peer's connection; the rest follows from its `close` event. */
@@ -378,6 +382,7 @@ class LibP2pNetwork implements Network {
     if (unsent > 0) this.#report("frameDropped", `${unsent} transactions: peers are slow`, undefined);
     this.#links.tick(nowMs);
     this.#statuses.tick(nowMs);
+    this.#sources.tick(nowMs);
     this.#inquiries.tick(nowMs);
     this.#contacts.tick(nowMs);
     this.#addresses.tick(nowMs);

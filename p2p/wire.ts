@@ -42,6 +42,8 @@ export const BATCH_PROTOCOL = "/sealstone/batches/1";
 export const LINK_PROTOCOLS: readonly string[] = [...VALIDATOR_PROTOCOLS, BATCH_PROTOCOL];
 /** Peer exchange between validators (peers/address_exchange.ts). Releases before 0.3 refuse it. */
 export const ADDRESSES_PROTOCOL = "/sealstone/addresses/1";
+/** A full node's bitfield of the validators that it is connected with (peers/sources.ts). Releases before 0.3 refuse it. */
+export const SOURCES_PROTOCOL = "/sealstone/sources/1";
 export const SYNC_PROTOCOL = "/sealstone/sync/1";
 /** Requests that nodes of release 35ac78c do not know (`CHAIN_REQUESTS`): they refuse the protocol, and nobody is blamed. */
 export const CHAIN_PROTOCOL = "/sealstone/chain/1";

@@ -1,56 +1,46 @@
 /** The two gossip topics: what is published, accepted and forwarded.
  *
- *  gossipsub runs without a mesh: a publisher sends to every connected subscriber, which in a cluster is everybody. Messages are
- *  delivered to the node inside the topic validator, whose result only decides on forwarding: `Accept` forwards to gossipsub's direct
- *  peers, `Ignore` does not forward, and `Reject` is for bytes that no honest node sends. */
+ *  gossipsub runs without a mesh and forwards nothing by itself: we name the recipients of each message. Messages are delivered to the
+ *  node inside the topic validator, whose result is `Reject` for bytes that no honest node sends, and `Ignore` for all others. */
 
 import { type Message as GossipMessage, TopicValidatorResult } from "@chainsafe/libp2p-gossipsub";
 import type { PeerId } from "@libp2p/interface";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { ChainId, ValidatorIndex } from "../../types/ids.ts";
-import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
+import { decodeMessage, type Message } from "../../types/message.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import { describeError } from "../errors.ts";
 import type { NetworkLimits } from "../limits.ts";
+import { isChosen } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
+import { isUnlinked, lacksSource } from "../peers/sources.ts";
 import { gossipMessageId, type Host } from "../transport/host.ts";
-import { directPeersOf } from "../transport/internals.ts";
 import { consensusTopic, topicOf, transactionsTopic } from "../wire.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
+
+export type Topic = "transactions" | "consensus";
 
 export interface Gossip {
   /** Subscribes to the topics. Call it after the host has started. */
   start(): void;
-  publishTransactions(transactions: readonly Uint8Array[]): void;
-  /** `body` is a frame's type byte and encoding. */
+  subscribers(topic: Topic): readonly Peer[];
+  /** Sends a message to these subscribers of its topic. `body` is a frame's type byte and encoding. */
+  send(to: readonly Peer[], topic: Topic, body: Uint8Array): void;
+  /** Sends our own message to all subscribers of the consensus topic. It is not delivered to us if it comes back. */
   publishConsensus(body: Uint8Array): void;
-  /** Is a full node without a link among the subscribers of the consensus topic? */
-  readonly isFullNodeListening: boolean;
-  /** Is this peer a full node that has left the transactions' topic, or not joined it yet? */
-  isDeaf(peer: Peer): boolean;
-  /** Are most peers currently unable to accept data? */
+  /** Are most of the peers that we depend on unable to accept data? A slow listener is not one of them (FN4). */
   readonly isCongested: boolean;
   /** Records a frame received over a direct link, so that a gossiped copy is not delivered again. */
   noteDirectFrame(body: Uint8Array): void;
-  /** Follows the state of the links: joins or leaves the topics, and sets the peers that need messages forwarded. */
-  update(state: {
-    readonly isWanted: boolean;
-    readonly isRelaying: boolean;
-    readonly needsHelp: ReadonlySet<ValidatorIndex>;
-    readonly nowMs: number;
-  }): void;
+  /** Joins or leaves the topics. `isRelaying`: a link is missing between two live validators. */
+  update(state: { readonly isWanted: boolean; readonly isRelaying: boolean }): void;
   /** Reopens a missing gossip stream, and returns for how many ms this peer has had none from us (Z8). */
   keepStreams(peer: Peer, nowMs: number): number;
 }
 
-/** Messages of full nodes must be forwarded to everybody. Forwarding stops this long after their last message. */
-const STRANGER_PUBLISHES_MS = 10_000;
-
 const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined;
-/** Is gossip the peer's only source of messages? */
-const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
 
 export interface GossipOptions {
   readonly host: Host;
@@ -66,7 +56,7 @@ export interface GossipOptions {
   /** Resolves to whether the transactions may be forwarded. */
   readonly onTransactions: (peer: Peer, transactions: readonly Uint8Array[]) => Promise<boolean>;
   readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
-  readonly onPublishFailed: (detail: string) => void;
+  readonly onDropped: (detail: string) => void;
 }
 
 export function createGossip(options: GossipOptions): Gossip {
@@ -77,12 +67,11 @@ export function createGossip(options: GossipOptions): Gossip {
   /** Hashes of frames that came directly while we listen to the consensus topic, oldest first. */
   const recent = createBoundedMap<string, true>(limits.recentFramesMax);
   let isSubscribed = false;
-  let needsHelp: ReadonlySet<ValidatorIndex> = new Set();
-  let strangerPublishedMs: number | undefined;
-  let isFullNodeListening = false;
-  let takesTransactions: ReadonlySet<string> = new Set();
+  let subscribed: Readonly<Record<Topic, ReadonlySet<string>>> = { transactions: new Set(), consensus: new Set() };
+  let dropped = 0;
 
-  const isDeaf = (peer: Peer): boolean => isUnlinked(peer) && !takesTransactions.has(peer.key);
+  const subscribers = (topic: Topic): readonly Peer[] => [...peers.all].filter(({ key }) => subscribed[topic].has(key));
+  const bufferedFor = ({ connection }: Peer): number => streams.outboundOf(connection)?.writeBufferLength ?? 0;
 
   /** A full node always subscribes, unless it is a builder with a direct link to every validator that it is connected to. */
   function isListeningAnyway(): boolean {
@@ -91,40 +80,33 @@ export function createGossip(options: GossipOptions): Gossip {
     return validators.length === 0 || validators.some(({ link }) => link === undefined);
   }
 
-  /** Does any known peer lack a direct link with the sender? */
-  function isForwardNeeded(source: Peer): boolean {
-    if (options.isCutOff?.(source.key) === true) return false;
-    const author = source.identity.validator;
-    for (const peer of peers.all) {
-      if (peer === source || isDeaf(peer)) continue;
-      if (isUnlinked(peer)) return true;
-      if (self === undefined) continue;
-      if (author === undefined) return true;
-      if (peer.links !== undefined && !Signers.has(peer.links, author)) return true;
-    }
-    return false;
+  function refreshSubscribers(): void {
+    const of = (topic: Topic) => new Set(gossip.getSubscribers(topics[topic]).map(String));
+    subscribed = { transactions: of("transactions"), consensus: of("consensus") };
   }
 
-  function refreshDirectPeers(atMs: number): void {
-    const direct = directPeersOf(gossip);
-    if (direct === undefined) return;
-    const isForAll = self !== undefined && strangerPublishedMs !== undefined && atMs - strangerPublishedMs < STRANGER_PUBLISHES_MS;
-    direct.clear();
-    for (const peer of peers.all) {
-      const { validator } = peer.identity;
-      if (validator === undefined || isForAll || needsHelp.has(validator)) direct.add(peer.key);
-    }
+  /** FN4: transactions leave half of the buffer to proposals and certificates, and a full node that takes us for a stranger gets no more
+   *  than it accepts from one. */
+  function hasRoom(peer: Peer, topic: Topic, bytes: number): boolean {
+    if (topic === "transactions" && bufferedFor(peer) > limits.gossipBufferBytesMax / 2) return false;
+    const isUnknownThere = self === undefined || (peer.links !== undefined && !Signers.has(peer.links, self));
+    return !isUnlinked(peer) || !isUnknownThere || peer.gossipSendLimiter.take(bytes, nowMs());
   }
 
-  function refreshListeners(): void {
-    takesTransactions = new Set(gossip.getSubscribers(topics.transactions).map(String));
-    isFullNodeListening = gossip.getSubscribers(topics.consensus).some((peerId) => {
-      const peer = peers.get(peerId.toString() as PeerKey);
-      return peer !== undefined && isUnlinked(peer);
-    });
+  function send(to: readonly Peer[], topic: Topic, body: Uint8Array): void {
+    const ready = to.filter((peer) => hasRoom(peer, topic, body.length));
+    dropped += to.length - ready.length;
+    if (ready.length > 0) streams.send(new Set(ready.map(({ key }) => key)), { topic: topics[topic], data: body });
   }
 
-  function accept(peerId: PeerId, received: GossipMessage): TopicValidatorResult | Promise<TopicValidatorResult> {
+  /** Only a validator forwards to validators. */
+  function forward(source: Peer, topic: Topic, body: Uint8Array): void {
+    if (options.isCutOff?.(source.key) === true) return;
+    const lacking = subscribers(topic).filter((peer) => (self !== undefined || isStrange(peer)) && lacksSource(peer, source));
+    send(lacking, topic, body);
+  }
+
+  function accept(peerId: PeerId, received: GossipMessage): TopicValidatorResult {
     const peer = peers.get(peerId.toString() as PeerKey);
     if (peer === undefined || (!isStrange(peer) && options.isPoor(peer.key))) return TopicValidatorResult.Ignore;
     const atMs = nowMs();
@@ -138,27 +120,20 @@ export function createGossip(options: GossipOptions): Gossip {
       options.penalize(peer, "malformedMessage");
       return TopicValidatorResult.Reject;
     }
-    if (isStrange(peer)) {
-      strangerPublishedMs = atMs;
-      refreshDirectPeers(atMs);
+    if (decoded.message.type === "transactions") {
+      // FN3: the receiver would blame us for invalid ones.
+      void options.onTransactions(peer, decoded.message.transactions).then((isValid) => {
+        if (isValid) forward(peer, topic, received.data);
+      });
+    } else {
+      if (!recent.has(hashOf(received.data))) options.onMessage(peer, decoded.message);
+      forward(peer, topic, received.data);
     }
-    if (decoded.message.type === "transactions") return validated(peer, options.onTransactions(peer, decoded.message.transactions));
-    if (!recent.has(hashOf(received.data))) options.onMessage(peer, decoded.message);
-    return isForwardNeeded(peer) ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
-  }
-
-  /** Transactions are forwarded only after validation, since the receiver would blame us for invalid ones. */
-  function validated(peer: Peer, isWanted: Promise<boolean>): TopicValidatorResult | Promise<TopicValidatorResult> {
-    if (!isForwardNeeded(peer)) return TopicValidatorResult.Ignore;
-    return isWanted.then((isYes) => (isYes ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore));
+    return TopicValidatorResult.Ignore;
   }
 
   function hashOf(body: Uint8Array): string {
     return recent.size === 0 && !isSubscribed ? "" : toHex(gossipMessageId(topics.consensus, body));
-  }
-
-  function publish(topic: string, body: Uint8Array): void {
-    gossip.publish(topic, body).catch((error: unknown) => options.onPublishFailed(describeError(error)));
   }
 
   function setSubscribed(isWanted: boolean): void {
@@ -174,36 +149,31 @@ export function createGossip(options: GossipOptions): Gossip {
   return {
     start() {
       for (const topic of Object.values(topics)) gossip.topicValidators.set(topic, accept);
-      gossip.addEventListener("subscription-change", refreshListeners);
+      gossip.addEventListener("subscription-change", refreshSubscribers);
       gossip.subscribe(topics.transactions);
       setSubscribed(self === undefined);
     },
-    publishTransactions: (transactions) => publish(topics.transactions, encodeMessage({ type: "transactions", transactions })),
-    publishConsensus: (body) => publish(topics.consensus, body),
-    get isFullNodeListening() {
-      return isFullNodeListening;
+    subscribers,
+    send,
+    publishConsensus(body) {
+      gossip.publish(topics.consensus, body).catch((error: unknown) => options.onDropped(describeError(error)));
     },
-    isDeaf,
     get isCongested() {
-      let congested = 0;
-      for (const peer of peers.all) {
-        const buffered = streams.outboundOf(peer.connection)?.writeBufferLength ?? 0;
-        if (buffered > limits.gossipBufferBytesMax / 4) congested++;
-      }
-      return congested * 2 > peers.count;
+      const chosen = [...peers.all].filter(isChosen);
+      return chosen.filter((peer) => bufferedFor(peer) > limits.gossipBufferBytesMax / 4).length * 2 > chosen.length;
     },
     noteDirectFrame(body) {
       if (!isSubscribed) return;
       recent.set(hashOf(body), true);
     },
     update(state) {
-      needsHelp = state.needsHelp;
       const isWanted = state.isWanted || self !== undefined;
       if (isWanted) gossip.subscribe(topics.transactions);
       else gossip.unsubscribe(topics.transactions);
       setSubscribed(isWanted && (isListeningAnyway() || state.isRelaying));
-      refreshDirectPeers(state.nowMs);
-      refreshListeners();
+      refreshSubscribers();
+      if (dropped > 0) options.onDropped(`${dropped} messages: their recipients are slow, or accept no more`);
+      dropped = 0;
     },
     keepStreams: (peer, atMs) => keepStreams(streams, peer, atMs),
   };

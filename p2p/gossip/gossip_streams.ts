@@ -1,4 +1,5 @@
-/** Keeps gossipsub's streams on the connection that a peer is registered with (Z8). Like `internals.ts`, this uses fields that gossipsub does not document.
+/** Keeps gossipsub's streams on the connection that a peer is registered with (Z8), and sends to chosen peers, which `publish` cannot. Like
+ *  `internals.ts`, this uses fields that gossipsub does not document.
  *
  *  gossipsub has one stream in each direction for a peer id, on whichever connection was identified first, and never opens a lost one again. When two nodes
  *  dial each other at once, that may be the connection which the handshake then closes as the duplicate. */
@@ -12,12 +13,21 @@ export interface GossipStreams {
   outboundOf(connection: Connection): Stream | undefined;
   /** Begins to open what is missing on this connection. */
   repair(connection: Connection): void;
+  /** Encodes the message once and writes it to the streams of these peer ids. A peer without a stream is skipped. */
+  send(to: Set<string>, message: TopicMessage): void;
+}
+
+interface TopicMessage {
+  readonly topic: string;
+  readonly data: Uint8Array;
 }
 
 interface Router {
   readonly streamsOutbound: Map<string, { readonly rawStream: Stream; close(): Promise<void> }>;
   readonly streamsInbound: ReadonlyMap<string, unknown>;
   addPeer(peerId: PeerId, direction: Connection["direction"], address: Multiaddr): void;
+  /** Never throws. */
+  sendRpcInBatch(to: Set<string>, rpc: { readonly subscriptions: readonly never[]; readonly messages: readonly TopicMessage[] }): void;
   /** Never rejects. */
   createOutboundStream(peerId: PeerId, connection: Connection): Promise<void>;
 }
@@ -26,6 +36,7 @@ export function createGossipStreams(gossip: unknown): GossipStreams {
   const router = gossip as Router;
   assert(router.streamsOutbound instanceof Map && router.streamsInbound instanceof Map, "gossipsub has maps of its streams");
   assert(typeof router.addPeer === "function" && typeof router.createOutboundStream === "function", "gossipsub can open a stream");
+  assert(typeof router.sendRpcInBatch === "function", "gossipsub can send to chosen peers");
   const opening = new WeakSet<Connection>();
 
   function outboundOf(connection: Connection): Stream | undefined {
@@ -42,6 +53,7 @@ export function createGossipStreams(gossip: unknown): GossipStreams {
 
   return {
     outboundOf,
+    send: (to, message) => router.sendRpcInBatch(to, { subscriptions: [], messages: [message] }),
     repair(connection) {
       resetForgottenInbound(connection);
       if (opening.has(connection) || connection.status !== "open" || outboundOf(connection) !== undefined) return;

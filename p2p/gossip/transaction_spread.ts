@@ -1,13 +1,14 @@
-/** Chooses how transactions are sent. While every subscribed peer has a direct link and no link is missing between live validators, they
- *  use the direct links, in the turn's single write, at a fraction of the cost of gossip. Between validators they
- *  have their own stream (D7). Once a full node subscribes, or a missing link must be bypassed, they are gossiped to all.
+/** Chooses how a node's own transactions are sent. FN1: a peer with a direct link gets them over it, in the turn's single write, and between
+ *  validators on their own stream (D7). Subscribers without a link get them by gossip. Only a node that lacks a link with a live validator
+ *  gossips them to all, so that others forward them.
  *
  *  A full node sends no faster than validators accept from one, so that its clients cannot make it look like a flooder. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";
 import type { NetworkLimits } from "../limits.ts";
-import type { PeerTable } from "../peers/peer_table.ts";
+import { isChosen } from "../peers/contacts.ts";
+import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import type { StatusExchange } from "../peers/status_exchange.ts";
 import { createBudget } from "../rate_limiter.ts";
 import { batchFrame, lengthPrefixed } from "../wire.ts";
@@ -15,13 +16,13 @@ import type { Gossip } from "./gossip.ts";
 
 export interface TransactionSpread {
   publish(transactions: readonly Uint8Array[]): void;
-  /** Are most peers unable to accept data now, or would we exceed the rate that they accept from us? */
+  /** Are most validators unable to accept data now, or would we exceed the rate that they accept from us? */
   readonly isCongested: boolean;
 }
 
 export function createTransactionSpread(options: {
   readonly peers: PeerTable;
-  readonly gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening" | "isDeaf" | "isCongested">;
+  readonly gossip: Pick<Gossip, "subscribers" | "send" | "isCongested">;
   readonly statuses: () => Pick<StatusExchange, "isGoingAround">;
   /** Undefined for a full node. */
   readonly self: ValidatorIndex | undefined;
@@ -32,34 +33,34 @@ export function createTransactionSpread(options: {
   const perSecond = limits.fullNodeTransactionBytesPerSecond;
   const budget = self === undefined ? createBudget({ perSecond, nowMs: nowMs() }) : undefined;
 
-  function isDirectEnough(): boolean {
-    if (statuses().isGoingAround || gossip.isFullNodeListening) return false;
-    return [...peers.all].every((peer) => peer.link !== undefined || gossip.isDeaf(peer));
+  function isMostlyFull(): boolean {
+    const chosen = [...peers.all].filter(isChosen);
+    const full = chosen.filter(({ link }) => link !== undefined && link.queue.bytes + link.batches.bytes > limits.queueBytesMax / 8);
+    return full.length * 2 > chosen.length;
   }
 
-  function isMostlyFull(): boolean {
-    let full = 0;
-    for (const { link } of peers.all) {
-      if (link !== undefined && link.queue.bytes + link.batches.bytes > limits.queueBytesMax / 8) full++;
-    }
-    return full * 2 > peers.count;
+  function sendByGossip(to: readonly Peer[], transactions: readonly Uint8Array[]): void {
+    if (to.length > 0) gossip.send(to, "transactions", encodeMessage({ type: "transactions", transactions }));
   }
 
   return {
     publish(transactions) {
       for (const { length } of transactions) budget?.spend(length, nowMs());
-      if (!isDirectEnough()) return gossip.publishTransactions(transactions);
+      const subscribers = gossip.subscribers("transactions");
+      if (statuses().isGoingAround) return sendByGossip(subscribers, transactions);
       let batch: Uint8Array | undefined;
       let frame: Uint8Array | undefined;
       for (const { link } of peers.all) {
         if (link?.batches.isOpen === true) {
           batch ??= batchFrame(transactions);
           link.queueBatch(batch);
-        } else {
+        } else if (link !== undefined) {
           frame ??= lengthPrefixed(encodeMessage({ type: "transactions", transactions }));
-          link?.queueFrame("transactions", frame);
+          link.queueFrame("transactions", frame);
         }
       }
+      const listeners = subscribers.filter(({ link }) => link === undefined);
+      sendByGossip(listeners, transactions);
     },
     get isCongested() {
       return (budget?.waitMs(nowMs()) ?? 0) > 0 || gossip.isCongested || isMostlyFull();

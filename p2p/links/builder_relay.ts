@@ -1,5 +1,5 @@
-/** What a validator relays to its builders, which have no links with each other: proposals and certificates of validators that a builder
- *  has no link with, and transactions from other builders (also by gossip, if full nodes are subscribed).
+/** What a validator does with transactions from a builder: it relays them to the other builders, which have no links with each other, and
+ *  to full nodes.
  *
  *  Transactions are relayed only after the node has validated them, at most once within `passedForMs`, at a bounded rate per originating
  *  builder, and never over a link to a validator, so nothing loops. Every validator relays, so that a single one cannot hide transactions
@@ -7,20 +7,15 @@
 
 import { createHash } from "node:crypto";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
-import type { ValidatorIndex } from "../../types/ids.ts";
-import { encodeMessage, type Message } from "../../types/message.ts";
-import { Signers } from "../../types/votes/validator_set.ts";
+import { encodeMessage } from "../../types/message.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { NetworkHandlers } from "../interface.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
+import { isUnlinked } from "../peers/sources.ts";
 import { lengthPrefixed } from "../wire.ts";
 
-const STAGGERED_MAX = 8;
-
 export interface BuilderRelay {
-  /** Relays a frame received over a validator's link. */
-  passOn(source: Peer, message: Message, body: Uint8Array): void;
   /** Delivers transactions from a builder's link to the node, and forwards them if it accepts them. */
   takeTransactions(source: Peer, transactions: readonly Uint8Array[]): void;
   /** At a builder: did another validator just send the same transactions? */
@@ -28,14 +23,13 @@ export interface BuilderRelay {
 }
 
 export function createBuilderRelay(options: {
-  readonly self: ValidatorIndex | undefined;
-  readonly limits: Pick<NetworkLimits, "passedForMs" | "passStaggerMs" | "passedTransactionsMax" | "recentFramesMax">;
+  readonly limits: Pick<NetworkLimits, "passedForMs" | "passedTransactionsMax" | "recentFramesMax">;
   readonly nowMs: () => number;
   readonly peers: Pick<PeerTable, "all">;
-  readonly gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening">;
+  readonly gossip: Pick<Gossip, "subscribers" | "send">;
   readonly handlers: Pick<NetworkHandlers, "onGossipedTransactions">;
 }): BuilderRelay {
-  const { self, limits, nowMs, peers, gossip, handlers } = options;
+  const { limits, nowMs, peers, gossip, handlers } = options;
   const passed = createMemory({ countMax: limits.passedTransactionsMax, forMs: limits.passedForMs, nowMs });
   const frames = createMemory({ countMax: limits.recentFramesMax, forMs: limits.passedForMs, nowMs });
 
@@ -45,30 +39,15 @@ export function createBuilderRelay(options: {
     const byteCount = fresh.reduce((sum, { length }) => sum + length, 0);
     if (!source.builderPassLimiter.take(byteCount, nowMs())) return;
     for (const bytes of fresh) passed.add(bytes);
-    const frame = lengthPrefixed(encodeMessage({ type: "transactions", transactions: fresh }));
+    const body = encodeMessage({ type: "transactions", transactions: fresh });
+    const frame = lengthPrefixed(body);
     for (const peer of peers.all) {
       if (peer !== source && peer.linkRole === "peerBuilder") peer.link?.queueFrame("transactions", frame);
     }
-    if (gossip.isFullNodeListening) setTimeout(() => gossip.publishTransactions(fresh), rankOf(source) * limits.passStaggerMs);
-  }
-
-  /** Our rank among the validators that the builder reports links with. Gossip identifies messages by content, so once one validator has
-   *  published, the others' copies are suppressed. */
-  function rankOf({ links }: Peer): number {
-    if (links === undefined || self === undefined) return 0;
-    const before = Signers.indices(links).filter((index) => index < self).length;
-    return Math.min(before, STAGGERED_MAX);
+    gossip.send(gossip.subscribers("transactions").filter(isUnlinked), "transactions", body);
   }
 
   return {
-    passOn(source, message, body) {
-      const { validator } = source.identity;
-      if (validator === undefined || (message.type !== "proposal" && message.type !== "certificate")) return;
-      for (const { link, linkRole, links } of peers.all) {
-        if (linkRole !== "peerBuilder" || links === undefined || Signers.has(links, validator)) continue;
-        link?.queueFrame(message.type, lengthPrefixed(body));
-      }
-    },
     takeTransactions(source, transactions) {
       void handlers.onGossipedTransactions(source.sender, transactions).then((isWanted) => {
         if (isWanted) passTransactions(source, transactions);

@@ -35,7 +35,7 @@ export interface Peer {
   /** Has this link been reported as up? */
   isAnnounced: boolean;
   status: PeerStatus | undefined;
-  /** The validators that this peer says it is linked with. */
+  /** The validators that this peer says it is linked with or, if it is a full node without a link, connected with. */
   links: Uint8Array | undefined;
   /** Requests in flight: ours to the peer, and the peer's to us. */
   requestsOut: number;
@@ -48,6 +48,8 @@ export interface Peer {
   readonly linkedAskLimiter: RateLimiter;
   readonly byteLimiter: RateLimiter;
   readonly gossipLimiter: RateLimiter;
+  /** Paces our gossip to a full node that takes us for a stranger. */
+  readonly gossipSendLimiter: RateLimiter;
   /** Frames of a throttled validator. */
   readonly frameLimiter: RateLimiter;
   /** Limit a builder's link traffic, its refused attempts to open a link, and its requests while it has one. */
@@ -85,7 +87,7 @@ export interface PeerTable {
   remove(peer: Peer): boolean;
 }
 
-/** The fraction of a validator's request rate limit that a full node uses. The margin allows for requests that bunch up in transit. */
+/** The fraction of a peer's rate limit that a full node uses. The margin allows for requests and messages that bunch up in transit. */
 const ASKED_SHARE = 0.8;
 
 /** A peer whose handshake has just succeeded. */
@@ -119,6 +121,7 @@ export function createPeer(options: {
     linkedAskLimiter: limiter(ASKED_SHARE * limits.builderRequestsPerSecond, ASKED_SHARE * limits.builderRequestsPerSecond),
     byteLimiter: limiter(limits.strangerBytesPerSecond, 2 * limits.strangerResponseBytesMax),
     gossipLimiter: limiter(gossipRate, gossipRate),
+    gossipSendLimiter: limiter(ASKED_SHARE * limits.gossipBytesPerSecondStranger, limits.gossipBytesPerSecondStranger / 2),
     frameLimiter: limiter(limits.throttledFramesPerSecond, limits.throttledFramesPerSecond),
     builderFrameLimiter: limiter(limits.builderFramesPerSecond, limits.builderFramesPerSecond),
     builderByteLimiter: limiter(limits.builderBytesPerSecond, 2 * limits.builderBytesPerSecond),

@@ -29,10 +29,8 @@ export interface StatusExchange {
   tick(nowMs: number): void;
   /** Is a link missing between two live validators, so that messages have to go around it? */
   readonly isGoingAround: boolean;
-  /** Must our own message also go by gossip? */
+  /** Must our own message also be gossiped to validators? */
   isGossipNeeded(message: Message): boolean;
-  /** Must a message that came over a direct link be published for full nodes? */
-  isRelayNeeded(message: Message): boolean;
 }
 
 export function createStatusExchange(options: {
@@ -87,9 +85,8 @@ export function createStatusExchange(options: {
     const isOwn = hasOwnGap({ self, count: options.validatorCount(), views });
     isGoingAround = ownGap.update(isOwn, nowMs);
     // A builder's missing links affect only its own transactions. Validators relay for each other.
-    const needsHelp = self === undefined ? new Set<ValidatorIndex>() : peersWithGap(views);
-    const isGap = self !== undefined && (isOwn || needsHelp.size > 0);
-    gossip.update({ isWanted: handlers.wantsGossip(), isRelaying: anyGap.update(isGap, nowMs), needsHelp, nowMs });
+    const isGap = self !== undefined && (isOwn || peersWithGap(views).size > 0);
+    gossip.update({ isWanted: handlers.wantsGossip(), isRelaying: anyGap.update(isGap, nowMs) });
   }
 
   /** Full nodes poll for statuses. The request layer already accounts for a peer that does not respond. */
@@ -149,11 +146,7 @@ export function createStatusExchange(options: {
     get isGoingAround() {
       return isGoingAround;
     },
-    isGossipNeeded(message) {
-      if (self !== undefined && isGoingAround) return topicOf(message) === "consensus";
-      return gossip.isFullNodeListening && (message.type === "proposal" || message.type === "certificate");
-    },
-    isRelayNeeded: (message) => gossip.isFullNodeListening && (message.type === "proposal" || message.type === "certificate"),
+    isGossipNeeded: (message) => self !== undefined && isGoingAround && topicOf(message) === "consensus",
   };
 }
 

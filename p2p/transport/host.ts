@@ -116,7 +116,7 @@ function gossipService(options: NetworkOptions): ReturnType<typeof gossipsub> {
     tagMeshPeers: false,
     allowPublishToZeroTopicPeers: true,
     ignoreDuplicatePublishError: true,
-    // No mesh: a publisher sends to every subscriber it is connected with; forwarding goes to direct peers, where it is needed.
+    // No mesh: `gossip/gossip.ts` chooses the recipients of each message.
     D: 0,
     Dlo: 0,
     Dhi: 0,

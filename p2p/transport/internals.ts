@@ -7,8 +7,7 @@
  *    update on a closed connection ends the stream, not the process.
  *  - A stream begins with a window of 256 KiB, which takes several round trips to grow. That for a large answer is widened at once.
  *  - noise counts its frames with 32 bits. The frames of each connection are counted, so that it is renewed in time.
- *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here.
- *  - gossipsub's set of direct peers is fixed at construction; ours changes with the handshakes. */
+ *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here. */
 
 import type { Connection, MessageStream, Stream, StreamMuxer, StreamMuxerFactory } from "@libp2p/interface";
 import type { Uint8ArrayList } from "uint8arraylist";
@@ -207,10 +206,4 @@ function countFrames(connection: MessageStream): FrameCount {
 export function frameCountOf(connection: Connection): FrameCount | undefined {
   const muxer = (connection as { readonly muxer?: object }).muxer;
   return muxer === undefined ? undefined : frameCounts.get(muxer);
-}
-
-/** Peers that gossipsub forwards to without a mesh; undefined when the field is not there. */
-export function directPeersOf(gossip: unknown): Set<string> | undefined {
-  const direct = (gossip as { readonly direct?: unknown }).direct;
-  return direct instanceof Set ? (direct as Set<string>) : undefined;
 }

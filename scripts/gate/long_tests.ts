@@ -74,6 +74,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/p2p/builders_shared.test.ts",
   "test/p2p/cut_off.test.ts",
   "test/p2p/faults.test.ts",
+  "test/p2p/full_nodes.test.ts",
   "test/p2p/gossip_streams.test.ts",
   "test/p2p/inquiries.test.ts",
   "test/p2p/link_rates.test.ts",

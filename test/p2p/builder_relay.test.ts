@@ -6,18 +6,15 @@ import type { LinkRole } from "../../p2p/links/link_roles.ts";
 import { createAccountPace } from "../../p2p/peers/account_pace.ts";
 import type { Peer } from "../../p2p/peers/peer_table.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
-import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";
-import { Signers } from "../../types/votes/validator_set.ts";
-import { builderAccount, until } from "./support.ts";
+import { builderAccount } from "./support.ts";
 
-const [ZERO, ONE] = [ValidatorIndex.of(0), ValidatorIndex.of(1)];
-const LIMITS = { passedForMs: 1_000, passStaggerMs: 300, passedTransactionsMax: 100, recentFramesMax: 100 };
+const LIMITS = { passedForMs: 1_000, passedTransactionsMax: 100, recentFramesMax: 100 };
 
 function fixture(change: { readonly isListening?: boolean } = {}) {
   const state = { nowMs: 0, isGood: true };
   const queued: string[] = [];
-  const gossiped: number[] = [];
+  const gossiped: Peer[] = [];
   const peerOf = (name: string, linkRole: LinkRole | undefined, hasLink = true): Peer => {
     const link = hasLink ? { queueFrame: () => queued.push(name) } : undefined;
     const builderPassLimiter = createRateLimiter({ perSecond: 1_000, burst: 1_000, nowMs: 0 });
@@ -26,18 +23,17 @@ function fixture(change: { readonly isListening?: boolean } = {}) {
   const source = peerOf("source", "peerBuilder");
   const all = [source, peerOf("builder", "peerBuilder"), peerOf("standby", "peerBuilder", false), peerOf("validator", "peerValidator")];
   const relay = createBuilderRelay({
-    self: ONE,
     limits: LIMITS,
     nowMs: () => state.nowMs,
     peers: { all },
-    gossip: { isFullNodeListening: change.isListening ?? false, publishTransactions: (batch) => gossiped.push(batch.length) },
+    gossip: { subscribers: () => (change.isListening === true ? all : []), send: (to) => gossiped.push(...to) },
     handlers: { onGossipedTransactions: async () => state.isGood },
   });
   const bring = async (...transactions: Uint8Array[]): Promise<void> => {
     relay.takeTransactions(source, transactions);
     await new Promise((resolve) => setImmediate(resolve));
   };
-  return { state, source, relay, bring, queued, gossiped };
+  return { state, all, source, relay, bring, queued, gossiped };
 }
 
 const transaction = (mark: number, length = 10): Uint8Array => new Uint8Array(length).fill(mark);
@@ -74,17 +70,16 @@ t.test("takeTransactions: more bytes than one builder's transactions may cost th
   t.equal(queued.length, 2, "what found no room does not count as passed on");
 });
 
-t.test("takeTransactions: a full node listens, published too, the later the more validators come before us", async (t) => {
-  const { source, bring, queued, gossiped } = fixture({ isListening: true });
+t.test("takeTransactions: a full node listens, it alone gets them by gossip, and only valid ones", async (t) => {
+  const { state, all, bring, queued, gossiped } = fixture({ isListening: true });
   await bring(transaction(1));
-  await until("it is published", () => gossiped.length === 1);
-  source.links = Signers.of([ZERO, ONE]);
+  state.isGood = false;
   await bring(transaction(2));
-  source.links = Signers.of([ONE]);
-  await bring(transaction(3), transaction(4));
-  await until("all are published", () => gossiped.length === 3);
-  t.same(gossiped, [1, 2, 1], "what validator 0 may publish waits for it");
-  t.equal(queued.length, 3);
+  t.same(
+    gossiped.map((peer) => all.indexOf(peer)),
+    [2],
+  );
+  t.same(queued, ["builder"]);
 });
 
 t.test("isRepeated: the second of two equal frames within a moment, and not one that comes later on purpose", async (t) => {

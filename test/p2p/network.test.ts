@@ -5,11 +5,12 @@ import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { createGossipStreams } from "../../p2p/gossip/gossip_streams.ts";
 import { isLowPriority } from "../../p2p/links/link_roles.ts";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost, type Host } from "../../p2p/transport/host.ts";
-import { corkSocketPerTurn, cutFramesQuietly, directPeersOf, frameCountOf } from "../../p2p/transport/internals.ts";
+import { corkSocketPerTurn, cutFramesQuietly, frameCountOf } from "../../p2p/transport/internals.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
 import { type BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
@@ -355,7 +356,7 @@ t.test("internals: the pinned libp2p has every field that the optimisations touc
   });
   const connection = await left.dial(right.getMultiaddrs());
   t.ok(corkSocketPerTurn(connection, createTurnEnd()), "the socket of a TCP connection can be corked");
-  t.ok(directPeersOf(left.services.gossip) instanceof Set, "direct peers of gossipsub can be changed");
+  t.doesNotThrow(() => createGossipStreams(left.services.gossip), "gossipsub can send to chosen peers");
   t.ok(cutFramesQuietly((connection as unknown as { muxer: { maConn: object } }).muxer.maConn), "frames of noise can be cut here");
   const stream = await connection.newStream("/test/echo");
   t.ok(Object.hasOwn(stream, "sendWindowUpdate"), "window updates are guarded");
@@ -371,7 +372,7 @@ t.test("internals: the pinned libp2p has every field that the optimisations touc
   await until("all bytes come back through guarded windows", () => received === bytes);
   const frames = frameCountOf(connection);
   t.ok(frames !== undefined && frames.sent >= bytes / 65_536 && frames.received >= bytes / 65_536, "noise frames are counted");
-  t.equal(directPeersOf({}), undefined);
+  t.throws(() => createGossipStreams({}));
   t.ok(transactionsTopic(CHAIN).includes(CHAIN.slice(0, 16)));
 });
 
