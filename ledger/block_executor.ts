@@ -1,33 +1,46 @@
 /** Executes a final block on one state, from the activation of modules to the new root. L27 gives the order of the steps. */
 
-import type { BlockEvents, ExecutableBlock, ExecutionResult, GroupResult, TransactionReceipt } from "../types/application.ts";
+import {
+  type BlockEvents,
+  type ExecutableBlock,
+  type ExecutableTransactions,
+  type ExecutionResult,
+  type GroupResult,
+  type ParsedTransaction,
+  type Receipts,
+  TRANSACTION_KINDS,
+  type TransactionReceipt,
+} from "../types/application.ts";
 import { assert } from "../types/assert.ts";
-import { toHex } from "../types/bytes.ts";
+import { concatBytes, toHex } from "../types/bytes.ts";
+import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
-import { TRANSACTION_CODES, type TransactionCodeName } from "../types/transactions/result_codes.ts";
+import type { Span } from "../types/transactions/plain.ts";
+import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
+import type { TransactionCodeName } from "../types/transactions/result_codes.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
-import { receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
+import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
-import { feesOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
-import { TransactionExecutor } from "./transactions/transaction_executor.ts";
+import { type CostTerms, feesOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
+import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 
-const NO_CODES: readonly number[] = [];
-const NO_EVENTS = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 export class BlockExecutor {
   readonly dispatch = new Dispatch();
   readonly transactions: TransactionExecutor;
   readonly runtime: ModuleRuntime;
   readonly upgrades: Upgrades;
+  readonly terms: CostTerms;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
 
@@ -36,7 +49,8 @@ export class BlockExecutor {
     const { dispatch } = this;
     dispatch.start(state.modules);
     const runtime = new ModuleRuntime(state, dispatch.reader, parameters.feeAsset);
-    const terms = { parameters, dispatch, runtime };
+    const terms = { state, parameters, dispatch, runtime };
+    this.terms = terms;
     this.#state = state;
     this.runtime = runtime;
     this.upgrades = new Upgrades({ state, runtime, dispatch });
@@ -44,7 +58,7 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
-    dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, state, terms);
+    dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
     dispatch.queries.missingModules = () => this.upgrades.missing;
     dispatch.queries.dryRun = (simulation) => this.#groups.simulate(simulation);
   }
@@ -70,18 +84,19 @@ export class BlockExecutor {
     const lane = this.#executeLane(block);
     if (built !== undefined) fees?.beginOpen();
     const bundle = block.bundle && this.#groups.runBundle(block.bundle);
-    const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));
+    const outcomes = this.#executeTail(block.transactions, lane);
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
     const declared = runtime.finishBlock();
-    const events = state.history && this.#appendHistory([...lane, ...receiptsOf(bundle), ...open]);
+    const receipts = receiptsOfBlock(block.transactions, outcomes);
+    const events = state.history && this.#appendHistory(pairsOf(receipts, { laneLength: lane.length, bundle }));
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
     const bidders = fees?.changes() ?? [];
     return {
       stateRoot: toHex<StateRoot>(state.root()),
-      receipts: [...lane, ...open],
+      receipts,
       ...(bundle === undefined ? {} : { bundle }),
       ...(paid === undefined || block.rules === 1 ? {} : { paid }),
       ...(bidders.length === 0 ? {} : { bidders }),
@@ -107,7 +122,7 @@ export class BlockExecutor {
   }
 
   /** L14, L15: the whole sealed lane is charged before any content runs, so no content changes who can pay. */
-  #executeLane({ transactions, opened }: ExecutableBlock): readonly TransactionReceipt[] {
+  #executeLane({ transactions, opened }: ExecutableBlock): readonly Outcome[] {
     assert(opened.length <= transactions.length, "L14: nothing was opened that is not in the block");
     const lane = transactions.slice(0, opened.length);
     assert(
@@ -118,23 +133,51 @@ export class BlockExecutor {
     const charged = lane.map((transaction) => executor.charge(transaction));
     return lane.map((transaction, index) => {
       const code = charged[index] as TransactionCodeName;
-      if (code !== "ok") return { hash: transaction.hash, code: TRANSACTION_CODES[code], operationCodes: NO_CODES };
+      if (code !== "ok") return NOT_RUN[code];
       return executor.executeOpened(transaction, opened[index] as OpenResult);
     });
   }
 
-  /** X59: appends the entry of this height. `receipts` are those of all transactions that ran, in that order. */
-  #appendHistory(receipts: readonly TransactionReceipt[]): BlockEvents {
+  /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */
+  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[]): readonly Outcome[] {
+    const executor = this.transactions;
+    const outcomes = [...lane];
+    const span: Span = { bytes: NO_BYTES, start: 0, end: 0 };
+    let hashes: HashColumn | undefined;
+    for (let position = lane.length, { length } = transactions; position < length; position++) {
+      if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
+        hashes ??= hashesOf(transactions);
+        outcomes.push(executor.executeOpen(span, hashes, position));
+      } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
+    }
+    return outcomes;
+  }
+
+  /** X59: appends the entry of this height. */
+  #appendHistory(pairs: Uint8Array): BlockEvents {
     const { hasher, history } = this.#state;
-    const bytes = this.dispatch.hooks.find(({ takeEvents }) => takeEvents !== undefined)?.takeEvents?.() ?? NO_EVENTS;
+    const bytes = this.dispatch.hooks.find(({ takeEvents }) => takeEvents !== undefined)?.takeEvents?.() ?? NO_BYTES;
     const eventsRoot = rootOfPairs(bytes, { depth: EVENTS_DEPTH, hasher });
-    const receiptsRoot = rootOfPairs(receiptPairs(receipts), { depth: RECEIPTS_DEPTH, hasher });
+    const receiptsRoot = rootOfPairs(pairs, { depth: RECEIPTS_DEPTH, hasher });
     history?.appendPair(eventsRoot, receiptsRoot);
     return { bytes, eventsRoot, receiptsRoot };
   }
 }
 
-/** The receipts of the groups of a bundle that were included. */
-function receiptsOf(bundle: readonly GroupResult[] | undefined): readonly TransactionReceipt[] {
-  return bundle?.flatMap((group) => (group.isIncluded ? group.receipts : [])) ?? [];
+/** Columns for columns, and an array for an array. */
+function receiptsOfBlock(transactions: ExecutableTransactions, outcomes: readonly Outcome[]): Receipts {
+  if (transactions.hashes !== undefined) return new ReceiptColumn(transactions.hashes, outcomes);
+  return transactions.map(({ hash }, position): TransactionReceipt => ({ hash, ...(outcomes[position] as Outcome) }));
+}
+
+/** X59: the pairs of all transactions that ran, in that order: lane, included groups of the bundle, tail. */
+function pairsOf(
+  receipts: Receipts,
+  { laneLength, bundle = [] }: { readonly laneLength: number; readonly bundle: readonly GroupResult[] | undefined },
+): Uint8Array {
+  const pairs = receiptPairs(receipts);
+  const included = bundle.flatMap((group) => (group.isIncluded ? group.receipts : []));
+  if (included.length === 0) return pairs;
+  const tailAt = laneLength * PAIR_BYTES;
+  return concatBytes([pairs.subarray(0, tailAt), receiptPairs(included), pairs.subarray(tailAt)]);
 }

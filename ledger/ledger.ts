@@ -30,7 +30,8 @@ import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
-import { parseTransaction } from "./transactions/transaction_bytes.ts";
+import { operationCountOf, parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
+import { feeOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
 
 export interface LedgerOptions {
   readonly genesis: Genesis;
@@ -106,6 +107,14 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     takesCandidates: executor.dispatch.queries.candidates !== undefined,
     parse,
     check: (transaction, promised = 0n) => executor.transactions.check(transaction, promised),
+    plain: {
+      read: readOpen,
+      signatureOf: signatureOfOpen,
+      check: (bytes, start, end, promised = 0n) => executor.transactions.checkOpen(bytes, start, end, promised),
+      fee: (_bytes, start, end) => feeOf(operationCountOf(end - start), executor.terms),
+      spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
+      hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
+    },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
       const result = executor.execute(block);

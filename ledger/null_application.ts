@@ -25,7 +25,8 @@ import { createRecentHashes } from "../types/collections/hash_list.ts";
 import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
-import { type Outcome, UniformReceipts } from "../types/transactions/uniform_receipts.ts";
+import { NO_SENDER, type PlainReader } from "../types/transactions/plain.ts";
+import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
 
 /** NA3: how many ordered hashes are remembered at least; at most twice as many are. */
 export const NULL_RECENT_HASHES_MAX = 65_536;
@@ -50,7 +51,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     root = sha256(concatBytes([ROOT_TAG, root, uint64(block.height), uint64(block.timeMs), bodyRoot]));
     height = block.height;
     recent.addAll(hashes);
-    return { stateRoot: toHex<StateRoot>(root), receipts: new UniformReceipts(hashes, SUCCESS) };
+    return { stateRoot: toHex<StateRoot>(root), receipts: new ReceiptColumn(hashes, new Array<Outcome>(hashes.length).fill(SUCCESS)) };
   }
 
   function check(transaction: ParsedTransaction): CheckResult {
@@ -102,6 +103,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     query: createQuery(() => EMPTY_QUERIES),
     parse,
     check,
+    plain: PLAIN,
     execute,
     describeCode: (code) => (code === 0 ? "ok" : `unknown code ${code}`),
     snapshot,
@@ -109,6 +111,23 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     restore,
   };
 }
+
+const OK: CheckResult = { ok: true };
+
+const PLAIN: PlainReader = {
+  read(_bytes, start, end, into) {
+    into.expiryHeight = EXPIRY_NEVER;
+    into.operationCount = 1;
+    into.nonce = 0;
+    into.senderAt = NO_SENDER;
+    return end > start && end - start <= TRANSACTION_BYTES_MAX;
+  },
+  signatureOf: () => undefined,
+  check: () => OK,
+  fee: () => 0n,
+  spending: () => 0n,
+  hidesSpending: () => false,
+};
 
 function parse(bytes: Uint8Array): ParseResult {
   if (bytes.length === 0) {

@@ -17,6 +17,7 @@ import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
 import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
+import type { PlainReader, Span } from "./transactions/plain.ts";
 import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
@@ -93,6 +94,9 @@ export type ParseResult =
 
 export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };
 
+/** SP7: `locate` finds the bytes of a plain transaction without making its object. It returns false for one that is an object already. */
+export type ExecutableTransactions = HashedSequence<ParsedTransaction> & { locate?(position: number, into: Span): boolean };
+
 /** A final block as the application executes it. Transactions have passed `parse` and their signature and seal checks.
  *  The sealed ones come first, in the order of the lane. SP7: the bytes of plain transactions are valid only until `execute` returns. */
 export interface ExecutableBlock {
@@ -100,7 +104,7 @@ export interface ExecutableBlock {
   readonly timeMs: TimestampMs;
   /** R15: the protocol rules under which the block is executed. */
   readonly rules: ProtocolRules;
-  readonly transactions: HashedSequence<ParsedTransaction>;
+  readonly transactions: ExecutableTransactions;
   /** The result of opening each sealed transaction, in the same order. */
   readonly opened: readonly OpenResult[];
   /** Undefined: its proposer built the block itself. */
@@ -331,6 +335,8 @@ export interface Application {
   /** Would it be worth ordering now, if its sender paid `promised` beside it (left out: 0)? Cheap; used at admission and again when a block is
    *  built. */
   check(transaction: ParsedTransaction, promised?: bigint): CheckResult;
+  /** SP2: the same for transactions that are not parsed. Without it, every transaction is an object. */
+  readonly plain?: PlainReader | undefined;
   /** Answers from the state after `height`, and leaves that state as it is. */
   readonly query: Query<Queries>;
   /** Executes the next height. Asserts that `block.height` follows `height`. */

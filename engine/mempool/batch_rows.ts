@@ -7,6 +7,7 @@ import type { Brand } from "../../types/brand.ts";
 import { copyHash, HashColumn } from "../../types/collections/hash_column.ts";
 import { HashList } from "../../types/collections/hash_list.ts";
 import type { Height, MonotonicMs, TransactionHash } from "../../types/ids.ts";
+import type { Span } from "../../types/transactions/plain.ts";
 
 export type Row = Brand<number, "Row">;
 export const NO_ROW = -1 as Row;
@@ -112,6 +113,13 @@ export class BatchRows implements Waiting {
   viewOf(row: Row): Uint8Array {
     const offset = this.#offsets[row] as number;
     return this.batchOf(row).memory.subarray(offset, offset + this.lengthOf(row));
+  }
+
+  /** Like `viewOf`, without a view. */
+  locate(row: Row, into: Span): void {
+    into.bytes = this.batchOf(row).memory;
+    into.start = this.#offsets[row] as number;
+    into.end = into.start + this.lengthOf(row);
   }
 
   /** The row as an object whose bytes are a view, like that of `viewOf`. */

@@ -2,12 +2,14 @@
  *  which only the right edge is kept. */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import type { TransactionReceipt } from "../../types/application.ts";
-import { writeHex } from "../../types/bytes.ts";
+import type { Receipts } from "../../types/application.ts";
+import { copyHash, hashesOf } from "../../types/collections/hash_column.ts";
+import { type Outcome, outcomesOf } from "../../types/transactions/receipt_column.ts";
 import { type HashPair, listRoot } from "../proofs/state_root.ts";
 import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./pair_hasher.ts";
 
 const HASH_BYTES = 32;
+export const PAIR_BYTES = 2 * HASH_BYTES;
 
 /** Two levels of a tree at a time. Fresh arrays of this size would cost half as much as hashing them; longer lists get their own. */
 const SCRATCH_PAIRS = 2 ** 14;
@@ -43,11 +45,15 @@ function levelsFor(leaves: number): readonly [Uint8Array, Uint8Array] {
 }
 
 /** The input of `rootOfPairs` for receipts: each transaction's hash, and the hash of its codes. */
-export function receiptPairs(receipts: readonly TransactionReceipt[]): Uint8Array {
-  const pairs = new Uint8Array(receipts.length * 2 * HASH_BYTES);
-  for (const [index, { hash, code, operationCodes }] of receipts.entries()) {
-    writeHex(hash, pairs, 2 * index * HASH_BYTES);
-    pairs.set(outcomeOf(code, operationCodes), (2 * index + 1) * HASH_BYTES);
+export function receiptPairs(receipts: Receipts): Uint8Array {
+  const hashes = hashesOf(receipts);
+  const outcomes = outcomesOf(receipts);
+  const pairs = new Uint8Array(outcomes.length * PAIR_BYTES);
+  const view = new DataView(pairs.buffer);
+  for (let index = 0; index < outcomes.length; index++) {
+    const { code, operationCodes } = outcomes[index] as Outcome;
+    copyHash(hashes, index, view, index * PAIR_BYTES);
+    pairs.set(outcomeOf(code, operationCodes), index * PAIR_BYTES + HASH_BYTES);
   }
   return pairs;
 }

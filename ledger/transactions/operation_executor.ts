@@ -2,11 +2,11 @@
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
 import { assert } from "../../types/assert.ts";
-import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
+import type { Outcome } from "../../types/transactions/receipt_column.ts";
+import { OPERATION_CODES as CODES, TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
@@ -18,8 +18,8 @@ import { recordOffset } from "../tables/record_table.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
 
-/** Receipts of transactions whose operations all succeeded share one list per length. */
-const ALL_OK = new Array<readonly number[] | undefined>(TRANSACTION_OPERATIONS_MAX + 1).fill(undefined);
+/** Transactions whose operations all succeeded share one outcome per length. */
+const ALL_OK = new Array<Outcome | undefined>(TRANSACTION_OPERATIONS_MAX + 1).fill(undefined);
 
 /** The highest of the kernel's own kinds that blocks of these rules know. */
 const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.void, 2: OPERATION_KINDS.closeAsset };
@@ -39,7 +39,6 @@ export class OperationExecutor {
   readonly #runtime: LongExecutor["runtime"];
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
-  #transaction = ZERO_HASH as string as TransactionHash;
   #nowMs = 0;
   #rules: ProtocolRules = 1;
   /** Slot of the sender's account in `#payerAsset`, remembered across operations; −1 asks again. */
@@ -61,14 +60,13 @@ export class OperationExecutor {
   }
 
   /** Runs the operations of the transaction in the reader; one code for each slot. */
-  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }, transaction: TransactionHash): readonly number[] {
-    this.#transaction = transaction;
+  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }): Outcome {
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;
     this.#dispatch.forget();
     const count = this.#reader.operationCount;
-    if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(transaction)) return allOk(count);
+    if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(this.#reader.hash)) return allOk(count);
     let codes: number[] | undefined;
     for (let index = 0; index < count; ) {
       const next = this.#endOf(index);
@@ -82,7 +80,7 @@ export class OperationExecutor {
       }
       index = end;
     }
-    return codes ?? allOk(count);
+    return codes === undefined ? allOk(count) : { code: TRANSACTION_CODES.operationsFailed, operationCodes: codes };
   }
 
   /** L6: all or none. Returns the code of the operation that failed, which `#reportChain` spreads over the chain. */
@@ -140,7 +138,7 @@ export class OperationExecutor {
     const kind = head & 0xff;
     const hasReservedFlag = ((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0;
     if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#admit(at) || this.#transfer(at);
-    if (this.#isLong(operation) && this.#long.hasPlan) return this.#long.execute(operation, end, this.#transaction);
+    if (this.#isLong(operation) && this.#long.hasPlan) return this.#long.execute(operation, end, this.#reader.hash);
     const handler = this.#handlers[kind];
     if (handler === undefined && (!isKernelOperation(kind) || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
@@ -160,7 +158,7 @@ export class OperationExecutor {
 
   /** MK14: runs the modules' `admit` hooks on the operation at word `at`. */
   #admit(at: number): number {
-    return this.#runtime.hasAdmit ? this.#long.admitSlot(at, this.#transaction) : 0;
+    return this.#runtime.hasAdmit ? this.#long.admitSlot(at, this.#reader.hash) : 0;
   }
 
   #transfer(at: number): number {
@@ -302,10 +300,7 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
   pendings.resolve(slot, endState, undefined);
 }
 
-function allOk(count: number): readonly number[] {
-  ALL_OK[count] ??= Object.freeze(new Array<number>(count).fill(CODES.ok));
+function allOk(count: number): Outcome {
+  ALL_OK[count] ??= { code: TRANSACTION_CODES.ok, operationCodes: Object.freeze(new Array<number>(count).fill(CODES.ok)) };
   return ALL_OK[count];
 }
-
-/** Whether all operations succeeded. `codes` must be a result of `run`. */
-export const isAllOk = (codes: readonly number[]): boolean => codes === ALL_OK[codes.length];

@@ -5,13 +5,14 @@
  *  expiry height 72, feeMax 80, offset of the operations (92) at 88, operations at 92, 64 bytes each. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { type ParsedTransaction, type ParseResult, type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
+import { type ParsedTransaction, type ParseResult, type Refusal, type SignatureCheck, TRANSACTION_KINDS } from "../../types/application.ts";
 import { plainBytes, toHex } from "../../types/bytes.ts";
-import { createSlabs } from "../../types/collections/slab.ts";
 import { Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import type { PlainFields } from "../../types/transactions/plain.ts";
+import { SplitCheck } from "../../types/transactions/split_check.ts";
 import { OPERATION_BYTES, OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
-import { TAGS } from "../../types/votes/signing.ts";
+import { transactionSigningBytes } from "../../types/votes/signing.ts";
 
 /** Where the payload begins, and its operations. */
 export const PAYLOAD_AT = 69;
@@ -51,30 +52,42 @@ const REFUSALS = {
 /** L11: never throws. The signature itself is checked by whoever calls. */
 export function parseTransaction(given: Uint8Array): ParseResult {
   const bytes = plainBytes(given);
-  if (bytes.length === 0) return REFUSALS.empty;
-  if (bytes.length > TRANSACTION_BYTES_MAX) return REFUSALS.oversize;
-  if (bytes[0] !== signedTransactionCodec.version) return REFUSALS.unknownVersion;
-  if (bytes.length < OPERATIONS_AT) return REFUSALS.malformed;
-  if (uint32At(bytes, 1) !== PAYLOAD_AT - 1) return REFUSALS.malformed;
-  if (uint32At(bytes, OPERATIONS_OFFSET_AT) !== OPERATIONS_AT - PAYLOAD_AT) return REFUSALS.malformed;
-  const operationsBytes = bytes.length - OPERATIONS_AT;
-  if (operationsBytes === 0) return REFUSALS.noOperations;
-  if (operationsBytes % OPERATION_BYTES !== 0) return REFUSALS.malformed;
-  const operationCount = operationsBytes / OPERATION_BYTES;
-  if (operationCount > TRANSACTION_OPERATIONS_MAX) return REFUSALS.tooManyOperations;
-  if (!areIntegersSafe(bytes)) return REFUSALS.integerTooLarge;
-  const sender = bytes.subarray(SENDER_AT, SENDER_AT + 32);
+  const refusal = findFormError(bytes, 0, bytes.length);
+  if (refusal !== undefined) return refusal;
+  const signature = signatureOfOpen(bytes, 0, bytes.length);
   const transaction: ParsedTransaction = {
     hash: hashTransaction(bytes),
     bytes,
-    sender: toHex(sender),
+    sender: toHex(signature.publicKey),
     nonce: safeInteger(bytes, NONCE_AT),
     expiryHeight: Height.of(safeInteger(bytes, EXPIRY_AT)),
-    operationCount,
+    operationCount: operationCountOf(bytes.length),
   };
-  const signature = bytes.subarray(SIGNATURE_AT, PAYLOAD_AT);
-  return { ok: true, transaction, signature: { publicKey: sender, message: signingMessage(bytes), signature } };
+  return { ok: true, transaction, signature };
 }
+
+/** SP2: accepts what `parseTransaction` accepts. */
+export function readOpen(bytes: Uint8Array, start: number, end: number, into: PlainFields): boolean {
+  if (findFormError(bytes, start, end) !== undefined) return false;
+  into.expiryHeight = Height.of(safeInteger(bytes, start + EXPIRY_AT));
+  into.operationCount = operationCountOf(end - start);
+  into.nonce = safeInteger(bytes, start + NONCE_AT);
+  into.senderAt = SENDER_AT;
+  return true;
+}
+
+/** The message is tag ‖ payload as `transactionPayloadCodec` encodes it: the bytes of the transaction behind a version byte. */
+export function signatureOfOpen(bytes: Uint8Array, start: number, end: number): SignatureCheck {
+  return new SplitCheck({
+    publicKey: bytes.subarray(start + SENDER_AT, start + SENDER_AT + 32),
+    signature: bytes.subarray(start + SIGNATURE_AT, start + PAYLOAD_AT),
+    prefix: SIGNING_PREFIX,
+    rest: bytes.subarray(start + PAYLOAD_AT, end),
+  });
+}
+
+/** Of an open transaction of this length. */
+export const operationCountOf = (length: number): number => (length - OPERATIONS_AT) / OPERATION_BYTES;
 
 /** Whether the kernel executes operations of this kind itself. The kinds between `void` and `closeAccount` are left to modules. */
 export function isKernelOperation(kind: number): boolean {
@@ -87,22 +100,25 @@ export function isReferenceSafe(bytes: Uint8Array, operationAt: number): boolean
   return uint32At(bytes, operationAt + REFERENCE_IN_OPERATION + 4) <= SAFE_HIGH_MAX;
 }
 
-/** Y3: messages live until their signatures are checked. */
-const messageOfLength = createSlabs();
+const SIGNING_PREFIX = transactionSigningBytes(Uint8Array.of(transactionPayloadCodec.version));
 
-/** Tag ‖ payload as `transactionPayloadCodec` encodes it: the bytes of the transaction behind a version byte. */
-function signingMessage(bytes: Uint8Array): Uint8Array {
-  const tag = TAGS.transaction;
-  const message = messageOfLength(tag.length + bytes.length - PAYLOAD_AT + 1);
-  message.set(tag);
-  message[tag.length] = transactionPayloadCodec.version;
-  message.set(bytes.subarray(PAYLOAD_AT), tag.length + 1);
-  return message;
+function findFormError(bytes: Uint8Array, start: number, end: number): ParseResult | undefined {
+  const length = end - start;
+  if (length === 0) return REFUSALS.empty;
+  if (length > TRANSACTION_BYTES_MAX) return REFUSALS.oversize;
+  if (bytes[start] !== signedTransactionCodec.version) return REFUSALS.unknownVersion;
+  if (length < OPERATIONS_AT) return REFUSALS.malformed;
+  if (uint32At(bytes, start + 1) !== PAYLOAD_AT - 1) return REFUSALS.malformed;
+  if (uint32At(bytes, start + OPERATIONS_OFFSET_AT) !== OPERATIONS_AT - PAYLOAD_AT) return REFUSALS.malformed;
+  if (length === OPERATIONS_AT) return REFUSALS.noOperations;
+  if ((length - OPERATIONS_AT) % OPERATION_BYTES !== 0) return REFUSALS.malformed;
+  if (operationCountOf(length) > TRANSACTION_OPERATIONS_MAX) return REFUSALS.tooManyOperations;
+  return areIntegersSafe(bytes, start, end) ? undefined : REFUSALS.integerTooLarge;
 }
 
-function areIntegersSafe(bytes: Uint8Array): boolean {
-  if (uint32At(bytes, NONCE_AT + 4) > SAFE_HIGH_MAX || uint32At(bytes, EXPIRY_AT + 4) > SAFE_HIGH_MAX) return false;
-  for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) if (!isReferenceSafe(bytes, at)) return false;
+function areIntegersSafe(bytes: Uint8Array, start: number, end: number): boolean {
+  if (uint32At(bytes, start + NONCE_AT + 4) > SAFE_HIGH_MAX || uint32At(bytes, start + EXPIRY_AT + 4) > SAFE_HIGH_MAX) return false;
+  for (let at = start + OPERATIONS_AT; at < end; at += OPERATION_BYTES) if (!isReferenceSafe(bytes, at)) return false;
   return true;
 }
 

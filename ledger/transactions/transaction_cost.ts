@@ -20,21 +20,27 @@ const ASSET_IN_OPERATION = 4 * OPERATION.asset;
 const AMOUNT_IN_OPERATION = 4 * OPERATION.amount;
 
 export interface CostTerms {
+  readonly state: LedgerState;
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
   readonly runtime: Pick<ModuleRuntime, "price">;
 }
 
 /** L2 for an open transaction, L14 for a sealed one. */
-export function feesOf(transaction: ParsedTransaction, { parameters, dispatch, runtime }: CostTerms): TransactionFees {
+export function feesOf(transaction: ParsedTransaction, terms: CostTerms): TransactionFees {
   const { bytes, operationCount, sealed, keygen } = transaction;
   if (keygen !== undefined) return NO_FEES;
   if (sealed !== undefined) return { fee: BigInt(sealed.fee), offered: BigInt(sealed.fee) };
-  const fee = BigInt(runtime.price(parameters.feePerTransaction + parameters.feePerOperation * operationCount, operationCount));
-  const handler = dispatch.transactions[bytes[0] as number];
+  const fee = feeOf(operationCount, terms);
+  const handler = terms.dispatch.transactions[bytes[0] as number];
   if (handler !== undefined) return handler.envelopeOf === undefined ? NO_FEES : { fee, offered: handler.envelopeOf(transaction).feeMax };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return { fee, offered: view.getBigUint64(FEE_MAX_AT, true) };
+}
+
+/** L2. */
+export function feeOf(operationCount: number, { parameters, runtime }: CostTerms): bigint {
+  return BigInt(runtime.price(parameters.feePerTransaction + parameters.feePerOperation * operationCount, operationCount));
 }
 
 /** The most that the operations take from the sender beside the fee. It is 0 for a sealed transaction, whose content is unknown, and
@@ -43,19 +49,27 @@ export function spendingOf(transaction: ParsedTransaction, terms: CostTerms): bi
   const { bytes, sealed, keygen } = transaction;
   if (sealed !== undefined || keygen !== undefined) return 0n;
   const handler = terms.dispatch.transactions[bytes[0] as number];
-  if (handler !== undefined) return handler.spendingOf?.(transaction) ?? 0n;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return handler === undefined ? spendingOfOpen(bytes, 0, bytes.length, terms) : (handler.spendingOf?.(transaction) ?? 0n);
+}
+
+export function spendingOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
+  const view = new DataView(bytes.buffer, bytes.byteOffset + start, end - start);
   let spending = 0n;
-  for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) spending += spentAt(view, at, terms);
+  for (let at = OPERATIONS_AT; at < end - start; at += OPERATION_BYTES) spending += spentAt(view, at, terms);
   return spending;
 }
 
 /** MK12: whether the transaction calls a module that has paid out in the fee asset. Anybody can open and credit its account. */
-export function hidesSpending(transaction: ParsedTransaction, { tree, accounts }: LedgerState, terms: CostTerms): boolean {
-  const { bytes, sealed, keygen } = transaction;
+export function hidesSpending({ bytes, sealed, keygen }: ParsedTransaction, terms: CostTerms): boolean {
   if (sealed !== undefined || keygen !== undefined || terms.dispatch.transactions[bytes[0] as number] !== undefined) return false;
+  return openHidesSpending(bytes, 0, bytes.length, terms);
+}
+
+export function openHidesSpending(bytes: Uint8Array, start: number, end: number, { state, parameters }: CostTerms): boolean {
+  const { tree, accounts } = state;
   return tree.modules.some(({ api }) => {
-    const slot = callsModule(bytes, api.id) ? accounts.find(accountKey(moduleAccountOf(api.id), terms.parameters.feeAsset)) : 0;
+    const isCalled = callsModule(bytes.subarray(start, end), api.id);
+    const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;
     return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
   });
 }

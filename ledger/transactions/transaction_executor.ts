@@ -4,9 +4,11 @@
 
 import type { CheckResult, ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { TransactionHash } from "../../types/ids.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
+import type { Span } from "../../types/transactions/plain.ts";
+import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "../bank/amounts.ts";
@@ -19,11 +21,15 @@ import type { LongExecutor } from "../modules/long_executor.ts";
 import { isModuleAccount } from "../modules/module_bank.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
-import { isAllOk, OperationExecutor } from "./operation_executor.ts";
+import { OperationExecutor } from "./operation_executor.ts";
 import { PAYLOAD } from "./transaction_bytes.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
+/** The outcomes of transactions of which no operation ran. */
+export const NOT_RUN = Object.fromEntries(
+  Object.entries(CODES).map(([name, code]): [string, Outcome] => [name, { code, operationCodes: NO_CODES }]),
+) as Readonly<Record<TransactionCodeName, Outcome>>;
 const OK: CheckResult = { ok: true };
 
 const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
@@ -72,7 +78,19 @@ export class TransactionExecutor {
     if (transaction.keygen !== undefined) return OK;
     const handler = this.#handlerOf(transaction);
     if (handler !== undefined && handler.envelopeOf === undefined) return handler.check?.(transaction) ?? OK;
+    if (handler === undefined && transaction.sealed === undefined)
+      return this.checkOpen(transaction.bytes, 0, transaction.bytes.length, reservedFees);
     this.#reader.load(transaction, handler?.envelopeOf?.(transaction));
+    return this.#checkLoaded(reservedFees);
+  }
+
+  /** SP2: `check` for an open transaction where it lies. */
+  checkOpen(bytes: Uint8Array, start: number, end: number, reservedFees: bigint): CheckResult {
+    this.#reader.loadOpenEnvelope(bytes, start, end);
+    return this.#checkLoaded(reservedFees);
+  }
+
+  #checkLoaded(reservedFees: bigint): CheckResult {
     let code = this.#validateEnvelope(this.#state.meta.height + 1);
     if (code === "ok") {
       if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
@@ -100,19 +118,35 @@ export class TransactionExecutor {
 
   /** Executes any transaction but a sealed one. Key generation messages have no effect here. */
   execute(transaction: ParsedTransaction): TransactionReceipt {
-    const { hash } = transaction;
+    const { code, operationCodes } = this.outcomeOf(transaction);
+    return { hash: transaction.hash, code, operationCodes };
+  }
+
+  /** `execute` without a receipt. */
+  outcomeOf(transaction: ParsedTransaction): Outcome {
     assert(transaction.sealed === undefined, "L14: every sealed transaction of a block was opened");
-    if (transaction.keygen !== undefined) return { hash, code: CODES.ok, operationCodes: NO_CODES };
+    if (transaction.keygen !== undefined) return NOT_RUN.ok;
     const handler = this.#handlerOf(transaction);
     const isFree = handler !== undefined && handler.envelopeOf === undefined;
     const charged = isFree ? "ok" : this.charge(transaction, handler?.envelopeOf?.(transaction));
-    if (charged !== "ok") return { hash, code: CODES[charged], operationCodes: NO_CODES };
-    return handler === undefined ? this.#run(hash) : { hash, ...handler.execute(transaction, this.#context) };
+    if (charged !== "ok") return NOT_RUN[charged];
+    return handler === undefined ? this.#operations.run(this.#context) : handler.execute(transaction, this.#context);
+  }
+
+  /** SP7: executes an open transaction where it lies. Its hash stands at `position` of `hashes`. */
+  executeOpen(span: Span, hashes: HashColumn, position: number): Outcome {
+    this.#reader.loadOpen(span, hashes, position);
+    const charged = this.#chargeLoaded();
+    return charged === "ok" ? this.#operations.run(this.#context) : NOT_RUN[charged];
   }
 
   /** Uses the nonce and takes the fee. Any result but "ok" is the transaction's code, and nothing of it runs. */
   charge(transaction: ParsedTransaction, feeEnvelope?: FeeEnvelope): TransactionCodeName {
     this.#reader.load(transaction, feeEnvelope);
+    return this.#chargeLoaded();
+  }
+
+  #chargeLoaded(): TransactionCodeName {
     const envelope = this.#validateEnvelope(this.#context.height);
     if (envelope !== "ok") return envelope;
     this.#useNonce();
@@ -126,23 +160,17 @@ export class TransactionExecutor {
   }
 
   /** L15: runs the content of a sealed transaction that was charged, or says why it has none. */
-  executeOpened(transaction: ParsedTransaction, opened: OpenResult): TransactionReceipt {
-    const { hash } = transaction;
-    if (!opened.ok) return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };
+  executeOpened(transaction: ParsedTransaction, opened: OpenResult): Outcome {
+    if (!opened.ok) return NOT_RUN[opened.reason];
     this.#reader.load(transaction);
     const content = this.#reader.loadContent(opened.message);
-    if (content !== "ok") return { hash, code: CODES[content], operationCodes: NO_CODES };
-    return this.#isSenderOpen() ? this.#run(hash) : { hash, code: CODES.senderClosed, operationCodes: NO_CODES };
+    if (content !== "ok") return NOT_RUN[content];
+    return this.#isSenderOpen() ? this.#operations.run(this.#context) : NOT_RUN.senderClosed;
   }
 
   /** Undefined for the kernel's own kinds. */
   #handlerOf({ bytes }: ParsedTransaction): TransactionHandler | undefined {
     return this.#dispatch.transactions[bytes[0] as number];
-  }
-
-  #run(hash: TransactionHash): TransactionReceipt {
-    const operationCodes = this.#operations.run(this.#context, hash);
-    return { hash, code: isAllOk(operationCodes) ? CODES.ok : CODES.operationsFailed, operationCodes };
   }
 
   /** The checks of L4, in the order of the codes. They change no state. Leaves the payer's slot in `#payer`. */

@@ -4,13 +4,15 @@
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
-import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import type { AccountId, ChainId, TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import { isAmountZero, readInteger, writeInteger } from "../bank/amounts.ts";
 import { ID_WORDS } from "../tables/record_layout.ts";
 import { CONTENT_AT, contentCountOf } from "./sealed_bytes.ts";
-import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
+import { OPERATION, OPERATIONS_AT, operationCountOf, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
 /** The signed fields by which the kernel charges a transaction (L2 to L4). */
 export interface FeeEnvelope {
@@ -27,12 +29,16 @@ export class TransactionReader {
   /** For a sealed transaction this is the gas limit until its content is loaded. */
   operationCount = 0;
   isSealed = false;
+  #hash: TransactionHash | undefined;
+  #hashes: HashColumn | undefined;
+  #position = 0;
 
   /** Loads a transaction that the ledger parsed. For a module's own kind, only `envelope` is loaded. */
   load(transaction: ParsedTransaction, envelope?: FeeEnvelope): void {
     const { bytes, operationCount, sealed } = transaction;
     this.operationCount = operationCount;
     this.isSealed = sealed !== undefined;
+    this.#hash = transaction.hash;
     if (sealed !== undefined) {
       this.#loadEnvelope(sealed);
       return;
@@ -40,6 +46,25 @@ export class TransactionReader {
     if (envelope !== undefined) return this.#loadEnvelope({ ...envelope, fee: Math.min(Number(envelope.feeMax), Number.MAX_SAFE_INTEGER) });
     assert(bytes.length === OPERATIONS_AT + operationCount * OPERATION_BYTES, "a transaction was parsed before it is read");
     this.#bytes.set(bytes.subarray(PAYLOAD_AT));
+  }
+
+  /** SP7: loads an open transaction from where it lies. Its hash stands at `position` of `hashes`. */
+  loadOpen({ bytes, start, end }: Span, hashes: HashColumn, position: number): void {
+    this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, end), end - start);
+    this.#hashes = hashes;
+    this.#position = position;
+  }
+
+  /** Loads an open transaction without its operations and its hash. */
+  loadOpenEnvelope(bytes: Uint8Array, start: number, end: number): void {
+    this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, start + OPERATIONS_AT), end - start);
+  }
+
+  /** Only modules ask for it, so that of a row becomes a string at the first call. */
+  get hash(): TransactionHash {
+    this.#hash ??= this.#hashes?.at(this.#position);
+    assert(this.#hash !== undefined, "a transaction that runs has a hash");
+    return this.#hash;
   }
 
   /** Loads the operations of an opened message after the current envelope, or returns why it cannot run (L15). */
@@ -88,6 +113,18 @@ export class TransactionReader {
   isSender(words: Uint32Array, at: number): boolean {
     for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== this.words[PAYLOAD.sender + word]) return false;
     return true;
+  }
+
+  #loadPayload(payload: Uint8Array, transactionBytes: number): void {
+    this.operationCount = operationCountOf(transactionBytes);
+    assert(
+      Number.isInteger(this.operationCount) && this.operationCount > 0,
+      "SP2: the form of a transaction was checked before it is read",
+    );
+    this.isSealed = false;
+    this.#hash = undefined;
+    this.#hashes = undefined;
+    this.#bytes.set(payload);
   }
 
   #loadEnvelope(envelope: Omit<FeeEnvelope, "feeMax"> & { readonly fee: number }): void {

@@ -13,6 +13,7 @@ import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import { SplitCheck } from "../../types/transactions/split_check.ts";
 
 /** A slot is freed when the main thread has read it. That may take a second on a busy machine, during which a worker must not run out of
  *  work. */
@@ -76,7 +77,8 @@ export const RING_BYTES = DATA_START + RING_SLOTS * SLOT_BYTES;
 export interface SignatureRing {
   /** Writes as many of `checks` as fit and returns how many; at least one. */
   fill(slot: number, checks: readonly WorkerCheck[]): number;
-  /** The checks of a filled slot, as views of a private copy, so that no verifier reads memory that another thread may write. */
+  /** The checks of a filled slot, as views of a private copy, so that no verifier reads memory that another thread may write. The next
+   *  call overwrites that copy. */
   read(slot: number): readonly WorkerCheck[];
   setVerdict(slot: number, index: number, verdict: CheckVerdict): void;
   /** The share is copied, because the slot will be reused. */
@@ -93,6 +95,7 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
   const view = (slot: number) => new DataView(buffer, DATA_START + slot * SLOT_BYTES, SLOT_BYTES);
   const shareAt = (slot: number, index: number) =>
     new Uint8Array(buffer, WORDS_BYTES + VERDICTS_BYTES + (slot * SLOT_CHECKS_MAX + index) * SHARE_BYTES, SHARE_BYTES);
+  let copy: Uint8Array | undefined;
 
   function fill(slot: number, checks: readonly WorkerCheck[]): number {
     const bytes = data(slot);
@@ -101,18 +104,18 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
     let count = 0;
     let cost = 0;
     for (const check of checks) {
-      const [first, second] = partsOf(check);
       cost += costOf(check);
-      if (cost > SLOT_CHECKS_MAX || offset + bytesOf(check) > SLOT_BYTES) break;
-      const secretShare = isSealCheck(check) ? check.secretShare : undefined;
+      const end = offset + bytesOf(check);
+      if (cost > SLOT_CHECKS_MAX || end > SLOT_BYTES) break;
+      const first = firstPartOf(check);
       heads.setUint32(offset, kindOf(check), true);
       heads.setUint32(offset + 4, first.length, true);
-      heads.setUint32(offset + 8, second.length, true);
+      heads.setUint32(offset + 8, secondBytesOf(check), true);
       bytes.set(check.publicKey, offset + 12);
       bytes.set(first, offset + CHECK_HEAD_BYTES);
-      bytes.set(second, offset + CHECK_HEAD_BYTES + first.length);
-      if (secretShare !== undefined) bytes.set(secretShare, offset + CHECK_HEAD_BYTES + first.length + second.length);
-      offset += bytesOf(check);
+      writeSecondPart(check, bytes, offset + CHECK_HEAD_BYTES + first.length);
+      if (isSealCheck(check) && check.secretShare !== undefined) bytes.set(check.secretShare, end - SECRET_BYTES);
+      offset = end;
       count += 1;
     }
     Atomics.store(words, 1 + RING_SLOTS + slot, offset);
@@ -121,7 +124,9 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
   }
 
   function read(slot: number): readonly WorkerCheck[] {
-    const bytes = data(slot).slice(0, Atomics.load(words, 1 + RING_SLOTS + slot));
+    copy ??= new Uint8Array(SLOT_BYTES);
+    const bytes = copy;
+    bytes.set(data(slot).subarray(0, Atomics.load(words, 1 + RING_SLOTS + slot)));
     const heads = new DataView(bytes.buffer);
     const checks: WorkerCheck[] = [];
     let offset = 0;
@@ -175,9 +180,8 @@ export function hasCheckSizes(check: WorkerCheck): boolean {
 
 /** The space that a check takes in a slot. */
 export function bytesOf(check: WorkerCheck): number {
-  const [first, second] = partsOf(check);
   const secretBytes = kindOf(check) === KINDS.sealAndShare ? SECRET_BYTES : 0;
-  return CHECK_HEAD_BYTES + first.length + second.length + secretBytes;
+  return CHECK_HEAD_BYTES + firstPartOf(check).length + secondBytesOf(check) + secretBytes;
 }
 
 function kindOf(check: WorkerCheck): number {
@@ -187,5 +191,16 @@ function kindOf(check: WorkerCheck): number {
   return KINDS.sealAndShare;
 }
 
-const partsOf = (check: WorkerCheck): readonly [Uint8Array, Uint8Array] =>
-  isSealCheck(check) ? [check.label, check.sealed] : [check.signature, check.message];
+const firstPartOf = (check: WorkerCheck): Uint8Array => (isSealCheck(check) ? check.label : check.signature);
+
+function secondBytesOf(check: WorkerCheck): number {
+  if (check instanceof SplitCheck) return check.prefix.length + check.rest.length;
+  return (isSealCheck(check) ? check.sealed : check.message).length;
+}
+
+function writeSecondPart(check: WorkerCheck, target: Uint8Array, at: number): void {
+  if (check instanceof SplitCheck) {
+    target.set(check.prefix, at);
+    target.set(check.rest, at + check.prefix.length);
+  } else target.set(isSealCheck(check) ? check.sealed : check.message, at);
+}

@@ -5,6 +5,7 @@
 
 import { parentPort, workerData } from "node:worker_threads";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import {
@@ -16,14 +17,12 @@ import {
   type SealedPartCheck,
   VALID,
   WORKER_READY,
-  type WorkerCheck,
 } from "./signature_ring.ts";
 
 let suite: Pick<SealingSuite, "check" | "shareOf"> | undefined;
 
-async function validate(check: WorkerCheck): Promise<CheckVerdict> {
-  if (isSealCheck(check)) return validateSeal(check);
-  return verifyEd25519(check.publicKey, check.message, check.signature) ? VALID : INVALID;
+function validateSignature({ publicKey, message, signature }: SignatureCheck): CheckVerdict {
+  return verifyEd25519(publicKey, message, signature) ? VALID : INVALID;
 }
 
 async function validateSeal(check: SealedPartCheck): Promise<CheckVerdict> {
@@ -45,7 +44,11 @@ async function run(): Promise<void> {
     // Each wake announces exactly one more filled slot.
     while (done !== filled) {
       const slot = done & (RING_SLOTS - 1);
-      for (const [index, check] of ring.read(slot).entries()) ring.setVerdict(slot, index, await validate(check));
+      for (const [index, check] of ring.read(slot).entries()) {
+        ring.setVerdict(slot, index, isSealCheck(check) ? await validateSeal(check) : validateSignature(check));
+        // The ring's copy is reused, and a key share must not stay in it.
+        if (isSealCheck(check)) check.secretShare?.fill(0);
+      }
       // The counter wraps at 32 bits, as the shared one does.
       done = (done + 1) | 0;
       parentPort.postMessage(slot);

@@ -96,7 +96,7 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 48, maxYoungGenerationSizeMb: 
 
 export function createSignatureWorkers(options: SignatureWorkersOptions): SignatureWorkers {
   const threads = new Set<Thread>();
-  let waiting: Item[] = [];
+  const waiting: Item[] = [];
   /** Checks from threads that died. They run on the main thread, in case the batch itself killed the worker. */
   const orphans: Item[] = [];
   let waitingBytes = 0;
@@ -232,8 +232,7 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   }
 
   function takeWaiting(count: number): Item[] {
-    const taken = waiting.slice(0, count);
-    waiting = waiting.slice(count);
+    const taken = waiting.splice(0, count);
     for (const item of taken) waitingBytes -= bytesOf(item.check);
     return taken;
   }

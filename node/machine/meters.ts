@@ -2,6 +2,7 @@
 
 import type { Files, OpenFile } from "../../storage/files/files.ts";
 import type { ExecutionResult, Receipts } from "../../types/application.ts";
+import { type Outcome, outcomesOf } from "../../types/transactions/receipt_column.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
@@ -58,9 +59,13 @@ export function createMeters(elapsedMs: () => number): Meters {
 
   function count(receipts: Receipts): void {
     const { transactions, operations } = counts;
-    for (const { code, operationCodes } of receipts) {
-      transactions[code] = (transactions[code] ?? 0) + 1;
-      for (const each of operationCodes) operations[each] = (operations[each] ?? 0) + 1;
+    const outcomes = outcomesOf(receipts);
+    // SP7: a run of equal outcomes is counted at once.
+    for (let start = 0, end = 0; start < outcomes.length; start = end) {
+      const outcome = outcomes[start] as Outcome;
+      while (outcomes[end] === outcome) end++;
+      transactions[outcome.code] = (transactions[outcome.code] ?? 0) + end - start;
+      for (const each of outcome.operationCodes) operations[each] = (operations[each] ?? 0) + end - start;
     }
   }
 

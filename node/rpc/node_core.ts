@@ -55,7 +55,7 @@ interface NodeParts {
 }
 
 export function createNodeCore(parts: NodeParts): NodeCore {
-  const lanes = createLanePositions(parts.store);
+  const lanes = createLanePositions(parts.store, parts.summaries.at);
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
   const { ledger, certified } = application;
 

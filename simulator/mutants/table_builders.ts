@@ -143,9 +143,9 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     rule: "L21",
     class: "builders",
     file: "ledger/block_executor.ts",
-    find: "    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));\n",
+    find: "    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const outcomes = this.#executeTail(block.transactions, lane);\n",
     replace:
-      "    const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));\n    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n",
+      "    const outcomes = this.#executeTail(block.transactions, lane);\n    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n",
     what: "The bundle runs behind the tail.",
     needs: "A block with a bundle and a tail.",
     scenario: "builders_broken_bundles",

@@ -67,7 +67,8 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     class: "sealing",
     file: SEALING,
     find: "return lane.every((entry, index) => transactionHashes.at(index) === entry.id && isEntryTrue(body, index, { entry, keyId }));",
-    replace: "return lane.every((entry) => transactionHashes.slice().includes(entry.id) && keyId !== undefined && isEntryTrue !== undefined);",
+    replace:
+      "return lane.every((entry) => transactionHashes.slice().includes(entry.id) && keyId !== undefined && isEntryTrue !== undefined);",
     what: "The lane holds what the lists give, in any order.",
     scenario: "sealed_censoring_leaders",
   },
@@ -244,9 +245,9 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     rule: "L14",
     class: "sealing",
     file: "ledger/transactions/transaction_executor.ts",
-    find: "    if (!opened.ok) return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    this.#reader.load(transaction);\n",
+    find: "    if (!opened.ok) return NOT_RUN[opened.reason];\n    this.#reader.load(transaction);\n",
     replace:
-      "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#validateEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    }\n",
+      "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#validateEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return NOT_RUN[opened.reason];\n    }\n",
     what: "The fee of a sealed transaction that cannot be opened goes back to its sender.",
     scenario: "sealed_calm",
   },

@@ -62,6 +62,14 @@ export class ByteWriter {
     return this;
   }
 
+  /** Writes once more the `length` bytes that ended `gap` bytes ago. */
+  repeat({ length, gap }: { readonly length: number; readonly gap: number }): this {
+    this.#reserve(length);
+    this.#bytes.copyWithin(this.#length, this.#length - gap - length, this.#length - gap);
+    this.#length += length;
+    return this;
+  }
+
   finish(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }

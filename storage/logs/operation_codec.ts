@@ -10,12 +10,13 @@ import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { Receipts, TransactionReceipt } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
+import { HASH_BYTES } from "../../types/codec.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, BUNDLE_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
 import { type Opening, type ProvenShare, SEALING_SIZES } from "../../types/sealing/sealing.ts";
-import { outcomeAt } from "../../types/transactions/uniform_receipts.ts";
+import { type Outcome, outcomesOf } from "../../types/transactions/receipt_column.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 
 export function encodeOperation(entry: OperationEntry): Uint8Array {
@@ -76,12 +77,21 @@ function withoutProofs(entry: OperationEntry): OperationEntry {
 
 function writeReceipts(writer: ByteWriter, receipts: Receipts): void {
   const hashes = hashesOf(receipts);
-  writer.u32(receipts.length);
-  for (let index = 0, { length } = receipts; index < length; index++) {
-    const receipt = outcomeAt(receipts, index);
-    writer.hashAt(hashes, index).u16(code(receipt.code)).u16(receipt.operationCodes.length);
-    for (const operationCode of receipt.operationCodes) writer.u16(code(operationCode));
+  const outcomes = outcomesOf(receipts);
+  writer.u32(outcomes.length);
+  for (let index = 0; index < outcomes.length; index++) {
+    const outcome = outcomes[index] as Outcome;
+    const { length } = outcome.operationCodes;
+    writer.hashAt(hashes, index);
+    // SP7: neighbours mostly share their outcome. A copy pays from a few codes on.
+    if (length >= COPIED_CODES_MIN && outcome === outcomes[index - 1]) writer.repeat({ length: 4 + 2 * length, gap: HASH_BYTES });
+    else writeOutcome(writer, outcome);
   }
+}
+
+function writeOutcome(writer: ByteWriter, { code: result, operationCodes }: Outcome): void {
+  writer.u16(code(result)).u16(operationCodes.length);
+  for (let index = 0; index < operationCodes.length; index++) writer.u16(code(operationCodes[index] as number));
 }
 
 function readReceipts(reader: ByteReader): readonly TransactionReceipt[] {
@@ -137,6 +147,7 @@ function readOpening(reader: ByteReader): Opening | undefined {
 }
 
 const OPERATION_VERSION = 3;
+const COPIED_CODES_MIN = 4;
 const OPENING_TYPES = { seed: 1, failed: 2 } as const;
 /** The size of the fields before the receipts. */
 const HEAD_BYTES = 1 + 8 + 32 + 32;

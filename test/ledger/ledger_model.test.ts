@@ -1,11 +1,13 @@
 /** Random blocks, valid and invalid in every way, through the ledger and through its independent model: results, balances and
  *  roots must agree after every block, money is conserved, and a restored ledger goes on like the original. */
 
+import { deepStrictEqual } from "node:assert";
 import t from "tap";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../support/codes.ts";
@@ -13,6 +15,7 @@ import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerWorld, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_world.ts";
+import { asRows, spanOf } from "./rows.ts";
 
 const people = [ALICE, BOB, CAROL, ISSUER, account("dave"), account("erin")];
 const party = fc.oneof(
@@ -224,3 +227,29 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
     holds(t, property, 60);
   });
 }
+
+t.test("SP2 SP7: random blocks as rows and as objects: the same checks, costs, receipts, history and roots", async (t) => {
+  const genesis = { ...CHAINS["rules 2"], markets: { ...DEFAULT_MARKET_FIGURES, venue: ISSUER, subaccountFee: 1_000n } };
+  const promise = fc.constantFrom(0n, 90_000n, 200_000n);
+  const property = fc.property(blocks, fc.constantFrom(2, 3, 100), promise, (plannedBlocks, objectsApart, promised) => {
+    const world = new LedgerWorld({ genesis });
+    const { ledger } = world;
+    const twin = world.twin();
+    for (const { afterMs, plans } of plannedBlocks) {
+      const lane = afterMs % 4 === 0 && plans.length > 0 ? [world.sealed({ sender: BOB, content: plans[0].operations })] : [];
+      const payloads = plans.map((each) => payloadOf(world, each));
+      const block = world.block({ payloads: [...payloads, ...payloads.slice(0, 1)], afterMs: 100 * ledger.height + afterMs, lane });
+      for (const transaction of block.transactions.slice(lane.length)) {
+        const { bytes, start, end } = spanOf(transaction.bytes);
+        deepStrictEqual(twin.plain.check(bytes, start, end, promised), ledger.check(transaction, promised));
+        deepStrictEqual(twin.plain.fee(bytes, start, end), ledger.query("fees", transaction).fee);
+        deepStrictEqual(twin.plain.spending(bytes, start, end), ledger.query("spending", transaction));
+      }
+      const expected = ledger.execute(block);
+      const result = twin.execute({ ...block, transactions: asRows(block.transactions, objectsApart) });
+      deepStrictEqual({ ...result, receipts: result.receipts.slice() }, expected);
+      deepStrictEqual(result.events.receiptsRoot.length, 32);
+    }
+  });
+  holds(t, property, 60);
+});

@@ -3,11 +3,12 @@
 import fc from "fast-check";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { OPERATION, PAYLOAD, parseTransaction } from "../../ledger/transactions/transaction_bytes.ts";
+import { OPERATION, PAYLOAD, parseTransaction, readOpen, signatureOfOpen } from "../../ledger/transactions/transaction_bytes.ts";
 import { TransactionReader } from "../../ledger/transactions/transaction_reader.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { createPlainFields } from "../../types/transactions/plain.ts";
 import {
   buildTransaction,
   type Operation,
@@ -16,6 +17,7 @@ import {
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
+import { spanOf } from "./rows.ts";
 
 const id = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => toHex<AccountId>(bytes));
 const safe = fc.maxSafeNat();
@@ -94,22 +96,40 @@ const damage = fc.oneof(
   }),
 );
 
-t.test("L11: parseTransaction: damaged and random bytes are accepted exactly when the codec accepts them, and never throw", async (t) => {
-  const damaged = fc.tuple(payload, fc.array(damage, { minLength: 1, maxLength: 3 })).map(([value, damages]) => {
-    let bytes = buildTransaction({ payload: value, sign: () => new Uint8Array(64) });
-    for (const { type, at, value: byte } of damages) {
-      if (type === "cut") bytes = bytes.slice(0, at % (bytes.length + 1));
-      else if (type === "extend") bytes = Uint8Array.of(...bytes, ...new Uint8Array(at).fill(byte));
-      else if (bytes.length > 0) bytes[at % bytes.length] = byte;
-    }
-    return bytes;
-  });
-  const property = fc.property(
-    fc.oneof(damaged, fc.uint8Array({ maxLength: 400 })),
-    (bytes) => parseTransaction(bytes).ok === signedTransactionCodec.decode(bytes).ok,
+t.test(
+  "L11 SP2: parseTransaction, readOpen: damaged and random bytes are accepted exactly when the codec accepts them, and never throw",
+  async (t) => {
+    const damaged = fc.tuple(payload, fc.array(damage, { minLength: 1, maxLength: 3 })).map(([value, damages]) => {
+      let bytes = buildTransaction({ payload: value, sign: () => new Uint8Array(64) });
+      for (const { type, at, value: byte } of damages) {
+        if (type === "cut") bytes = bytes.slice(0, at % (bytes.length + 1));
+        else if (type === "extend") bytes = Uint8Array.of(...bytes, ...new Uint8Array(at).fill(byte));
+        else if (bytes.length > 0) bytes[at % bytes.length] = byte;
+      }
+      return bytes;
+    });
+    const property = fc.property(
+      fc.oneof(damaged, fc.uint8Array({ maxLength: 400 })),
+      (bytes) => parseTransaction(bytes).ok === signedTransactionCodec.decode(bytes).ok && isReadAlike(bytes),
+    );
+    holds(t, property, 3_000);
+  },
+);
+
+/** SP2: in place, the same bytes are accepted, with the same fields and signature check. */
+function isReadAlike(encoded: Uint8Array): boolean {
+  const parsed = parseTransaction(encoded);
+  const { bytes, start, end } = spanOf(encoded);
+  const fields = createPlainFields();
+  if (!readOpen(bytes, start, end, fields)) return !parsed.ok;
+  const { transaction, signature } = parsed;
+  const check = signatureOfOpen(bytes, start, end);
+  return (
+    toHex(bytes.subarray(start + fields.senderAt).subarray(0, 32)) === transaction.sender &&
+    ["nonce", "expiryHeight", "operationCount"].every((name) => fields[name] === transaction[name]) &&
+    ["publicKey", "message", "signature"].every((name) => bytesEqual(check[name], signature[name]))
   );
-  holds(t, property, 3_000);
-});
+}
 
 t.test("L11: parseTransaction: bounds of length and of operations are the codec's, each refusal says what to do", async (t) => {
   const one: Operation = { kind: 3, flags: 0, index: 0, asset: 0, account: "00".repeat(32) as AccountId, amount: 1n, reference: 0 };
@@ -144,5 +164,6 @@ t.test("L11: parseTransaction: bounds of length and of operations are the codec'
     const parsed = parseTransaction(bytes);
     t.equal(parsed.ok ? "ok" : parsed.refusal.code, code);
     t.equal(signedTransactionCodec.decode(bytes).ok, parsed.ok);
+    t.ok(isReadAlike(bytes));
   }
 });

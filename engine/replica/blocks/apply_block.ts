@@ -15,11 +15,13 @@ import { assert } from "../../../types/assert.ts";
 import { type Bid, hasBundle } from "../../../types/blocks/bid.ts";
 import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import { hashesOf } from "../../../types/collections/hash_column.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import { entryOf } from "../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
+import { type Outcome, outcomesOf, ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { orderOfExecution } from "../../sealing/lane_draw.ts";
@@ -31,6 +33,7 @@ import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
 import type { ParseTransaction } from "./bodies.ts";
 import { type BlockTransactions, objectsOf } from "./contents.ts";
+import { Reordered } from "./execution_order.ts";
 
 export interface ApplicableBlock {
   readonly header: BlockHeader;
@@ -80,7 +83,6 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   assert(opened.length === openingCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
   const protocolMessages = objectsOf(transactions).filter(isMessage);
   const messages = protocolMessages.flatMap((transaction) => transaction.keygen ?? []);
-  const ledgerTransactions = protocolMessages.length === 0 ? transactions : transactions.filter((transaction) => !isMessage(transaction));
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
   const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
@@ -89,25 +91,22 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   const groups = bundle?.groups.flatMap((group) => (group.transactions === undefined ? [] : [group.transactions]));
   const built = builtOf({ application, validators }, block, bundle);
   const order = laneOrderOf(validators, block);
+  const positions = order.length + protocolMessages.length === 0 ? undefined : executedPositionsOf(transactions, order);
   const result = application.execute({
     height,
     timeMs,
     rules,
-    transactions:
-      order.length === 0
-        ? ledgerTransactions
-        : [...order.map((position) => ledgerTransactions.at(position) as ParsedTransaction), ...ledgerTransactions.slice(order.length)],
+    transactions: positions === undefined ? transactions : new Reordered(transactions, positions),
     opened: order.map((position) => opened[position] as OpenResult),
     built,
     bundle: groups,
     ...(turned === undefined ? {} : { epoch: turned.update }),
   });
-  const receipts = inBlockOrder(result.receipts, order);
   const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
   const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
   return {
     stateRoot: result.stateRoot,
-    receipts: ledgerTransactions.length === transactions.length ? receipts : mergeReceipts(transactions, receipts, verdicts),
+    receipts: positions === undefined ? result.receipts : inBlockOrder(transactions, { positions, executed: result.receipts, verdicts }),
     bundleReceipts:
       reported === undefined ? [] : reported.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
     bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
@@ -149,11 +148,15 @@ function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists
   return orderOfExecution({ lane, lists, openings: openings.slice(0, sealedCount), threshold });
 }
 
-function inBlockOrder(executed: Receipts, laneOrder: readonly number[]): Receipts {
-  if (laneOrder.length === 0) return executed;
-  const receipts = executed.slice();
-  for (const [turn, position] of laneOrder.entries()) receipts[position] = executed.at(turn) as TransactionReceipt;
-  return receipts;
+/** The positions of what the application executes, in that order: the lane, then the rest without protocol messages. */
+function executedPositionsOf(transactions: BlockTransactions, laneOrder: readonly number[]): readonly number[] {
+  const positions = [...laneOrder];
+  const span = { bytes: new Uint8Array(0), start: 0, end: 0 };
+  for (let position = laneOrder.length; position < transactions.length; position++) {
+    if (transactions.locate?.(position, span) === true || !isMessage(transactions.at(position) as ParsedTransaction))
+      positions.push(position);
+  }
+  return positions;
 }
 
 function bundleOf(parts: ExecutionParts, { header, bid, opened }: ApplicableBlock): OpenedBundle | undefined {
@@ -185,16 +188,29 @@ function reportGroups({ groups }: OpenedBundle, results: readonly GroupResult[])
   }));
 }
 
-function mergeReceipts(
+/** Puts the application's receipts at their positions, and the verdicts on protocol messages at the others. */
+function inBlockOrder(
   transactions: BlockTransactions,
-  receipts: Receipts,
-  verdicts: { readonly keygen: string[]; readonly epochs: string[] },
-): readonly TransactionReceipt[] {
-  let nextReceipt = 0;
-  return transactions.map((transaction): TransactionReceipt => {
-    if (!isMessage(transaction)) return receipts.at(nextReceipt++) as TransactionReceipt;
-    const verdict = (transaction.keygen === undefined ? verdicts.epochs : verdicts.keygen).shift();
-    const code = verdict === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored;
-    return { hash: transaction.hash, code, operationCodes: [] };
-  });
+  {
+    positions,
+    executed,
+    verdicts,
+  }: {
+    readonly positions: readonly number[];
+    readonly executed: Receipts;
+    readonly verdicts: { readonly keygen: string[]; readonly epochs: string[] };
+  },
+): Receipts {
+  const outcomes = new Array<Outcome | undefined>(transactions.length).fill(undefined);
+  for (const [turn, outcome] of outcomesOf(executed).entries()) outcomes[positions[turn] as number] = outcome;
+  const ofMessage = (position: number): Outcome => {
+    const message = transactions.at(position) as ParsedTransaction;
+    assert(isMessage(message), "the application gives a receipt for each transaction");
+    const verdict = (message.keygen === undefined ? verdicts.epochs : verdicts.keygen).shift();
+    return { code: verdict === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored, operationCodes: [] };
+  };
+  return new ReceiptColumn(
+    hashesOf(transactions),
+    outcomes.map((outcome, position) => outcome ?? ofMessage(position)),
+  );
 }

@@ -4,19 +4,20 @@
  *
  *  SP7: the objects that it makes of rows have views of the rings for bytes, and must not outlive the step. */
 
-import type { ParsedTransaction } from "../../../types/application.ts";
+import type { ExecutableTransactions, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { writeHex } from "../../../types/bytes.ts";
 import { HASH_BYTES } from "../../../types/codec.ts";
-import { copyHash, HashColumn, type HashedSequence } from "../../../types/collections/hash_column.ts";
+import { copyHash, HashColumn } from "../../../types/collections/hash_column.ts";
 import { LazySequence } from "../../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
+import type { Span } from "../../../types/transactions/plain.ts";
 import type { BatchPool } from "../../mempool/batch_pool.ts";
 import { type Batch, type BatchHolder, NO_ROW, type Row } from "../../mempool/batch_rows.ts";
 import type { Pooled } from "../../mempool/selection.ts";
 
 /** A complete body: contents, or the parsed transactions of a stored or served block. */
-export type BlockTransactions = HashedSequence<ParsedTransaction>;
+export type BlockTransactions = ExecutableTransactions;
 
 export class Contents extends LazySequence<ParsedTransaction> implements BatchHolder {
   readonly hashes: HashColumn;
@@ -79,6 +80,13 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
 
   objectAt(position: number): ParsedTransaction | undefined {
     return this.#objects[position];
+  }
+
+  /** SP7: where the row at this position lies. False for an object. */
+  locate(position: number, into: Span): boolean {
+    if (this.#objects[position] !== undefined) return false;
+    this.#batches.rows.locate(this.#rowAt(position), into);
+    return true;
   }
 
   /** Fills an empty position. */

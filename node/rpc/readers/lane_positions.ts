@@ -1,10 +1,11 @@
-/** Finds a final transaction's position in its block, and the block's builder. Reading a block is expensive, so a bounded cache keeps
- *  these few facts for recently requested blocks. */
+/** Finds a final transaction's position in its block, and the block's builder. Reading a block is expensive, so they come from the
+ *  summary of a recent block (Y4), and a bounded cache keeps them for recently requested ones. */
 
 import type { Store, TransactionLocation } from "../../../storage/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import type { LanePosition } from "../core.ts";
+import type { RecentSummaries } from "./block_summaries.ts";
 
 export interface LanePositions {
   /** Undefined when the block is not here. */
@@ -20,13 +21,13 @@ interface Shape {
 
 const SHAPES_MAX = 256;
 
-export function createLanePositions(store: Pick<Store, "blockAt">): LanePositions {
+export function createLanePositions(store: Pick<Store, "blockAt">, recent?: RecentSummaries["at"]): LanePositions {
   const shapes = createBoundedMap<Height, Shape>(SHAPES_MAX);
 
   function shapeAt(height: Height): Shape | undefined {
     const known = shapes.get(height);
     if (known !== undefined) return known;
-    const block = store.blockAt(height);
+    const block = recent?.(height) ?? store.blockAt(height);
     if (block === undefined) return undefined;
     const { sealedCount, transactionCount } = block.header;
     const shape = { sealedCount, transactionCount, builder: block.bid?.builder, paid: block.bid?.value ?? 0n };

@@ -23,6 +23,7 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { fc } from "../../support/seeded.ts";
 import { builtBy } from "../bundle_world.ts";
 import { ALICE, BOB, CAROL, FEE_ASSET, FEE_PER_OPERATION, FEE_PER_TRANSACTION, operation, testGenesis, transfer } from "../ledger_world.ts";
+import { asRows, spanOf } from "../rows.ts";
 import { call, erase, linkedToNext, ModuleWorld, notes, publicKeyOf, RENT, write } from "./module_world.ts";
 
 const VAULT = moduleAccountOf(notes.id);
@@ -63,6 +64,24 @@ t.test("MK1, MK12, MK13: an operation writes its table, takes money and emits, a
   t.same(world.module().query("length", { number: 5 }), { ok: true, output: { characters: 100 } });
   t.same(world.module().query("length", { number: 6 }), { ok: true, output: undefined });
   t.equal(world.ledger.query("spending", world.transaction(slots)), 0n, "no byte of a payload is read as an amount");
+  t.end();
+});
+
+t.test("SP7, MK12, MK13: a row's events name its own hash, and its module hides spending as it does for an object", (t) => {
+  const world = ModuleWorld.withNotes();
+  const transactions = [write(1), [transfer(BOB, 1n)], write(2), erase(1)].map((slots) => world.transaction(slots));
+  const { moduleEvents } = world.execute(asRows(transactions));
+  const written = moduleEvents.filter(({ event }) => event === 0).map(({ transaction }) => transaction);
+  t.same(written, [transactions[0].hash, transactions[2].hash]);
+  t.equal(world.resultOf(call(notes, "refund", { to: BOB, amount: 1n })), "ok");
+  const hidden = transactions
+    .map(({ bytes }) => spanOf(bytes))
+    .map(({ bytes, start, end }) => world.ledger.plain.hidesSpending(bytes, start, end));
+  t.same(hidden, [true, false, true, true]);
+  t.same(
+    hidden,
+    transactions.map((each) => world.ledger.query("hidesSpending", each)),
+  );
   t.end();
 });
 

@@ -24,6 +24,7 @@ import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../../types/sealing/envelope.ts";
+import { SplitCheck } from "../../../types/transactions/split_check.ts";
 
 const seed = new Uint8Array(32).fill(7);
 const publicKey = ed25519PublicKeyOf(seed);
@@ -33,6 +34,11 @@ function signed(index: number, bytes = 200): SignatureCheck {
   const message = new Uint8Array(bytes).fill(index & 255);
   message[0] = index >> 8;
   return { publicKey, message, signature: signEd25519(seed, message) };
+}
+
+/** SP10: every third check has its message in two parts, as the ledger's have. */
+function inParts(check: SignatureCheck, index: number): SignatureCheck {
+  return index % 3 === 0 ? new SplitCheck({ ...check, prefix: check.message.slice(0, 7), rest: check.message.slice(7) }) : check;
 }
 
 function forged(index: number): SignatureCheck {
@@ -201,11 +207,11 @@ for (const [name, query, batchDeadlineMs] of [
 t.test("openRing: fill, takes no more than the slot holds and reads back what was put in", async (t) => {
   const ring = openRing(new SharedArrayBuffer(RING_BYTES));
   const checks = Array.from({ length: 100 }, (_, index) => signed(index, 10 + index));
-  t.equal(ring.fill(1, checks), SLOT_CHECKS_MAX);
+  t.equal(ring.fill(1, checks.map(inParts)), SLOT_CHECKS_MAX);
   t.same(ring.read(1).map(copyOf), checks.slice(0, SLOT_CHECKS_MAX));
   const large = signed(1, TRANSACTION_BYTES_MAX);
   t.ok(hasCheckSizes(large));
-  t.equal(ring.fill(2, [large, large]), 1, "the second large one waits for another slot");
+  t.equal(ring.fill(2, [large, large].map(inParts)), 1, "the second large one waits for another slot");
   t.same(ring.read(2).map(copyOf), [large]);
 });
 
@@ -233,7 +239,7 @@ for (const count of [0, 1]) {
     if (count > 0) await warm(workers, events);
     const expected = Array.from({ length: 24 }, (_, index) => index % 5 !== 2);
     const checks = expected.map((isValid, index): WorkerCheck => {
-      if (index % 2 === 0) return isValid ? signed(index) : forged(index);
+      if (index % 2 === 0) return inParts(isValid ? signed(index) : forged(index), index);
       const check = sealedPart(index);
       return isValid ? check : { ...check, label: Uint8Array.of(1, 2, 3) };
     });

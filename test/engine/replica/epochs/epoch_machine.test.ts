@@ -137,7 +137,7 @@ t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of
   const payee = (height: number, answers: readonly SignedReadinessProof[] = [], end?: EpochEnd) => {
     const place = { height: Height.of(height), timeMs: TimestampMs.of(START_MS + 1_000 + height), proposer: ValidatorIndex.of(0) };
     const header = { ...plain, ...PLAIN_BLOCK, ...place, ...(end === undefined ? {} : { end }) };
-    const transactions = answers.map((readinessProof) => ({ readinessProof }) as ParsedTransaction);
+    const transactions = answers.map((readinessProof) => ({ hash: ZERO_HASH, readinessProof }) as ParsedTransaction);
     const bid = { builder: idOf(7), value: 1n, bundle: new Uint8Array(0) } as Bid;
     return applyBlock(parts, { header, transactions, bid, lists: [], opened: [], openings: [] }).built?.proposer;
   };

@@ -44,7 +44,7 @@ t.test(
     restartAll(cluster);
     t.ok(cluster.run({ forMs: 20_000, until: () => heightsOf(cluster).every((at) => at > height + 5) }), "all go on, the observer too");
     for (const node of cluster.nodes) {
-      const receipt = node.finalized.flatMap(({ receipts }) => receipts).find((each) => each.hash === hash);
+      const receipt = node.finalized.flatMap(({ receipts }) => receipts.slice()).find((each) => each.hash === hash);
       t.equal(receipt?.code, TRANSACTION_CODES.returned);
       t.equal(cluster.balanceOf(node, 0), before - 10n, "the fee is paid, nothing else was done");
     }
