@@ -2,8 +2,8 @@
  *  the ordering benchmarks run. It has no senders, nonces or fees, and keeps no transaction.
  *
  *  NA1 a transaction is 1 to TRANSACTION_BYTES_MAX bytes, never expires, and always succeeds. NA2 the root is a running hash over
- *  height, time and body root, so two nodes agree on it exactly when they executed the same blocks. NA3 `check` refuses what was
- *  ordered lately; that memory is not part of the state, so it is advice and never changes a root. */
+ *  height, time and body root, so two nodes agree on it exactly when they executed the same blocks. NA3 `check` refuses nothing: the
+ *  replica remembers what was ordered lately. */
 
 import { bodyRootOf, hashTransaction, sha256 } from "../crypto/hashes.ts";
 import type {
@@ -12,7 +12,6 @@ import type {
   ChunkName,
   ExecutableBlock,
   ExecutionResult,
-  ParsedTransaction,
   ParseResult,
   SnapshotPlan,
   StateSnapshot,
@@ -21,15 +20,11 @@ import { createQuery, EMPTY_QUERIES } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { hashesOf } from "../types/collections/hash_column.ts";
-import { createRecentHashes } from "../types/collections/hash_list.ts";
-import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
+import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { NO_SENDER, type PlainReader } from "../types/transactions/plain.ts";
 import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
-
-/** NA3: how many ordered hashes are remembered at least; at most twice as many are. */
-export const NULL_RECENT_HASHES_MAX = 65_536;
 
 const ROOT_TAG = asciiBytes("sealstone null application/1");
 const EXPIRY_NEVER = Height.of(Number.MAX_SAFE_INTEGER);
@@ -40,7 +35,6 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
   const { chainId } = options;
   let height = Height.ZERO;
   let root: Uint8Array = sha256(concatBytes([ROOT_TAG, fromHex(chainId)]));
-  const recent = createRecentHashes<TransactionHash>(NULL_RECENT_HASHES_MAX);
 
   function execute(block: ExecutableBlock): ExecutionResult {
     assert(block.height === Height.next(height), "blocks are executed in order of height");
@@ -50,16 +44,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     const bodyRoot = fromHex(bodyRootOf(hashes));
     root = sha256(concatBytes([ROOT_TAG, root, uint64(block.height), uint64(block.timeMs), bodyRoot]));
     height = block.height;
-    recent.addAll(hashes);
     return { stateRoot: toHex<StateRoot>(root), receipts: new ReceiptColumn(hashes, new Array<Outcome>(hashes.length).fill(SUCCESS)) };
-  }
-
-  function check(transaction: ParsedTransaction): CheckResult {
-    if (!recent.has(transaction.hash)) return { ok: true };
-    return {
-      ok: false,
-      refusal: { code: "alreadyOrdered", canRetry: false, advice: "These bytes are final. Ask for their status by hash." },
-    };
   }
 
   function snapshot(): StateSnapshot {
@@ -84,7 +69,6 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     if (!isListed || !isWanted) return false;
     root = state.slice(0, 32);
     height = from.height;
-    recent.clear();
     return true;
   }
 
@@ -102,7 +86,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     takesCandidates: false,
     query: createQuery(() => EMPTY_QUERIES),
     parse,
-    check,
+    check: () => OK,
     plain: PLAIN,
     execute,
     describeCode: (code) => (code === 0 ? "ok" : `unknown code ${code}`),

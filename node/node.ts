@@ -24,7 +24,14 @@ import { createViewLog } from "./driver/view_log.ts";
 import { startPruner } from "./history/pruner.ts";
 import { type NodeHistory, startNodeHistory } from "./history/setup.ts";
 import type { AdmissionControl } from "./ingress/admission_control.ts";
-import { createNodeAdmissionControl, createNodeBatchIngress, createNodeIngress, startSignatureWorkers } from "./ingress/setup.ts";
+import type { ClientBatches } from "./ingress/client_batches.ts";
+import {
+  createNodeAdmissionControl,
+  createNodeBatchIngress,
+  createNodeClientBatches,
+  createNodeIngress,
+  startSignatureWorkers,
+} from "./ingress/setup.ts";
 import type { TransactionIngress } from "./ingress/transaction_ingress.ts";
 import { createTransactionTracker } from "./ingress/transaction_tracker.ts";
 import {
@@ -182,6 +189,7 @@ interface Traffic {
   /** Undefined if the node is not a builder. */
   readonly builder: BuilderParts | undefined;
   readonly ingress: TransactionIngress;
+  readonly clientBatches: ClientBatches;
   readonly admissionControl: AdmissionControl;
   readonly activity: ActivityLog;
   readonly syncClient: SyncClient;
@@ -204,10 +212,11 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   cleanups.push({ name: "builder", run: () => builder?.agent.stop() });
   const submit = (input: ReplicaInput): void => {
     inputs.submit(input);
-    if (input.type === "transactions") builder?.agent.onArrival();
+    if (input.type === "transactions" || input.type === "batch") builder?.agent.onArrival();
   };
   const admissionControl = createNodeAdmissionControl(machine, network);
   const ingress = createNodeIngress({ machine, workers, network, tracker, admissionControl, submit });
+  const clientBatches = createNodeClientBatches({ machine, tracker, admissionControl, submit });
   const { fromBatch, patient } = createNodeBatchIngress({ machine, workers, network, ingress, submit });
   const activity = createActivityLog({
     log,
@@ -251,7 +260,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     onBid: (bid) => built.noteBid(bid, performance.now()),
   });
   arrivals.deliverTo(handlers);
-  return { network, builder, ingress, admissionControl, activity, syncClient, stateSync };
+  return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync };
 }
 
 function watchForDuplicateNodes({ machine, shutdown, log }: Base, network: Network): DuplicateNodes {
@@ -280,6 +289,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
     network,
     latest,
     ingress,
+    clientBatches: traffic.clientBatches,
     admissionControl,
     tracker,
     sealed,
@@ -341,7 +351,7 @@ async function save({ machine: { meters, store, replica }, summaries }: Base, du
 
 async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
   const { config, log, cleanups, machine, tracker, sealed, built, views, history } = base;
-  const { network, builder, ingress, admissionControl, syncClient, stateSync } = traffic;
+  const { network, builder, ingress, clientBatches, admissionControl, syncClient, stateSync } = traffic;
   const { identity, application, store, replica } = machine;
   const core = createNodeCore({
     identity,
@@ -350,6 +360,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     replica,
     network,
     ingress,
+    clientBatches,
     admissionControl,
     tracker,
     sealed,
@@ -378,7 +389,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
   const server = await startRpcServer({ app, ...config.rpc, connectionsMax });
   const stop = (): Promise<void> => {
     // Waiting clients get their responses before the RPC server stops.
-    for (const part of [syncClient, ingress, tracker]) part.stop();
+    for (const part of [syncClient, ingress, clientBatches, tracker]) part.stop();
     return server.stop();
   };
   cleanups.push({ name: "rpc", run: stop });

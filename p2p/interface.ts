@@ -1,5 +1,6 @@
 /** The network interface for `node/`: frames to validators and builders, gossip to all, and requests with deadlines. It only moves bytes. */
 
+import type { HashColumn } from "../types/collections/hash_column.ts";
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
@@ -105,8 +106,9 @@ export interface Network {
   broadcast(message: Message): void;
   /** Nothing is queued where there is no link, or for a link that does not carry this kind (`link_roles.ts`). */
   send(validator: ValidatorIndex, message: Message): void;
-  /** Spreads transactions to all, on direct links or by gossip; in batches under load, at once when idle. */
-  publishTransactions(transactions: readonly Uint8Array[]): void;
+  /** Spreads transactions to all, on direct links or by gossip; in batches under load, at once when idle. Giving their `hashes`
+   *  saves computing them. */
+  publishTransactions(transactions: readonly Uint8Array[], hashes?: HashColumn): void;
   /** Sends a request to `peer`. Rejects with a NetworkError whose `code` says why (deadline, gone, refused, invalid, busy).
    *
    *  `deadlineMs` applies until the response begins. After that it may take longer, as long as it progresses at

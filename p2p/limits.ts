@@ -46,6 +46,11 @@ export interface NetworkLimits {
   readonly queueFramesMax: number;
   /** Limit on each peer's separate queue of transaction batches. */
   readonly batchQueueBytesMax: number;
+  /** SP6: how long a proposal waits for a batch that it names, how many hashes of batches are kept, and how many bytes a second are made
+   *  from one validator's runs. */
+  readonly batchWaitMs: number;
+  readonly namedHashesMax: number;
+  readonly expandedBytesPerSecond: number;
   /** Largest single write to a stream, unless one frame is larger. */
   readonly writeBytesMax: number;
   /** libp2p's own write and read buffer of a stream. */
@@ -168,6 +173,9 @@ export const NETWORK_LIMITS: NetworkLimits = {
   queueBytesMax: 8 * MIB,
   queueFramesMax: 4_096,
   batchQueueBytesMax: 4 * MIB,
+  batchWaitMs: 50,
+  namedHashesMax: 131_072,
+  expandedBytesPerSecond: 8 * MIB,
   writeBytesMax: 256 * KIB,
   streamBufferBytesMax: 4 * MIB,
   streamWindowBytesMax: 2 * MIB,

@@ -15,7 +15,7 @@ import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerAddresses, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { assertLimits } from "./limits.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
-import { isCarried, isLowPriority, isNeverRelayed, linkRoleOf, needsV2, readFrame } from "./links/link_roles.ts";
+import { isCarried, isNeverRelayed, linkRoleOf, needsV2, readFrame } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
@@ -110,7 +110,7 @@ class LibP2pNetwork implements Network {
       onRequest: (peer, request) => options.handlers.onRequest(peer.sender, request),
       onUnanswered: (peer, detail) => this.#report("frameDropped", `request of peer not answered: ${detail}`, peer.key),
     });
-    const spread = createTransactionSpread({ ...shared, gossip: this.#gossip, statuses: () => this.#statuses });
+    const spread = createTransactionSpread({ ...shared, gossip: this.#gossip, statuses: () => this.#statuses, links: () => this.#links });
     this.#batcher = createTransactionBatcher({ limits, turnEnd: this.#turnEnd, spread });
     this.#statuses = createStatusExchange({
       ...{ ...shared, canSetChange: options.numbers !== undefined },
@@ -139,7 +139,8 @@ class LibP2pNetwork implements Network {
       ...{ turnEnd: this.#turnEnd, handlers: options.handlers, pace: admission.linkPace },
       peerOf: (connection) => this.#sessions.peerOf(connection),
       onFrame: (peer, body) => this.#onFrame(peer, body),
-      onTransactions: (peer, transactions) => this.#onTransactions(peer, transactions),
+      isRead: (peer, bytes) => this.#isRead(peer, bytes),
+      onTransactions: (peer, transactions) => this.#fullNodeRelay.takeTransactions(peer, peer.sender, transactions),
       onStatus: (peer, status) => this.#statuses.onStatus(peer, status),
       onUp: (peer) => this.#statuses.onLinkUp(peer),
       penalize: (sender, reason) => this.penalize(sender, reason),
@@ -204,12 +205,7 @@ class LibP2pNetwork implements Network {
 
   broadcast(message: Message): void {
     const body = this.#encode(message);
-    const frame = lengthPrefixed(body);
-    for (const { link, linkRole } of this.#peers.all) {
-      if (linkRole === undefined || !isCarried(linkRole, message.type)) continue;
-      if (isLowPriority(linkRole, message)) link?.queueAlong(message.type, frame);
-      else if (link?.isOutboundV2 === true || !needsV2(message.type)) link?.queueFrame(message.type, frame);
-    }
+    this.#links.broadcast(message, body);
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
     else this.#fullNodeRelay.publish(message, body);
     if (message.type === "proposal") this.#turnEnd.now(); // V9.
@@ -222,9 +218,7 @@ class LibP2pNetwork implements Network {
     peer.link?.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
   }
 
-  publishTransactions(transactions: readonly Uint8Array[]): void {
-    this.#batcher.push(transactions);
-  }
+  readonly publishTransactions: Network["publishTransactions"] = (transactions, hashes) => this.#batcher.push(transactions, hashes);
 
   readonly request: Network["request"] = (peer, request, bounds) => this.#requests.request(peer, request, bounds);
 
@@ -305,15 +299,11 @@ class LibP2pNetwork implements Network {
   }
 
   /** Whether to read a frame. A validator with a low score is throttled. */
-  #isRead(peer: Peer, bytes = 1): boolean {
+  #isRead(peer: Peer, bytes: number): boolean {
     if (!this.#throttled.has(peer.key)) return true;
     const { limits, nowMs } = this.#options;
     if (this.#scores.isPoor(peer.key, nowMs())) return peer.frameLimiter.take(Math.ceil(bytes / limits.throttledFrameBytes), nowMs());
     return this.#throttled.delete(peer.key);
-  }
-
-  #onTransactions(peer: Peer, transactions: readonly Uint8Array[]): void {
-    if (this.#isRead(peer)) this.#fullNodeRelay.takeTransactions(peer, peer.sender, transactions);
   }
 
   #onFrame(peer: Peer, body: Uint8Array): void {

@@ -85,6 +85,9 @@ export const CONTROL_PING = 129;
 export const CONTROL_PONG = 130;
 /** Another process proved the receiver's key. The frame carries that process's address. */
 export const CONTROL_DUPLICATE = 131;
+/** SP6: a proposal as runs of batches, and the request for it whole (links/runs_frame.ts). */
+export const CONTROL_RUNS = 132;
+export const CONTROL_WHOLE_REQUEST = 133;
 const TOKEN_BYTES = 4;
 export const ADDRESS_BYTES_MAX = 128;
 
@@ -140,6 +143,8 @@ const FRAME_BOUNDS: ReadonlyMap<number, number> = new Map([
   [CONTROL_PING, 1 + TOKEN_BYTES],
   [CONTROL_PONG, 1 + TOKEN_BYTES],
   [CONTROL_DUPLICATE, 1 + ADDRESS_BYTES_MAX],
+  [CONTROL_RUNS, FRAME_BYTES_MAX],
+  [CONTROL_WHOLE_REQUEST, 1 + TOKEN_BYTES],
 ]);
 
 /** The bound of a frame type in bytes; undefined for a type that does not exist. */

@@ -233,7 +233,9 @@ class Run {
   #submitDue(): void {
     const { scheduler, nodes } = this.#cluster;
     const { nowUs } = scheduler;
-    for (const { client, validator, bytes } of this.#workload.due(nowUs)) {
+    const due = this.#workload.due(nowUs);
+    let request: Uint8Array[] = [];
+    for (const [index, { client, validator, bytes }] of due.entries()) {
       const parsed = this.#cluster.parse(bytes);
       this.#cluster.emit({
         type: "submitted",
@@ -243,7 +245,12 @@ class Run {
         bytes,
         hash: parsed.ok ? parsed.transaction.hash : undefined,
       });
-      if (nodes[validator]?.state === "up") nodes[validator]?.submit(bytes, client);
+      request.push(bytes);
+      const next = due[index + 1];
+      if (request.length < (this.#scenario.workload.request?.count ?? 1) && next?.client === client && next.validator === validator)
+        continue;
+      if (nodes[validator]?.state === "up") nodes[validator]?.submit(request, client);
+      request = [];
     }
     const next = this.#workload.nextDueUs;
     scheduler.after(next === undefined ? POLL_US : Math.max(1_000, next - nowUs), () => this.#submitDue());

@@ -243,6 +243,7 @@ class FileStore implements Store {
     return undefined;
   }
 
+  readonly mayBeLate: Store["mayBeLate"] = (hashes, position) => this.#refusal !== undefined || this.#index.mayBeLate(hashes, position);
   readonly id: Store["id"] = () => toHex(this.#parts.signingId ?? this.#parts.storeId);
   readonly boundary: Store["boundary"] = (epoch) => this.#parts.boundaries.get(epoch);
 

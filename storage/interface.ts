@@ -4,6 +4,7 @@ import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredSha
 import type { ChunkName } from "../types/application.ts";
 import type { Block } from "../types/blocks/block.ts";
 import type { BoundaryProof } from "../types/blocks/boundary.ts";
+import type { HashColumn } from "../types/collections/hash_column.ts";
 import type { BlockHash, ChainId, Epoch, Height, StateRoot, StoreId, TransactionHash } from "../types/ids.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -139,6 +140,8 @@ export interface Store {
   /** Locates an executed transaction; `receiptAt` (indexes/receipt_positions.ts) gives its receipt. `isLate` searches only the newest
    *  part of the history, an eighth at most, at a cost that does not grow with its length. */
   locate(hash: TransactionHash, among?: { readonly isLate: boolean }): TransactionLocation | undefined;
+  /** I5: false if `locate` with `isLate` would certainly not find the hash at this position. It reads nothing from disk. */
+  mayBeLate(hashes: HashColumn, position: number): boolean;
   evidence(): readonly Evidence[];
   /** E7: the proof of this epoch's end; undefined if it has not ended. */
   boundary(epoch: Epoch): BoundaryProof | undefined;

@@ -266,6 +266,8 @@ class MemoryStoreTwin implements MemoryStore {
     return this.#disk.operations.get(height);
   }
 
+  readonly mayBeLate: Store["mayBeLate"] = () => true;
+
   locate(hash: TransactionHash): TransactionLocation | undefined {
     return this.#disk.transactions.get(hash);
   }

@@ -77,7 +77,7 @@ const RECENT_MS = 3_000;
 const RECENT_BYTES_MAX = 16 * 1_024 * 1_024;
 const SPARES_MAX = 256;
 /** Codes that say that the same bytes are pending or final already. */
-const KNOWN_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyOrdered"]);
+const KNOWN_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
 
 interface Batch {
   readonly bytes: Uint8Array;

@@ -137,14 +137,3 @@ export const hashToBytes = (hash: string): Uint8Array => fromHex(hash);
 export const hashFromBytes = <T extends string>(bytes: Uint8Array): T => toHex<T>(bytes);
 
 export const HASH_BYTES = 32;
-
-/** Concatenates hashes, which gives the encoding of an SSZ list of 32-byte vectors. */
-export const hashesToBytes = (hashes: readonly string[]): Uint8Array => fromHex(hashes.join(""));
-
-/** Returns undefined if the last hash is truncated. */
-export function hashesFromBytes<T extends string>(bytes: Uint8Array): T[] | undefined {
-  if (bytes.length % HASH_BYTES !== 0) return undefined;
-  const hashes: T[] = [];
-  for (let at = 0; at < bytes.length; at += HASH_BYTES) hashes.push(toHex<T>(bytes.subarray(at, at + HASH_BYTES)));
-  return hashes;
-}

@@ -81,6 +81,8 @@ export function encodeMessage(message: Message): Uint8Array {
   }
 }
 
+export const isProposalFrame = ([type]: Uint8Array): boolean => type === FRAME_TYPES.proposal;
+
 /** The kind byte of a frame that says it holds shares, seeds, proofs or a request for them; undefined for all others. */
 export function openingKindOf([type, kind = 0]: Uint8Array): number | undefined {
   return type === FRAME_TYPES.sealing && isOpeningKind(kind) ? kind : undefined;

@@ -86,7 +86,7 @@ export interface Auction {
 const BID_BYTES_IN_MEMORY = 1_024;
 const HASH_BYTES_IN_MEMORY = 96;
 
-/** The memory that a stored bid takes: its bundle, its tail's hashes as strings, and overhead. */
+/** The memory that a stored bid takes: its bundle, its tail's column of hashes with its index, and overhead. */
 export const bytesInMemory = ({ bid, tailHashes }: OfferedBid): number =>
   BID_BYTES_IN_MEMORY + bid.bundle.length + tailHashes.length * HASH_BYTES_IN_MEMORY;
 

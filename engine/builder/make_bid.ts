@@ -4,6 +4,7 @@ import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
 import { type BidHash, View, ZERO_HASH } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
@@ -47,7 +48,7 @@ export function makeBid(options: BuilderOptions, request: BidRequest): { readonl
   const { account, domain, limits } = options;
   const { opportunity, packed, sequence, terms } = request;
   const { height, parentHash, view } = opportunity;
-  const tailHashes = packed.tail.map(({ hash }) => hash);
+  const tailHashes = hashesOf(packed.tail);
   const slot = { height, parentHash, builder: account, sequence, value: terms.value };
   const content: BidContent = {
     ...slot,

@@ -9,14 +9,22 @@ import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Height, MonotonicMs, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import { BATCH_BODY_BYTES_MAX, BATCH_TRANSACTIONS_MAX } from "../../types/transactions/batch.ts";
-import { type Batch, BatchRows, NO_ROW, type Row, type Waiting } from "./batch_rows.ts";
+import { BATCH_BODY_BYTES_MAX, BATCH_TRANSACTIONS_MAX, batchEndOf, type HashedTransactions } from "../../types/transactions/batch.ts";
+import { type Batch, BatchRows, NO_ROW, type Row, type RowFields, type Waiting } from "./batch_rows.ts";
 import type { OpenPool, OpenPoolLimits } from "./open_pool.ts";
 import { POOL_REFUSALS } from "./refusals.ts";
 import { Ring } from "./ring.ts";
 
 /** "self": our own clients. Nobody else is sure to hold their transactions, so they never make room for each other. */
 export type BatchAuthor = ValidatorIndex | "self";
+
+/** Plain transactions of one author, and how to read them in place. */
+export interface OfferedBatch extends HashedTransactions {
+  /** May it wait here, as far as the caller knows? */
+  isFit(position: number): boolean;
+  /** The result is valid until the next call. */
+  fieldsAt(position: number): RowFields;
+}
 
 export interface BatchPoolOptions {
   readonly limits: OpenPoolLimits;
@@ -87,12 +95,12 @@ export class BatchPool {
     return this.rows.isWaiting(this.rows.rowOf(hash));
   }
 
-  hasNonce({ sender, nonce }: ParsedTransaction): boolean {
+  hasNonce({ sender, nonce }: RowFields): boolean {
     return sender !== "" && this.rows.noncesOf(sender)?.has(nonce) === true;
   }
 
   /** M1: does the transaction fit without any eviction? */
-  hasRoomFor({ bytes }: ParsedTransaction): boolean {
+  hasRoomFor(bytes: Uint8Array): boolean {
     const { pool, limits } = this.#options;
     return this.rows.count + pool.count < limits.countMax && this.rows.bytes + pool.bytes + bytes.length <= limits.bytesMax;
   }
@@ -103,28 +111,28 @@ export class BatchPool {
     return row === NO_ROW ? undefined : this.rows.copyOf(row, hash);
   }
 
-  /** Takes plain transactions of one author, and returns those that it did not take, in order: they are known, conflict, or do not fit. */
-  add(from: BatchAuthor, transactions: readonly ParsedTransaction[], nowMs: MonotonicMs): readonly ParsedTransaction[] {
+  /** Returns the positions that it did not take, ascending: they are unfit or known, conflict, or find no room. */
+  add(from: BatchAuthor, offered: OfferedBatch, nowMs: MonotonicMs): readonly number[] {
     const author = this.#authors.get(from) ?? { ring: new Ring(), batches: new Set(), count: 0, bytes: 0 };
     this.#authors.set(from, author);
-    const left: ParsedTransaction[] = [];
-    for (const part of splitIntoBatches(transactions)) {
-      const fresh = part.filter((transaction) => this.#isNew(transaction));
-      const batch = fresh.length === 0 ? undefined : this.#begin(author, fresh, nowMs);
-      let offset = batch === undefined ? 0 : batch.position % batch.memory.length;
-      let next = 0;
-      for (const transaction of part) {
-        const isFresh = transaction === fresh[next];
-        if (isFresh) next++;
-        // A batch may repeat a hash or a nonce of its own.
-        if (batch !== undefined && isFresh && this.#isNewHere(transaction) && this.hasRoomFor(transaction)) {
-          this.rows.append(batch, transaction, offset);
-          offset += transaction.bytes.length;
-        } else left.push(transaction);
+    const { transactions } = offered;
+    const left: number[] = [];
+    // D4: earlier releases send longer lists.
+    for (let start = 0, end = 0; start < transactions.length; start = end) {
+      end = batchEndOf(transactions, start);
+      const fresh: number[] = [];
+      let bytes = 0;
+      for (let position = start; position < end; position++) {
+        if (this.rows.rowAt(offered.hashes, position) === NO_ROW && offered.isFit(position)) {
+          fresh.push(position);
+          bytes += (transactions[position] as Uint8Array).length;
+        } else left.push(position);
       }
+      const batch = fresh.length === 0 ? undefined : this.#begin(author, { count: fresh.length, bytes }, nowMs);
+      for (const position of fresh) if (batch === undefined || !this.#append(batch, offered, position)) left.push(position);
       if (batch !== undefined && batch.count > 0) author.batches.add(batch);
     }
-    return left;
+    return left.sort((first, second) => first - second);
   }
 
   /** M1: call it after the open pool has grown. Evicts the oldest transactions of the author that has most. */
@@ -212,13 +220,17 @@ export class BatchPool {
     this.#save++;
   }
 
-  #isNew(transaction: ParsedTransaction): boolean {
+  /** M1, M2. A batch may repeat a hash or a nonce of its own. */
+  #append(batch: Batch, offered: OfferedBatch, position: number): boolean {
     const { pool } = this.#options;
-    return this.#isNewHere(transaction) && (pool.count === 0 || !(pool.has(transaction.hash) || pool.hasNonce(transaction)));
-  }
-
-  #isNewHere(transaction: ParsedTransaction): boolean {
-    return this.rows.rowOf(transaction.hash) === NO_ROW && !this.hasNonce(transaction);
+    const { transactions, hashes } = offered;
+    if (this.rows.rowAt(hashes, position) !== NO_ROW || !this.hasRoomFor(transactions[position] as Uint8Array)) return false;
+    const fields = offered.fieldsAt(position);
+    // The same hash has the same nonce, so only a transaction without a sender is looked up by its hash.
+    if (fields.sender !== "" && (this.hasNonce(fields) || pool.hasNonce(fields))) return false;
+    if (fields.sender === "" && pool.count > 0 && pool.has(hashes.at(position) as TransactionHash)) return false;
+    this.rows.append(batch, offered, position, fields);
+    return true;
   }
 
   #isNeeded(batch: Batch): boolean {
@@ -226,9 +238,7 @@ export class BatchPool {
   }
 
   /** Makes room for the transactions, and returns their empty batch. Undefined if our own ring is full. */
-  #begin(author: Author, transactions: readonly ParsedTransaction[], nowMs: MonotonicMs): Batch | undefined {
-    const count = transactions.length;
-    const bytes = transactions.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
+  #begin(author: Author, { count, bytes }: Waiting, nowMs: MonotonicMs): Batch | undefined {
     const isOwn = author === this.#authors.get("self");
     if (!isOwn) this.#keepToQuota(author, { count, bytes });
     const size = BATCH_BYTES + ROW_BYTES * count + bytes;
@@ -288,16 +298,5 @@ export class BatchPool {
   #free(author: Author, batch: Batch): void {
     author.batches.delete(batch);
     this.rows.free(batch);
-  }
-}
-
-/** D4. Earlier releases send longer lists. */
-function* splitIntoBatches(transactions: readonly ParsedTransaction[]): Generator<readonly ParsedTransaction[]> {
-  for (let start = 0, end = 0; start < transactions.length; start = end) {
-    for (let bytes = 0; end < transactions.length && end - start < BATCH_TRANSACTIONS_MAX; end++) {
-      bytes += (transactions[end] as ParsedTransaction).bytes.length;
-      if (bytes > BATCH_BODY_BYTES_MAX && end > start) break;
-    }
-    yield transactions.slice(start, end);
   }
 }

@@ -7,6 +7,7 @@ import type { Brand } from "../../types/brand.ts";
 import { copyHash, HashColumn } from "../../types/collections/hash_column.ts";
 import { HashList } from "../../types/collections/hash_list.ts";
 import type { Height, MonotonicMs, TransactionHash } from "../../types/ids.ts";
+import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 
 export type Row = Brand<number, "Row">;
@@ -38,6 +39,9 @@ export interface Batch extends Waiting {
   lentTo: number;
   publishedAtMs: MonotonicMs;
 }
+
+/** What a row holds beside its hash and bytes. */
+export type RowFields = Pick<ParsedTransaction, "sender" | "nonce" | "expiryHeight" | "operationCount">;
 
 /** True if the columns can hold all that is known of the transaction. */
 export function isPlain({ sealed, keygen, changesCandidates, readinessProof, evidence, decoded }: ParsedTransaction): boolean {
@@ -140,10 +144,12 @@ export class BatchRows implements Waiting {
     return { ...transaction, bytes: transaction.bytes.slice() };
   }
 
-  /** Copies a transaction that has no row to `offset` of the batch's memory. It waits from now on. */
-  append(batch: Batch, transaction: ParsedTransaction, offset: number): void {
-    const { bytes, sender, nonce, expiryHeight } = transaction;
-    const row = this.hashes.insert(transaction.hash) as Row;
+  /** Copies the transaction at `position`, which has no row, behind the others of a batch that is being filled. It waits from now on. */
+  append(batch: Batch, { transactions, hashes }: HashedTransactions, position: number, fields: RowFields): void {
+    const { sender, nonce, expiryHeight } = fields;
+    const bytes = transactions[position] as Uint8Array;
+    const offset = (batch.position % batch.memory.length) + batch.bytes;
+    const row = this.hashes.insertAt(hashes, position) as Row;
     batch.memory.set(bytes, offset);
     batch.rows.push(row);
     batch.expiryHeightMin = Math.min(batch.expiryHeightMin, expiryHeight);
@@ -151,7 +157,7 @@ export class BatchRows implements Waiting {
     this.#offsets[row] = offset;
     this.#lengths[row] = bytes.length;
     this.#expiryHeights[row] = expiryHeight;
-    this.#operationCounts[row] = transaction.operationCount;
+    this.#operationCounts[row] = fields.operationCount;
     this.#senders[row] = sender;
     this.#nonces[row] = nonce;
     this.#isWaiting[row] = true;

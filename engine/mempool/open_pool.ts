@@ -79,7 +79,7 @@ export interface OpenPool extends Pool {
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   add(transaction: ParsedTransaction): AddResult;
   /** Does a transaction of this sender and nonce wait here? */
-  hasNonce(transaction: ParsedTransaction): boolean;
+  hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean;
   /** How many transactions it has ever taken. */
   readonly addedCount: number;
   /** The head of the list in order of arrival. */
@@ -107,7 +107,7 @@ const FREE: PoolFees = { feeOf: () => 0n, offerOf: () => 0n, classOf: () => 0, c
 
 const weightOf = (transaction: ParsedTransaction): number => Math.ceil(transaction.bytes.length / WEIGHT_UNIT_BYTES);
 /** Transactions conflict by sender and nonce. Those without a sender never conflict. */
-const keyOf = (transaction: ParsedTransaction): number => transaction.nonce;
+const keyOf = (transaction: Pick<ParsedTransaction, "nonce">): number => transaction.nonce;
 /** Transactions that never expire are left out of the expiry index. */
 const hasExpiry = (transaction: ParsedTransaction): boolean => transaction.expiryHeight < Number.MAX_SAFE_INTEGER;
 
@@ -159,7 +159,7 @@ class BoundedPool implements OpenPool {
     return this.#oldest;
   }
 
-  hasNonce(transaction: ParsedTransaction): boolean {
+  hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean {
     return this.#senders.get(transaction.sender)?.entries.has(keyOf(transaction)) === true;
   }
 

@@ -2,6 +2,7 @@
  *  seals. Every refusal has a reason, and a refused transaction is neither kept nor forwarded. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
 import { Height } from "../../types/ids.ts";
 import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
@@ -15,50 +16,26 @@ import { armTimer, type Context } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitAnswer } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
-import type { ReplicaInput, TransactionSource } from "./interface.ts";
+import type { ReplicaInput } from "./interface.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
 export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
-  // Batches come first, so that a body that waits for a transaction gets its row.
-  const others = admitToBatches(context, source, transactions);
   offerToBodies(context, transactions);
   drainFinalQueue(context);
-  const isClient = source.type === "client";
-  const gossip: Uint8Array[] = [];
-  for (const transaction of isClient || others.size > 0 ? transactions : []) {
-    const isBatched = others.size === 0 || !others.has(transaction);
-    const refusal = isBatched ? undefined : admit(context, transaction);
-    if (!isClient) continue;
+  const accepted: ParsedTransaction[] = [];
+  for (const transaction of transactions) {
+    const refusal = admit(context, transaction);
+    if (source.type !== "client") continue;
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
-    gossip.push(transaction.bytes);
-    if (!isBatched) context.republisher.note(transaction.hash, context.nowMs);
+    accepted.push(transaction);
+    context.republisher.note(transaction.hash, context.nowMs);
   }
-  if (gossip.length === 0) return;
-  context.outbox.effects.push({ type: "gossipTransactions", transactions: gossip });
+  if (accepted.length === 0) return;
+  context.outbox.effects.push({ type: "gossipTransactions", transactions: accepted.map(({ bytes }) => bytes), hashes: hashesOf(accepted) });
   armTimer(context, "republish", context.config.republishMs);
-}
-
-/** SP5: a validator keeps another one's plain transactions in batches, and so those of its own clients that have no sender to account for.
- *  Returns the others, which are for the pools. */
-function admitToBatches(
-  { isObserver, batches, application, blocks, nowMs }: Context,
-  source: TransactionSource,
-  transactions: readonly ParsedTransaction[],
-): ReadonlySet<ParsedTransaction> {
-  const author = source.type === "client" ? "self" : source.sender.type === "validator" ? source.sender.validator : undefined;
-  if (author === undefined || isObserver) return new Set(transactions);
-  const others = new Set<ParsedTransaction>();
-  const offered = transactions.filter((transaction) => {
-    const isFit = isPlain(transaction) && (author !== "self" || transaction.sender === "") && transaction.expiryHeight > application.height;
-    if (isFit && !blocks.recentlyFinal.has(transaction.hash) && application.check(transaction).ok) return true;
-    others.add(transaction);
-    return false;
-  });
-  if (offered.length > 0) for (const transaction of batches.add(author, offered, nowMs)) others.add(transaction);
-  return others;
 }
 
 export function republish(context: Context): void {
@@ -76,9 +53,10 @@ export function republish(context: Context): void {
   if (republisher.isWaiting || batches.isOwnWaiting) armTimer(context, "republish", config.republishMs);
 }
 
-const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
+export const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
-function admit(context: Context, transaction: ParsedTransaction): Refusal | undefined {
+/** Puts a transaction into the pool of its kind, or says why not. */
+export function admit(context: Context, transaction: ParsedTransaction): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
   if (early !== undefined) return early;
@@ -103,7 +81,7 @@ function addOpen({ pool, batches }: Context, transaction: ParsedTransaction): Ad
   if (batches.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
   if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
   // M5: a transaction without a sender offers nothing for which another would be evicted.
-  const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction);
+  const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes);
   if (isFull) return { ok: false, refusal: pool.refusalOf(transaction) ?? POOL_REFUSALS.poolFull };
   const added = pool.add(transaction);
   batches.trim();

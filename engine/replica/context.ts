@@ -8,6 +8,7 @@ import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../../types/id
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { PlainReader } from "../../types/transactions/plain.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
@@ -36,6 +37,7 @@ export interface Context {
   readonly isObserver: boolean;
   readonly application: Application;
   readonly parse: ParseTransaction;
+  readonly plain: PlainReader;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: Sealing | undefined;
   /** Kept on every chain, since an upgrade plan may allow bids at any height. */

@@ -3,10 +3,10 @@
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { createRecentHashes } from "../../types/collections/hash_list.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import { plainReaderOf } from "../../types/transactions/plain.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { BatchPool } from "../mempool/batch_pool.ts";
@@ -16,7 +16,6 @@ import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
 import { createCheckpointWalk } from "./blocks/checkpoint.ts";
 import { createExecution } from "./blocks/execution.ts";
-import { RECENTLY_FINAL_MAX } from "./blocks/final_flow.ts";
 import { createParser } from "./blocks/parse.ts";
 import { createPendingWork } from "./blocks/pending_work.ts";
 import { laneBlockOf, parseBody, proposalOf, type RecoveredReplica } from "./blocks/recovery.ts";
@@ -95,6 +94,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     isJustified: (block) => context.epochContext.isJustified(block),
     application,
     parse,
+    plain: plainReaderOf(application),
     pool,
     batches,
     blocks,
@@ -155,7 +155,7 @@ function createBlocks(
     }),
     finalHeader: recentFinalHeaders.at(-1),
     retained: [],
-    recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
+    recentlyFinal: recovered.recentlyFinal,
     work: createPendingWork({
       bodies,
       rows: batches.rows,

@@ -10,6 +10,7 @@ import type { Block, BlockHeader, Justification, Proposal, ProposalContents } fr
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type {
   AccountId,
@@ -29,6 +30,7 @@ import type { KeyId, Opening } from "../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -49,6 +51,9 @@ export type ReplicaTimer = "view" | "propose" | "resend" | "sync" | "bodies" | "
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or an answer to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
 
+/** A client's batch is answered by the effect `batchAdmitted` with the same `requestId`. */
+export type BatchSource = { readonly type: "client"; readonly requestId: number } | { readonly type: "peer"; readonly sender: Sender };
+
 export type ReplicaInput =
   /** Once, first. */
   | { readonly type: "start" }
@@ -67,6 +72,8 @@ export type ReplicaInput =
   | { readonly type: "bid"; readonly from: Sender; readonly offered: OfferedBid }
   /** Parsed, with signatures already checked on worker threads. */
   | { readonly type: "transactions"; readonly source: TransactionSource; readonly transactions: readonly ParsedTransaction[] }
+  /** SP2: plain transactions whose signatures are valid. The replica copies what it keeps. */
+  | ({ readonly type: "batch"; readonly source: BatchSource } & HashedTransactions)
   /** The driver signed what `signVote` or `signProposal` asked for. */
   | { readonly type: "signedVote"; readonly vote: SignedVote }
   | { readonly type: "signedProposal"; readonly proposal: Proposal }
@@ -189,8 +196,8 @@ export type ReplicaEffect =
   | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[] }
   /** All of the block's sealed lane is open. Once per block that has one; final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
-  /** Publish transactions that a client gave us. */
-  | { readonly type: "gossipTransactions"; readonly transactions: readonly Uint8Array[] }
+  /** Publish transactions that a client gave us. Their hashes come along where they are at hand. */
+  | { readonly type: "gossipTransactions"; readonly transactions: readonly Uint8Array[]; readonly hashes?: HashColumn }
   /** Raw transactions from a peer's answer: parse, check signatures on workers, feed back as `transactions`. */
   | { readonly type: "verifyTransactions"; readonly source: TransactionSource; readonly transactions: readonly Uint8Array[] }
   /** Ask one of `candidates` (best first; empty: any connected validator) and feed back `response` or `requestFailed`. */
@@ -203,6 +210,8 @@ export type ReplicaEffect =
     }
   /** Verdict on each transaction of a `transactions` input from a client. */
   | { readonly type: "admitted"; readonly hash: TransactionHash; readonly refusal: Refusal | undefined }
+  /** Verdict on a client's `batch`: the refusals by position. */
+  | { readonly type: "batchAdmitted"; readonly requestId: number; readonly refusals: ReadonlyMap<number, Refusal> }
   /** Left the pool without being ordered. */
   | { readonly type: "dropped"; readonly hash: TransactionHash; readonly refusal: Refusal }
   | { readonly type: "finalized"; readonly blocks: readonly FinalizedBlock[] }
@@ -311,6 +320,7 @@ export interface Replica {
   isJustified(block: Block): boolean;
   /** True if the transaction is pooled here. One that is only in an unfinalized block is not: that block may be abandoned. */
   isPending(hash: TransactionHash): boolean;
+  isPendingAt(hashes: HashColumn, position: number): boolean;
   /** The last height at which what waits here may be ordered; undefined: it does not wait here. */
   expiryOf(hash: TransactionHash): Height | undefined;
   /** Nonces that a sender has given to what waits here, ascending. */

@@ -4,8 +4,9 @@
 
 import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
-import { Height, type Moment, View } from "../../types/ids.ts";
+import { Height, type Moment, type TransactionHash, View } from "../../types/ids.ts";
 import { acceptTransactions, refusalOf, republish } from "./admission.ts";
+import { acceptBatch } from "./batch_admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, queueFinal } from "./blocks/final_flow.ts";
@@ -85,6 +86,11 @@ class Machine implements Replica {
   readonly isPending: Replica["isPending"] = (hash) => {
     const { batches, pool, sealing } = this.#context;
     return batches.has(hash) || (pool.count > 0 && pool.has(hash)) || sealing?.pool.has(hash) === true;
+  };
+  readonly isPendingAt: Replica["isPendingAt"] = (hashes, position) => {
+    const { batches, pool, sealing } = this.#context;
+    if (pool.count + (sealing?.pool.count ?? 0) > 0) return this.isPending(hashes.at(position) as TransactionHash);
+    return batches.rows.isWaiting(batches.rows.rowAt(hashes, position));
   };
   readonly expiryOf: Replica["expiryOf"] = (hash) => {
     const { batches, pool, sealing } = this.#context;
@@ -194,6 +200,8 @@ function accept(context: Context, input: ReplicaInput): void {
       return acceptBid(context, input.from, input.offered);
     case "transactions":
       return acceptTransactions(context, input);
+    case "batch":
+      return acceptBatch(context, input);
     case "response":
       return acceptResponse(context, input);
     case "requestFailed":

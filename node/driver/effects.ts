@@ -12,6 +12,7 @@ import type { Message } from "../../types/message.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
 import { messageOf } from "../command/failure.ts";
 import type { AdmissionControl } from "../ingress/admission_control.ts";
+import type { ClientBatches } from "../ingress/client_batches.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { SyncClient } from "../network/sync_client.ts";
@@ -30,6 +31,7 @@ export interface EffectsOptions {
   readonly network: Pick<Network, "broadcast" | "send" | "publishTransactions" | "penalize">;
   readonly latest: Pick<LatestMessages, "note">;
   readonly ingress: Pick<TransactionIngress, "fromRequest" | "onAdmitted">;
+  readonly clientBatches: Pick<ClientBatches, "onAdmitted">;
   readonly tracker: Pick<TransactionTracker, "noteDropped" | "noteOrdered" | "noteFinal">;
   readonly admissionControl: Pick<AdmissionControl, "noteDropped" | "noteFinal">;
   readonly sealed: Pick<SealedProgress, "noteListed" | "noteOrdered" | "noteOpened" | "noteFinal">;
@@ -128,7 +130,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         options.sealed.noteOpened(effect.blockHash, performance.now());
         return undefined;
       case "gossipTransactions":
-        network.publishTransactions(effect.transactions);
+        network.publishTransactions(effect.transactions, effect.hashes);
         return undefined;
       case "verifyTransactions":
         ingress.fromRequest(effect.source, effect.transactions);
@@ -138,6 +140,9 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "admitted":
         ingress.onAdmitted(effect.hash, effect.refusal);
+        return undefined;
+      case "batchAdmitted":
+        options.clientBatches.onAdmitted(effect.requestId, effect.refusals);
         return undefined;
       case "dropped":
         tracker.noteDropped(effect.hash, effect.refusal);

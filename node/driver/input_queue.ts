@@ -185,7 +185,8 @@ function originOf(input: ReplicaInput): { readonly type: DroppableType; readonly
     case "bid":
       return ofPeer(input.type, input.from);
     case "transactions":
-      return input.source.type === "client" ? undefined : ofPeer(input.type, input.source.sender);
+    case "batch":
+      return input.source.type === "client" ? undefined : ofPeer("transactions", input.source.sender);
     default:
       return undefined;
   }
@@ -198,6 +199,7 @@ function bytesOf(input: ReplicaInput): number {
   if (input.type === "sealing") return sealingBytesOf(input.message);
   if (input.type === "proposal") return proposalBytesOf(input.proposal);
   if (input.type === "bid") return bidBytesOf(input.offered);
+  if (input.type === "batch") return input.transactions.reduce((sum, { length }) => sum + length, 0);
   if (input.type !== "transactions") return 0;
   let bytes = 0;
   for (const transaction of input.transactions) bytes += transaction.bytes.length;

@@ -70,7 +70,7 @@ export function createViewPacing({
         sinceProposal = 0;
         proposed = input.proposal.header.transactionCount;
       }
-      if (input.type === "transactions") {
+      if (input.type === "transactions" || input.type === "batch") {
         sinceProposal += input.transactions.length;
         arrivals += input.transactions.length;
       }

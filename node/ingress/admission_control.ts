@@ -8,7 +8,7 @@
 
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import { type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
+import { type HashColumn, type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createClientQueue, type Submission } from "./client_queue.ts";
 import { createWorkRate } from "./work_rate.ts";
@@ -52,6 +52,8 @@ export interface AdmissionControl {
   admissionRequest(): AdmissionRequest;
   /** Call when an admitted transaction has its verdict. `hash` is set if the pool accepted it. */
   leave(submission: Submission, hash: TransactionHash | undefined): void;
+  /** The pool has accepted these transactions of a batch that entered and left as one. `each` is the submission of one of them. */
+  noteWaiting(hashes: HashColumn, each: Submission): void;
   /** Rejects a large request before its body is read, once the backlog is at half its bound. Undefined if the request may be read. */
   readonly refusal: Refusal | undefined;
   noteDropped(hash: TransactionHash): void;
@@ -179,6 +181,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       entering = Math.max(0, entering - submission.work);
       if (hash !== undefined) clients.add(hash, submission);
     },
+    noteWaiting: clients.addAll,
     get refusal() {
       const waitMs = waitMsNow();
       return waitMs < waitMsMax / 2 ? undefined : (closedAt(waitMs) ?? busy(waitMs));

@@ -1,15 +1,18 @@
 /** D6: validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged
- *  transaction rejects the whole batch and lowers the author's score. Transactions that are already pending are skipped.
+ *  transaction rejects the whole batch and lowers the author's score. The signatures of pending transactions are not checked again.
  *  SP10: its signatures are one job for the workers, and the batch has one verdict.
  *
- *  The validity of sealed and DKG transactions depends on a node's state, so they are validated one by one, like gossip. */
+ *  SP2: plain transactions are read in place. The validity of the others, such as sealed ones, depends on a node's state, so they are
+ *  validated one by one, like gossip. */
 
-import { batchIdOf } from "../../crypto/hashes.ts";
+import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
-import type { ParsedTransaction, ParseResult, SignatureCheck } from "../../types/application.ts";
-import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
-import type { BatchId, TransactionHash } from "../../types/ids.ts";
+import type { ParseResult, SignatureCheck } from "../../types/application.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import type { BatchId } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
+import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
+import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
 
 /** A well-formed batch that waits for its verdict. The replica knows nothing of it, so nothing in it is pending, proposed or voted for.
  *  Its holder ends it with one call of `accept` or `drop`. */
@@ -34,10 +37,11 @@ export interface BatchIngressOptions {
   /** Decides when a batch is good. Without it, every batch is checked at once. */
   readonly decide?: (batch: HeldBatch) => void;
   readonly parse: (bytes: Uint8Array) => ParseResult;
-  readonly isPending: (hash: TransactionHash) => boolean;
+  readonly plain: Pick<PlainReader, "read" | "signatureOf">;
+  readonly isPending: (hashes: HashColumn, position: number) => boolean;
   /** Verifies all signatures together. Returns false if the verification queue is full. */
   readonly verify: (checks: readonly SignatureCheck[], done: (verdicts: readonly { readonly isValid: boolean }[]) => void) => boolean;
-  /** Handles sealed and DKG transactions. */
+  /** Handles what is not plain. */
   readonly fromGossip: FromBatch;
   readonly submit: (input: ReplicaInput) => void;
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
@@ -47,33 +51,32 @@ export interface BatchIngressOptions {
 export type FromBatch = (sender: Sender, transactions: readonly Uint8Array[], done: (isRight: boolean) => void) => void;
 
 interface Sorted {
-  readonly open: readonly ParsedTransaction[];
+  readonly open: HashedTransactions;
   readonly checks: readonly SignatureCheck[];
   readonly others: readonly Uint8Array[];
   readonly hashes: HashColumn;
 }
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
+  const { plain } = options;
+  const fields = createPlainFields();
+
   /** Returns undefined if any transaction is malformed. */
   function sort(transactions: readonly Uint8Array[]): Sorted | undefined {
-    const open: ParsedTransaction[] = [];
+    const hashes = hashEach(transactions);
     const checks: SignatureCheck[] = [];
-    const others: Uint8Array[] = [];
-    const hashes: TransactionHash[] = [];
-    for (const bytes of transactions) {
-      const parsed = options.parse(bytes);
-      if (!parsed.ok) return undefined;
-      const { transaction, signature } = parsed;
-      hashes.push(transaction.hash);
-      if (transaction.sealed !== undefined || transaction.keygen !== undefined) others.push(bytes);
-      // The replica detects duplicates itself, so the lookup is worthwhile only when it saves a signature check.
-      else if (signature === undefined) open.push(transaction);
-      else if (!options.isPending(transaction.hash)) {
-        open.push(transaction);
-        checks.push(signature);
-      }
+    const others = new Map<number, Uint8Array>();
+    for (let position = 0; position < transactions.length; position++) {
+      const bytes = transactions[position] as Uint8Array;
+      if (plain.read(bytes, 0, bytes.length, fields)) {
+        const signature = plain.signatureOf(bytes, 0, bytes.length);
+        // The replica detects duplicates itself, so the lookup is worthwhile only when it saves a signature check.
+        if (signature !== undefined && !options.isPending(hashes, position)) checks.push(signature);
+      } else if (options.parse(bytes).ok) others.set(position, bytes);
+      else return undefined;
     }
-    return { open, checks, others, hashes: columnOf(hashes) };
+    const open = others.size === 0 ? { transactions, hashes } : pickFrom({ transactions, hashes }, (position) => !others.has(position));
+    return { open, checks, others: [...others.values()], hashes };
   }
 
   return (author, transactions, done) => {
@@ -99,7 +102,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         if (!isTaken) onVerdict("busy");
       },
       accept() {
-        if (open.length > 0) options.submit({ type: "transactions", source: { type: "peer", sender: author }, transactions: open });
+        if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
         if (others.length === 0) done(true);
         else options.fromGossip(author, others, done);
       },

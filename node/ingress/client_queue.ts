@@ -17,6 +17,8 @@ export interface Submission {
 
 export interface ClientQueue {
   add(hash: TransactionHash, submission: Submission): void;
+  /** `submission` is that of each. */
+  addAll(hashes: HashColumn, submission: Submission): void;
   /** Returns the transaction's work, or 0 if it is not from one of our clients. */
   remove(hash: TransactionHash): number;
   /** Returns the work of those that are from our clients. */
@@ -34,10 +36,10 @@ export function createClientQueue(countMax: number): ClientQueue {
   let work = 0;
   let offered = 0;
 
-  function count({ client, work: own, offer }: Submission, sign: 1 | -1): void {
-    work += sign * own;
-    offered += sign * own * offer;
-    const left = (byClient.get(client) ?? 0) + sign * own;
+  function count({ client, work: own, offer }: Submission, times: number): void {
+    work += times * own;
+    offered += times * own * offer;
+    const left = (byClient.get(client) ?? 0) + times * own;
     if (left > 0) byClient.set(client, left);
     else byClient.delete(client);
   }
@@ -54,6 +56,11 @@ export function createClientQueue(countMax: number): ClientQueue {
     add(hash, submission) {
       forget(waiting.set(hash, submission));
       count(submission, 1);
+    },
+    addAll(hashes, submission) {
+      // A batch that is longer than the bound forgets some of its own.
+      count(submission, hashes.length);
+      for (let position = 0, { length } = hashes; position < length; position++) forget(waiting.setAt(hashes, position, submission));
     },
     remove: (hash) => forget(waiting.take(hash)),
     removeAll(hashes) {

@@ -18,6 +18,7 @@ export function joinAdmissionControls({
       };
     },
     leave: (submission, hash) => (submission.isSealed === true ? sealed : open).leave(submission, hash),
+    noteWaiting: open.noteWaiting,
     // A request's lane is unknown before it is read, and large requests mostly hold open transactions.
     get refusal() {
       return open.refusal;

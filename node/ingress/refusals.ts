@@ -3,7 +3,13 @@
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import { MEMBERS_NOT_YET } from "../../engine/replica/epochs/before_members.ts";
 import type { Refusal } from "../../types/application.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import { MEMBERS_OFF } from "../../types/members/members.ts";
+
+/** A transaction that did not parse has no hash. */
+export type SubmitResult =
+  | { readonly hash: TransactionHash; readonly refusal: undefined }
+  | { readonly hash: TransactionHash | undefined; readonly refusal: Refusal };
 
 export const BUSY: Refusal = {
   code: "busy",

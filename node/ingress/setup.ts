@@ -5,8 +5,9 @@ import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
-import type { Height } from "../../types/ids.ts";
+import type { Height, TransactionHash } from "../../types/ids.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
+import { plainReaderOf } from "../../types/transactions/plain.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
@@ -20,6 +21,7 @@ import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
 import { type AdmissionControl, type AdmissionControlOptions, createAdmissionControl, workOf } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
+import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
@@ -94,6 +96,25 @@ export function createNodeIngress(parts: {
   });
 }
 
+export function createNodeClientBatches(parts: {
+  readonly machine: Machine;
+  readonly tracker: TransactionTracker;
+  readonly admissionControl: AdmissionControl;
+  readonly submit: (input: ReplicaInput) => void;
+}): ClientBatches {
+  const { replica, store, application } = parts.machine;
+  return createClientBatches({
+    plain: plainReaderOf(application.application),
+    isKnown: (hashes, position) =>
+      replica.isPendingAt(hashes, position) ||
+      (store.mayBeLate(hashes, position) && store.locate(hashes.at(position) as TransactionHash, { isLate: true }) !== undefined),
+    admissionControl: parts.admissionControl,
+    submit: parts.submit,
+    onAccepted: parts.tracker.noteAllAccepted,
+    admissionsMax: INGRESS_LIMITS.admissionsMax,
+  });
+}
+
 export interface NodeBatches {
   readonly fromBatch: TransactionIngress["fromGossip"];
   /** D11: wraps a sync client so that it waits for incoming batches before it requests transactions. */
@@ -101,7 +122,7 @@ export interface NodeBatches {
 }
 
 export function createNodeBatchIngress(parts: {
-  readonly machine: Pick<Machine, "replica" | "identity">;
+  readonly machine: Pick<Machine, "replica" | "identity" | "application">;
   readonly workers: SignatureWorkers;
   readonly network: Network;
   readonly ingress: TransactionIngress;
@@ -110,7 +131,8 @@ export function createNodeBatchIngress(parts: {
   const { machine, workers, network, ingress, submit } = parts;
   const fromBatch = createBatchIngress({
     parse: (bytes) => machine.replica.parse(bytes),
-    isPending: (hash) => machine.replica.isPending(hash),
+    plain: plainReaderOf(machine.application.application),
+    isPending: (hashes, position) => machine.replica.isPendingAt(hashes, position),
     verify: workers.verify,
     fromGossip: (sender, transactions, done) => void ingress.fromGossip(sender, transactions).then(done),
     submit,

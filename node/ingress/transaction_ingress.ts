@@ -19,9 +19,10 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { TransactionIngressLimits } from "../limits.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
-import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
+import type { AdmissionControl } from "./admission_control.ts";
+import type { ClientRequest } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING, UNFORWARDED_CODES } from "./refusals.ts";
+import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
@@ -78,8 +79,6 @@ interface Admission {
   readonly arrival: Arrival;
   readonly settles: Settle[];
 }
-
-type ClientRequest = { readonly arrivedAtMs: number; readonly admissionRequest: AdmissionRequest; readonly connection: string };
 
 type Candidate = Extract<ParseResult, { readonly ok: true }>;
 
@@ -378,8 +377,3 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     },
   };
 }
-
-/** A transaction that did not parse has no hash. */
-export type SubmitResult =
-  | { readonly hash: TransactionHash; readonly refusal: undefined }
-  | { readonly hash: TransactionHash | undefined; readonly refusal: Refusal };

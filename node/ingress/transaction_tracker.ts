@@ -4,7 +4,6 @@
  *  transaction is. */
 
 import type { Refusal } from "../../types/application.ts";
-import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import { HashMap } from "../../types/collections/hash_map.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -28,6 +27,7 @@ export interface Arrival {
 export interface TransactionTracker {
   /** Call when the client's transaction came in; the latency counts from `atMs` on the monotonic clock. */
   noteAccepted(hash: TransactionHash, arrival: Arrival): void;
+  noteAllAccepted(hashes: HashColumn, arrival: Arrival): void;
   noteDropped(hash: TransactionHash, refusal: Refusal): void;
   /** Call when the transactions' position is final. */
   noteOrdered(hashes: Sequence<TransactionHash>, nowMs: number): void;
@@ -49,7 +49,7 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
   const acceptedAt = new HashMap<Arrival>(limits.acceptedMax);
   /** The arrival times of transactions whose latency has been measured. */
   const measuredSince = new HashMap<Arrival>(limits.droppedMax);
-  const dropped = createBoundedMap<TransactionHash, Refusal>(limits.droppedMax);
+  const dropped = new HashMap<Refusal>(limits.droppedMax);
   const waiters = new Map<TransactionHash, Set<() => void>>();
   const histograms = { open: createHistogram(), sealed: createHistogram() };
   let waiterCount = 0;
@@ -91,8 +91,14 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
 
   return {
     noteAccepted(hash, arrival) {
-      if (dropped.size > 0) dropped.delete(hash);
+      dropped.take(hash);
       if (acceptedAt.get(hash) === undefined) acceptedAt.set(hash, arrival);
+    },
+    noteAllAccepted(hashes, arrival) {
+      for (let position = 0, { length } = hashes; position < length; position++) {
+        dropped.takeAt(hashes, position);
+        if (!acceptedAt.hasAt(hashes, position)) acceptedAt.setAt(hashes, position, arrival);
+      }
     },
     noteDropped(hash, refusal) {
       acceptedAt.take(hash);

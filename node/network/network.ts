@@ -105,6 +105,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
   const hasClaim = self !== undefined || builder !== undefined;
   const peers = peersOf(config, machine);
   const { inboundSocketsMax } = socketBudget(config.listen);
+  const batchWaitMs = genesis.parameters.deltaMsMin / 2;
   try {
     return await open({
       chainId,
@@ -129,7 +130,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
         isBuilder: createBuilderCheck(application.application),
         currentStatus: () => ownStatusOf(machine),
       },
-      limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax },
+      limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax, batchWaitMs },
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),

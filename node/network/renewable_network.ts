@@ -34,7 +34,7 @@ export async function openRenewable(open: () => Promise<Network>): Promise<Renew
     },
     broadcast: (message) => current.broadcast(message),
     send: (validator, message) => current.send(validator, message),
-    publishTransactions: (transactions) => current.publishTransactions(transactions),
+    publishTransactions: (transactions, hashes) => current.publishTransactions(transactions, hashes),
     request: (peer, request, options) => current.request(peer, request, options),
     penalize: (sender, reason) => current.penalize(sender, reason),
     renumber: (peers) => current.renumber(peers),

@@ -7,6 +7,7 @@ import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
+import type { Sequence } from "../../types/collections/sequence.ts";
 import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
@@ -16,7 +17,7 @@ import type { BuilderCore } from "../builder/interface.ts";
 import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
-import type { SubmitResult } from "../ingress/transaction_ingress.ts";
+import type { SubmitResult } from "../ingress/refusals.ts";
 import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
@@ -69,7 +70,7 @@ export interface NodeCore {
   readonly chainId: ChainId;
   readonly genesis: Genesis;
   /** One result for each transaction, in order. Never rejects. */
-  submit(transactions: readonly Uint8Array[], connection?: string): Promise<readonly SubmitResult[]>;
+  submit(transactions: readonly Uint8Array[], connection?: string): Promise<Sequence<SubmitResult>>;
   /** W2: why admission control rejects large requests without reading them; undefined while it accepts them. */
   readonly closed: Refusal | undefined;
   transaction(hash: TransactionHash): TransactionStatus;

@@ -13,6 +13,8 @@ import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { AdmissionControl } from "../ingress/admission_control.ts";
+import type { ClientBatches } from "../ingress/client_batches.ts";
+import { createClientRequests } from "../ingress/client_requests.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
@@ -36,7 +38,8 @@ interface NodeParts {
   readonly replica: Replica;
   readonly network: Network;
   readonly ingress: TransactionIngress;
-  readonly admissionControl: Pick<AdmissionControl, "refusal">;
+  readonly admissionControl: Pick<AdmissionControl, "refusal" | "admissionRequest">;
+  readonly clientBatches: ClientBatches;
   readonly tracker: TransactionTracker;
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
@@ -79,7 +82,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   return {
     chainId: identity.chainId,
     genesis: identity.genesis,
-    submit: (transactions, connection) => ingress.fromClient(transactions, connection),
+    submit: createClientRequests({ batches: parts.clientBatches, ingress, admissionControl: parts.admissionControl }),
     get closed() {
       return parts.admissionControl.refusal;
     },

@@ -1,19 +1,20 @@
 /** Batches transactions into gossip messages, since a message costs about a millisecond of CPU at both ends whatever its size. The first
  *  transaction after a pause is sent at the end of the turn. After that one message is sent per interval, which grows from its minimum to
- *  its maximum under load. A full batch is sent at once.
+ *  its maximum under load. A full batch is sent at once. D5: what was pushed together and fits a batch stays together.
  *
  *  The queue is bounded in bytes and count, and fills only while most peers accept nothing. New transactions are then dropped. They stay
  *  in this node's pool, and a peer that needs them for a block requests them by hash. */
 
-import { assert } from "../../types/assert.ts";
-import { BATCH_TRANSACTIONS_MAX } from "../../types/transactions/batch.ts";
+import { hashEach } from "../../crypto/hashes.ts";
+import { type HashColumn, joinColumns } from "../../types/collections/hash_column.ts";
+import { BATCH_TRANSACTIONS_MAX, batchEndOf, type HashedTransactions } from "../../types/transactions/batch.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { TurnEnd } from "../links/turn_end.ts";
 import type { TransactionSpread } from "./transaction_spread.ts";
 
 export interface TransactionBatcher {
   readonly queuedBytes: number;
-  push(transactions: readonly Uint8Array[]): void;
+  push(transactions: readonly Uint8Array[], hashes?: HashColumn): void;
   /** Returns the number of transactions dropped since the last call. */
   takeDropped(): number;
   stop(): void;
@@ -25,7 +26,8 @@ export function createTransactionBatcher(options: {
   readonly spread: TransactionSpread;
 }): TransactionBatcher {
   const { limits, turnEnd, spread } = options;
-  let queue: Uint8Array[] = [];
+  let queue: (HashedTransactions & { readonly bytes: number })[] = [];
+  let queuedCount = 0;
   let queuedBytes = 0;
   let dropped = 0;
   let intervalMs = limits.transactionFlushMsMin;
@@ -33,26 +35,30 @@ export function createTransactionBatcher(options: {
   let isLeading = false;
   let isStopped = false;
 
-  function takeBatch(): readonly Uint8Array[] {
-    let bytes = 0;
-    let count = 0;
-    for (; count < Math.min(queue.length, BATCH_TRANSACTIONS_MAX); count++) {
-      const { length } = queue[count] as Uint8Array;
-      if (count > 0 && bytes + length > limits.transactionBatchBytes) break;
-      bytes += length;
+  /** Joins the oldest parts as far as they fit. */
+  function sendBatch(): void {
+    let [taken, count, bytes] = [0, 0, 0];
+    for (const part of queue) {
+      const isOver = bytes + part.bytes > limits.transactionBatchBytes || count + part.transactions.length > BATCH_TRANSACTIONS_MAX;
+      if (taken > 0 && isOver) break;
+      taken++;
+      count += part.transactions.length;
+      bytes += part.bytes;
     }
-    assert(count > 0, "a batch holds at least one transaction");
-    const batch = queue.slice(0, count);
-    queue = queue.slice(count);
+    const parts = queue.splice(0, taken);
+    queuedCount -= count;
     queuedBytes -= bytes;
-    return batch;
+    spread.publish(
+      ([] as Uint8Array[]).concat(...parts.map(({ transactions }) => transactions)),
+      joinColumns(parts.map(({ hashes }) => hashes)),
+    );
   }
 
-  const isFull = (): boolean => queuedBytes >= limits.transactionBatchBytes || queue.length >= BATCH_TRANSACTIONS_MAX;
+  const isFull = (): boolean => queuedBytes >= limits.transactionBatchBytes || queuedCount >= BATCH_TRANSACTIONS_MAX;
 
   /** Sends everything, or only the full batches. */
   function send(isAll: boolean): void {
-    while (queue.length > 0 && (isAll || isFull()) && !spread.isCongested) spread.publish(takeBatch());
+    while (queue.length > 0 && (isAll || isFull()) && !spread.isCongested) sendBatch();
   }
 
   function onTimer(): void {
@@ -78,17 +84,19 @@ export function createTransactionBatcher(options: {
     get queuedBytes() {
       return queuedBytes;
     },
-    push(transactions) {
+    push(all, hashes = hashEach(all)) {
       if (isStopped) return;
-      for (const transaction of transactions) {
-        const isOutOfSpace =
-          queue.length >= limits.transactionQueueCountMax || queuedBytes + transaction.length > limits.transactionQueueBytesMax;
-        if (isOutOfSpace) {
-          dropped++;
+      for (let start = 0, end = 0; start < all.length; start = end) {
+        end = batchEndOf(all, start);
+        const transactions = all.slice(start, end);
+        const bytes = transactions.reduce((sum, { length }) => sum + length, 0);
+        if (queuedCount + transactions.length > limits.transactionQueueCountMax || queuedBytes + bytes > limits.transactionQueueBytesMax) {
+          dropped += transactions.length;
           continue;
         }
-        queue.push(transaction);
-        queuedBytes += transaction.length;
+        queue.push({ transactions, hashes: hashes.part(start, end), bytes });
+        queuedCount += transactions.length;
+        queuedBytes += bytes;
       }
       send(false);
       if (timer !== undefined || isLeading || queue.length === 0) return;
@@ -104,6 +112,7 @@ export function createTransactionBatcher(options: {
       isStopped = true;
       clearTimeout(timer);
       queue = [];
+      queuedCount = 0;
       queuedBytes = 0;
     },
   };

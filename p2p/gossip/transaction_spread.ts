@@ -4,9 +4,11 @@
  *
  *  A full node sends no faster than validators accept from one, so that its clients cannot make it look like a flooder. */
 
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";
 import type { NetworkLimits } from "../limits.ts";
+import type { Links } from "../links/links.ts";
 import { isChosen } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import type { StatusExchange } from "../peers/status_exchange.ts";
@@ -15,7 +17,7 @@ import { batchFrame, lengthPrefixed } from "../wire.ts";
 import type { Gossip } from "./gossip.ts";
 
 export interface TransactionSpread {
-  publish(transactions: readonly Uint8Array[]): void;
+  publish(transactions: readonly Uint8Array[], hashes: HashColumn): void;
   /** Are most validators unable to accept data now, or would we exceed the rate that they accept from us? */
   readonly isCongested: boolean;
 }
@@ -24,6 +26,7 @@ export function createTransactionSpread(options: {
   readonly peers: PeerTable;
   readonly gossip: Pick<Gossip, "subscribers" | "send" | "isCongested">;
   readonly statuses: () => Pick<StatusExchange, "isGoingAround">;
+  readonly links: () => Pick<Links, "noteBatch">;
   /** Undefined for a full node. */
   readonly self: ValidatorIndex | undefined;
   readonly nowMs: () => number;
@@ -44,7 +47,7 @@ export function createTransactionSpread(options: {
   }
 
   return {
-    publish(transactions) {
+    publish(transactions, hashes) {
       for (const { length } of transactions) budget?.spend(length, nowMs());
       const subscribers = gossip.subscribers("transactions");
       if (statuses().isGoingAround) return sendByGossip(subscribers, transactions);
@@ -59,6 +62,7 @@ export function createTransactionSpread(options: {
           link.queueFrame("transactions", frame);
         }
       }
+      if (batch !== undefined) options.links().noteBatch(hashes);
       const listeners = subscribers.filter(({ link }) => link === undefined);
       sendByGossip(listeners, transactions);
     },

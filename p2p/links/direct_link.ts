@@ -14,7 +14,9 @@ import {
   CONTROL_DUPLICATE,
   CONTROL_PING,
   CONTROL_PONG,
+  CONTROL_RUNS,
   CONTROL_STATUS,
+  CONTROL_WHOLE_REQUEST,
   controlFrame,
   type LinkStatus,
   linkStatusCodec,
@@ -39,6 +41,8 @@ export interface DirectLinkOwner {
   onFrame(body: Uint8Array): void;
   /** An encoded batch of transactions (types/transactions/batch.ts). */
   onBatch(batch: Uint8Array): void;
+  /** SP6: either control frame of runs_frame.ts. */
+  onRuns(body: Uint8Array): void;
   onStatus(status: LinkStatus): void;
   /** The peer reports that another process with our key tried to connect from `address`. */
   onDuplicate(address: string): void;
@@ -142,6 +146,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     if (!owner.isAllowed(body) || isClosed) return;
     const type = body[0] as number;
     if (type < CONTROL_STATUS) owner.onFrame(body);
+    else if (type === CONTROL_RUNS || type === CONTROL_WHOLE_REQUEST) owner.onRuns(body);
     else if (!handleControl(type, body) && !isClosed) owner.onMalformed("control");
   }
 

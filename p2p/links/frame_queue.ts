@@ -8,7 +8,7 @@
 import { concatBytes } from "../../types/bytes.ts";
 import type { Message } from "../../types/message.ts";
 
-export type FrameKind = "status" | "ping" | "pong" | "rival" | Message["type"];
+export type FrameKind = "status" | "ping" | "pong" | "rival" | "wholeRequest" | Message["type"];
 
 export interface FrameQueue {
   readonly bytes: number;

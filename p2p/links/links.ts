@@ -6,8 +6,13 @@
  *  older link stays, and the second process takes over when it ends. Refused attempts are not penalized within the rate limit, which also
  *  bounds how often an account's links begin. If the account stops being a builder, the link ends and the connection stays. */
 
+import { setTimeout } from "node:timers";
 import type { Connection, Stream } from "@libp2p/interface";
+import { hashEach } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
+import type { Message } from "../../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { describeError } from "../errors.ts";
@@ -16,9 +21,11 @@ import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { createDeadline } from "../requests/stream_io.ts";
-import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, VALIDATOR_PROTOCOLS } from "../wire.ts";
+import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, lengthPrefixed, VALIDATOR_PROTOCOLS } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
+import { isCarried, isLowPriority, needsV2 } from "./link_roles.ts";
+import { createProposalRuns } from "./proposal_runs.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
 export interface Links {
@@ -26,6 +33,10 @@ export interface Links {
   onPeer(peer: Peer): void;
   /** libp2p's handler of inbound consensus streams. Never rejects. */
   accept(stream: Stream, connection: Connection): Promise<void>;
+  /** Queues a message, whose frame is `body`, for every link that carries its kind. */
+  broadcast(message: Message, body: Uint8Array): void;
+  /** SP6: a batch of ours has been queued for the links. */
+  noteBatch(hashes: HashColumn): void;
   tick(nowMs: number): void;
 }
 
@@ -38,6 +49,8 @@ export interface LinksOptions {
   /** Rate-limits new links per builder account, however many peers prove that account. */
   readonly pace: AccountPace;
   readonly peerOf: (connection: Connection) => Promise<Peer | undefined>;
+  /** False for a frame that is beyond what a throttled peer may send. */
+  readonly isRead: (peer: Peer, bytes: number) => boolean;
   /** A frame of `types/message.ts`: type byte and encoding. */
   readonly onFrame: (peer: Peer, body: Uint8Array) => void;
   /** Transactions that came as a batch. */
@@ -64,6 +77,38 @@ export function createLinks(options: LinksOptions): Links {
   const verdictOf = createLinkRates(limits);
   /** Frames that were not read since the last tick. */
   const skipped = new Map<PeerKey, number>();
+  const runs = createProposalRuns({
+    limits,
+    nowMs,
+    after: (ms, act) => void setTimeout(act, ms).unref(),
+    ask: (to, request) => peers.ofValidator(to)?.link?.queueFrame("wholeRequest", lengthPrefixed(request)),
+    sendWhole: (to, whole) => peers.ofValidator(to)?.link?.queueFrame("proposal", lengthPrefixed(whole)),
+    onWhole: (from, whole) => withPeer(from, (peer) => options.onFrame(peer, whole)),
+    onMalformed: (from) => withPeer(from, (peer) => refuseMalformed(peer, "malformed runs of a proposal")),
+  });
+
+  function withPeer(validator: ValidatorIndex, act: (peer: Peer) => void): void {
+    const peer = peers.ofValidator(validator);
+    if (peer !== undefined) act(peer);
+  }
+
+  function refuseMalformed(peer: Peer, detail: string): void {
+    penalize(peer.sender, "malformedMessage");
+    drop(peer, detail);
+  }
+
+  function broadcast(message: Message, body: Uint8Array): void {
+    const frame = lengthPrefixed(body);
+    const shortened = message.type === "proposal" ? runs.shorten(message.proposal, () => body) : undefined;
+    const short = shortened && lengthPrefixed(shortened);
+    for (const { link, linkRole, identity } of peers.all) {
+      if (link === undefined || linkRole === undefined || !isCarried(linkRole, message.type)) continue;
+      const takesRuns = link.isOutboundV3 && identity.validator !== undefined && runs.takesRuns(identity.validator);
+      if (short !== undefined && takesRuns) link.queueFrame(message.type, short);
+      else if (isLowPriority(linkRole, message)) link.queueAlong(message.type, frame);
+      else if (link.isOutboundV2 || !needsV2(message.type)) link.queueFrame(message.type, frame);
+    }
+  }
 
   function createLink(peer: Peer): DirectLink {
     const link = createDirectLink({
@@ -75,19 +120,21 @@ export function createLinks(options: LinksOptions): Links {
         onFrame: (body) => options.onFrame(peer, body),
         onBatch(batch) {
           const decoded = batchCodec.decode(alone(batch));
-          if (decoded.ok) return options.onTransactions(peer, decoded.value);
-          penalize(peer.sender, "malformedMessage");
-          drop(peer, `batch does not decode: ${decoded.reason}`);
+          if (!decoded.ok) return refuseMalformed(peer, `batch does not decode: ${decoded.reason}`);
+          if (!options.isRead(peer, 1)) return;
+          options.onTransactions(peer, decoded.value);
+          if (peer.sender.type === "validator") runs.noteBatch(peer.sender.validator, hashEach(decoded.value));
+        },
+        onRuns(body) {
+          if (peer.linkRole !== "peerValidator" || peer.sender.type !== "validator") refuseMalformed(peer, "runs are for validators");
+          else if (options.isRead(peer, body.length)) runs.onFrame(peer.sender.validator, body);
         },
         onStatus: (status) => options.onStatus(peer, status),
         onDuplicate: (address) => {
           if (peer.sender.type === "validator") handlers.onDuplicateNode({ type: "rival", address, by: peer.sender.validator });
         },
         onUp: () => onUp(peer, link),
-        onMalformed: (failure) => {
-          penalize(peer.sender, "malformedMessage");
-          drop(peer, `malformed frame: ${failure}`);
-        },
+        onMalformed: (failure) => refuseMalformed(peer, `malformed frame: ${failure}`),
         onBroken: (failure) => onBroken(peer, link, failure),
       },
     });
@@ -263,6 +310,8 @@ export function createLinks(options: LinksOptions): Links {
       report("peerRefused", "consensus stream of a stranger", key);
       penalize({ type: "relay", peer: key }, "malformedMessage");
     },
+    broadcast,
+    noteBatch: (hashes) => runs.noteBatch("self", hashes),
     tick(atMs) {
       for (const peer of [...peers.all]) if (peer.linkRole === "peerBuilder") endIfUnregistered(peer);
       tickAttempts(atMs);

@@ -19,6 +19,7 @@ export function acceptMessage(message: WireMessage, reception: Reception): void 
   const { sender, effects, input } = reception;
   switch (message.type) {
     case "proposal":
+      if ("runs" in message && sender.type === "validator") return effects.fromFrame(sender, message.runs, () => undefined);
       return input({ type: "proposal", from: sender, proposal: message.proposal });
     case "vote":
       return input({ type: "vote", from: sender, vote: message.vote });

@@ -4,11 +4,13 @@
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
+import { createClientBatches } from "../../node/ingress/client_batches.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Application, ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { decodeMessage, type Message } from "../../types/message.ts";
@@ -19,6 +21,7 @@ import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Host } from "./host.ts";
+import { createSimulatedRuns } from "./proposal_runs.ts";
 import type { Requests } from "./requests.ts";
 import { type SigningIdentity, signProposal, signVote } from "./signing.ts";
 
@@ -27,7 +30,8 @@ type PerformedEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "can
 export interface Effects {
   /** `feed` receives signed messages, which the replica processes in the same turn. */
   perform(effect: PerformedEffect, feed: (input: ReplicaInput) => void): void;
-  fromClient(bytes: Uint8Array, client: number): void;
+  /** One request of a client. */
+  fromClient(transactions: readonly Uint8Array[], client: number): void;
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): void;
   /** Decodes a raw frame, or penalizes its sender. */
   fromFrame(sender: Sender, frame: Uint8Array, accept: (message: Message) => void): void;
@@ -49,6 +53,8 @@ export interface EffectsParts {
   /** A block that a builder may bid for. */
   readonly buildable: (opportunity: Opportunity) => void;
   readonly send: (to: number, message: WireMessage) => void;
+  /** A timer of this process. */
+  readonly after: (ms: number, act: () => void) => void;
 }
 
 /** As in p2p/links/link_roles.ts: builders get proposals, certificates, and the shares and seeds that decrypt blocks. Votes, inclusion
@@ -61,6 +67,7 @@ const UNKNOWN_KEY: Refusal = { code: "wrongSealingKey", canRetry: false, advice:
 const NO_KEY: Refusal = { code: "noSealingKey", canRetry: true, advice: "ask for the sealing key in a moment" };
 const BAD_SEAL: Refusal = { code: "badSeal", canRetry: false, advice: "seal again" };
 const BAD_SIGNATURE: Refusal = { code: "badSignature", canRetry: false, advice: "sign it with the sender's key" };
+const UNCONTROLLED = { arrivedAtMs: 0, admissionRequest: { enter: () => undefined }, connection: "" };
 
 export function createEffects(parts: EffectsParts): Effects {
   const { index: validator, host, byzantineValidator, replica } = parts;
@@ -69,11 +76,18 @@ export function createEffects(parts: EffectsParts): Effects {
   const waiting = new Map<TransactionHash, number[]>();
   /** Undefined while the identity is that of the first epoch. */
   let identity: SigningIdentity | undefined;
+  const runs = createSimulatedRuns({
+    ...parts,
+    isByzantine: byzantineValidator !== undefined,
+    onProposal: (from, { proposal }) => parts.input({ type: "proposal", from, proposal }),
+    onMalformed: (sender) => penalize(sender, "malformedMessage"),
+  });
 
   function broadcast(message: Message): void {
     parts.latest.note(message);
     const count = isForBuilders(message) ? nodeCount : validatorCount;
-    for (let to = 0; to < count; to++) if (to !== validator) parts.send(to, message);
+    const versionFor = runs.versionsOf(message);
+    for (let to = 0; to < count; to++) if (to !== validator) parts.send(to, versionFor(to));
   }
 
   function castVote(ballot: Ballot, isResend: boolean, feed: (input: ReplicaInput) => void): void {
@@ -128,11 +142,13 @@ export function createEffects(parts: EffectsParts): Effects {
   }
 
   const isKnown = (hash: TransactionHash): boolean => replica.isPending(hash) || parts.store.locate(hash) !== undefined;
+  const isKnownAt = (hashes: HashColumn, position: number): boolean => isKnown(hashes.at(position) as TransactionHash);
 
   /** D6: uses the same batch ingress as real nodes. */
   const fromBatch = createBatchIngress({
     parse: (bytes) => host.transactions.parse(bytes),
-    isPending: isKnown,
+    plain: host.transactions.plain,
+    isPending: isKnownAt,
     verify(checks, done) {
       done(checks.map((check) => ({ isValid: host.transactions.isSignedBy(check) })));
       return true;
@@ -145,10 +161,34 @@ export function createEffects(parts: EffectsParts): Effects {
     penalize,
   });
 
-  function fromClient(bytes: Uint8Array, client: number): void {
-    const parsed = host.transactions.parse(bytes);
+  /** SP2: the same as in real nodes, without admission control. */
+  const clientBatches = createClientBatches({
+    plain: host.transactions.plain,
+    isKnown: isKnownAt,
+    admissionControl: { leave: () => undefined, noteWaiting: () => undefined },
+    submit: parts.input,
+    onAccepted: () => undefined,
+    admissionsMax: Number.POSITIVE_INFINITY,
+  });
+
+  function fromClient(transactions: readonly Uint8Array[], client: number): void {
     const answer = (hash: TransactionHash | undefined, refusal: Refusal | undefined): void =>
       host.emit({ type: "answered", atUs: host.scheduler.nowUs, validator, client, hash, refusal });
+    if (!clientBatches.takes(transactions)) {
+      for (const bytes of transactions) admitAlone(bytes, client, answer);
+      return;
+    }
+    clientBatches.admit(transactions, UNCONTROLLED, (results) => {
+      for (const { hash, refusal } of results) answer(hash, refusal);
+    });
+  }
+
+  function admitAlone(
+    bytes: Uint8Array,
+    client: number,
+    answer: (hash: TransactionHash | undefined, refusal: Refusal | undefined) => void,
+  ): void {
+    const parsed = host.transactions.parse(bytes);
     if (!parsed.ok) return answer(undefined, parsed.refusal);
     const { hash } = parsed.transaction;
     if (replica.isPending(hash) || parts.store.locate(hash) !== undefined) return answer(hash, undefined);
@@ -224,6 +264,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "tellSignatures":
           return parts.send(effect.to, { type: "signatures", held: effect.held });
         case "gossipTransactions":
+          runs.noteBatch("self", effect.transactions);
           for (let to = 0; to < nodeCount; to++) {
             if (to !== validator) parts.send(to, { type: "transactions", transactions: effect.transactions });
           }
@@ -234,6 +275,8 @@ export function createEffects(parts: EffectsParts): Effects {
           return parts.requests.perform(effect);
         case "admitted":
           return onAdmitted(effect.hash, effect.refusal);
+        case "batchAdmitted":
+          return clientBatches.onAdmitted(effect.requestId, effect.refusals);
         case "dropped":
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "ordered":
@@ -259,10 +302,12 @@ export function createEffects(parts: EffectsParts): Effects {
     },
     fromClient,
     fromGossip(sender, transactions) {
-      if (sender.type === "validator") fromBatch(sender, transactions, () => undefined);
-      else offer({ type: "peer", sender }, transactions, isKnown);
+      if (sender.type !== "validator") return offer({ type: "peer", sender }, transactions, isKnown);
+      fromBatch(sender, transactions, () => undefined);
+      runs.noteBatch(sender.validator, transactions);
     },
     fromFrame(sender, frame, accept) {
+      if (runs.take(sender, frame)) return;
       const decoded = frame.length > FRAME_BYTES_MAX ? undefined : decodeMessage(frame);
       if (decoded?.ok === true) accept(decoded.message);
       else penalize(sender, "malformedMessage");

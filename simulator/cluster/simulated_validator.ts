@@ -38,7 +38,8 @@ export interface SimulatedValidator {
   input(input: ReplicaInput): void;
   /** Serves a sync request; undefined while the validator is down. */
   readonly answer: ((request: SyncRequest) => SyncResponse) | undefined;
-  submit(bytes: Uint8Array, client: number): void;
+  /** One transaction, or a request of several that fit a batch. */
+  submit(bytes: Uint8Array | readonly Uint8Array[], client: number): void;
   /** Sends a newly linked peer the messages that it missed. */
   greet(peer: number): void;
   reportStatus(peer: number): void;

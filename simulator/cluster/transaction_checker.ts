@@ -5,12 +5,14 @@ import { createParser } from "../../engine/replica/blocks/parse.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
+import { type PlainReader, plainReaderOf } from "../../types/transactions/plain.ts";
 import type { World } from "./world.ts";
 
 type Parsed = Extract<ParseResult, { ok: true }>;
 
 export interface TransactionChecker {
   parse(bytes: Uint8Array): ParseResult;
+  readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   /** Is the signature of a parsed transaction valid, if it needs one? */
   isSigned(parsed: Parsed): boolean;
   /** Verifies a signature check that `parse` returned. */
@@ -22,12 +24,15 @@ export interface TransactionChecker {
 export function createTransactionChecker(world: World): TransactionChecker {
   const { suite } = world;
   const { verify } = world.ed25519;
+  const application = world.createApplication();
+  const plain = plainReaderOf(application);
   const parse = createParser({
-    application: world.createApplication(),
+    application,
     keygen: world.sealing === undefined ? undefined : world.createKeygen(undefined),
   });
   const parsed = new WeakMap<Uint8Array, ParseResult>();
   const signed = new WeakMap<SignatureCheck, boolean>();
+  const checks = new WeakMap<Uint8Array, SignatureCheck | undefined>();
   const sealed = new Map<TransactionHash, boolean>();
   function isSignedBy(check: SignatureCheck): boolean {
     let isValid = signed.get(check);
@@ -46,6 +51,14 @@ export function createTransactionChecker(world: World): TransactionChecker {
         parsed.set(bytes, result);
       }
       return result;
+    },
+    plain: {
+      read: (bytes, start, end, into) => plain.read(bytes, start, end, into),
+      signatureOf(bytes, start, end) {
+        if (end - start < bytes.length) return plain.signatureOf(bytes, start, end);
+        if (!checks.has(bytes)) checks.set(bytes, plain.signatureOf(bytes, start, end));
+        return checks.get(bytes);
+      },
     },
     isSigned: ({ signature }) => signature === undefined || isSignedBy(signature),
     isSignedBy,

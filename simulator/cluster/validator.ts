@@ -186,8 +186,8 @@ class Validator implements SimulatedValidator {
     this.#pump();
   }
 
-  submit(bytes: Uint8Array, client: number): void {
-    this.#guard(() => this.#effects?.fromClient(bytes, client));
+  submit(bytes: Uint8Array | readonly Uint8Array[], client: number): void {
+    this.#guard(() => this.#effects?.fromClient(bytes instanceof Uint8Array ? [bytes] : bytes, client));
     this.#pump();
   }
 
@@ -230,6 +230,11 @@ class Validator implements SimulatedValidator {
       input: (input) => this.#queue.push({ input, ticket: undefined }),
       buildable: (opportunity) => this.#options.onBuildable?.(opportunity),
       send: (to, message) => this.#send(to, message),
+      after: (ms, act) =>
+        this.#inThisLife(ms, () => {
+          this.#whenRunning(() => this.#guard(act));
+          this.#pump();
+        }),
     });
   }
 
@@ -370,11 +375,17 @@ class Validator implements SimulatedValidator {
 
   #arm(timer: ReplicaTimer, afterMs: number): void {
     const ticket = this.#timers.ticketOf(timer);
-    const { life } = this;
-    this.#host.scheduler.after(this.clock.durationUs(Math.max(0, afterMs)), () => {
-      if (this.life !== life || this.replica === undefined || !this.#timers.isCurrent(ticket)) return;
+    this.#inThisLife(afterMs, () => {
+      if (!this.#timers.isCurrent(ticket)) return;
       this.#queue.push({ input: { type: "timer", timer }, ticket });
       this.#pump();
+    });
+  }
+
+  #inThisLife(afterMs: number, act: () => void): void {
+    const { life } = this;
+    this.#host.scheduler.after(this.clock.durationUs(Math.max(0, afterMs)), () => {
+      if (this.life === life && this.replica !== undefined) act();
     });
   }
 

@@ -10,12 +10,12 @@ export function createWatchedQueue(validator: number, { scheduler, emit, validat
   return createInputQueue(INPUT_QUEUE_LIMITS, (input) => {
     const peer = peerOf(input);
     const from = peer === undefined ? undefined : validatorOf(peer);
-    if (from !== undefined) emit({ type: "inputDropped", atUs: scheduler.nowUs, validator, from, input: input.type });
+    if (from !== undefined)
+      emit({ type: "inputDropped", atUs: scheduler.nowUs, validator, from, input: input.type === "batch" ? "transactions" : input.type });
   });
 }
 
 function peerOf(input: ReplicaInput): PeerKey | undefined {
-  const sender =
-    "from" in input ? input.from : input.type === "transactions" && input.source.type === "peer" ? input.source.sender : undefined;
+  const sender = "from" in input ? input.from : "source" in input && input.source.type === "peer" ? input.source.sender : undefined;
   return typeof sender === "object" && sender.type !== "self" ? sender.peer : undefined;
 }

@@ -34,7 +34,7 @@ export function viewOf(message: WireMessage): number {
 export function sizeOf(message: WireMessage): number {
   switch (message.type) {
     case "proposal":
-      return sizeOfProposal(message.proposal);
+      return "runs" in message ? message.runs.length : sizeOfProposal(message.proposal);
     case "transactions":
       return sum(message.transactions);
     case "bid":
@@ -76,7 +76,7 @@ export function throughCodec(message: WireMessage): WireMessage {
       return message;
     default: {
       const result = decodeMessage(encodeMessage(message));
-      return result.ok ? result.message : message;
+      return result.ok && !("runs" in message) ? result.message : message;
     }
   }
 }

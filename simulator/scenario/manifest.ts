@@ -221,6 +221,8 @@ export interface Workload {
   readonly perSecond: number;
   /** A different rate for a limited time. */
   readonly burst?: { readonly atMs: number; readonly forMs: number; readonly perSecond: number };
+  /** With the null application: each arrival is one request of so many payloads of this size. Otherwise it is one small payload. */
+  readonly request?: { readonly count: number; readonly bytes: number };
   /** Relative shares of what clients send; see simulator/workload. */
   readonly mix: Readonly<Record<WorkloadKind, number>>;
 }

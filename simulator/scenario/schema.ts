@@ -136,6 +136,9 @@ const workloadSchema = strict({
   burst: renamed({ at: time, for: time, perSecond: integer(1, 100_000) }, { at: "atMs", for: "forMs" })
     .transform(({ at: atMs, for: forMs, perSecond }) => ({ atMs, forMs, perSecond }))
     .exactOptional(),
+  request: strict({ count: integer(1, 64), bytes: integer(16, 1_024) })
+    .describe("With the null application, each arrival is one request of so many payloads of this size.")
+    .exactOptional(),
   mix: strict(mixShape)
     .transform((mix) => ({ ...NO_MIX, ...definedOf(mix) }))
     .default({ ...DEFAULT_WORKLOAD.mix })

@@ -66,8 +66,12 @@ function matrixOf({ regions, roundTripMs }: LatencyMatrix): unknown {
   return isSame({ regions, roundTripMs }, SMALL_MATRIX) ? SMALL_MATRIX_NAME : { regions, roundTripMs };
 }
 
-function workloadOf({ clients, perSecond, burst, mix }: Workload): Plain {
-  const scalars = { ...without({ clients, perSecond }, { ...DEFAULT_WORKLOAD }), ...(burst === undefined ? {} : { burst: { ...burst } }) };
+function workloadOf({ clients, perSecond, burst, request, mix }: Workload): Plain {
+  const scalars = {
+    ...without({ clients, perSecond }, { ...DEFAULT_WORKLOAD }),
+    ...(burst === undefined ? {} : { burst: { ...burst } }),
+    ...(request === undefined ? {} : { request: { ...request } }),
+  };
   const inOrder = Object.fromEntries(Object.keys(NO_MIX).map((kind) => [kind, mix[kind as keyof typeof mix]]));
   return isSame(inOrder, DEFAULT_WORKLOAD.mix) ? scalars : { ...scalars, mix: without(inOrder, { ...NO_MIX }) };
 }

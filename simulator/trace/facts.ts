@@ -19,6 +19,8 @@ import type { Fault, MessageKind } from "../scenario/manifest.ts";
 /** What travels between validators. `bytes`: a raw frame, which the receiver has to decode. */
 export type WireMessage =
   | Message
+  /** SP6: its receiver reads only `runs`, the frame that stands for it on the link. */
+  | (Extract<Message, { readonly type: "proposal" }> & { readonly runs: Uint8Array })
   | { readonly type: "status"; readonly status: PeerStatus }
   | { readonly type: "request"; readonly requestId: number; readonly request: SyncRequest }
   | { readonly type: "response"; readonly requestId: number; readonly response: SyncResponse }

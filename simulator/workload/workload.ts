@@ -76,7 +76,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
       return isBusy ? endsAtUs : 0;
     },
   };
-  const opaque = createOpaqueTraffic(traffic, clients);
+  const opaque = createOpaqueTraffic(traffic, scenario.workload);
   const pickKind = sharePicker(WORKLOAD_KINDS, mix, stream);
   const meanUsOf = (rate: number): number => (rate > 0 ? Math.max(1, Math.floor(1_000_000 / rate)) : 1);
   const isBurst = (atUs: number): boolean => burst !== undefined && atUs >= burst.atMs * 1_000 && atUs < (burst.atMs + burst.forMs) * 1_000;
@@ -202,12 +202,12 @@ const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const RECENT_MAX = 64;
 
 /** Traffic for the null application: unique bytes, copies of them, and invalid inputs. */
-function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginning: Beginning<number>): void } {
+function createOpaqueTraffic(traffic: Traffic, { clients, request }: Scenario["workload"]): { begin(beginning: Beginning<number>): void } {
   const { stream, simulatedClient } = traffic;
   const recent: Uint8Array[] = [];
   let count = 0;
   const unique = (): Uint8Array => {
-    const bytes = new Uint8Array(stream.between(16, 256)).fill(0x5a);
+    const bytes = new Uint8Array(request?.bytes ?? stream.between(16, 256)).fill(0x5a);
     bytes.set(stream.bytes(8));
     new DataView(bytes.buffer).setUint32(8, count++, true);
     return bytes;
@@ -217,10 +217,12 @@ function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginni
       if (kind === "lie") return sendOpaqueLie(traffic, client, atUs);
       const isCopy = (kind === "duplicate" || kind === "replay") && recent.length > 0;
       if (isCopy) return simulatedClient.sendOnce({ client: stream.below(clients), bytes: stream.pick(recent) }, atUs);
-      const bytes = unique();
-      simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: NEVER }, atUs);
-      recent.push(bytes);
-      if (recent.length > RECENT_MAX) recent.shift();
+      const validator = request && simulatedClient.pickValidator(atUs);
+      for (const bytes of Array.from({ length: request?.count ?? 1 }, unique)) {
+        simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: NEVER, validator }, atUs);
+        recent.push(bytes);
+        if (recent.length > RECENT_MAX) recent.shift();
+      }
     },
   };
 }

@@ -12,6 +12,7 @@ import type { TransactionLocation } from "../interface.ts";
 import type { FrameLocation } from "../logs/segmented_log.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { removeDatabase } from "./range_files.ts";
+import type { HashStart } from "./run_pages.ts";
 import { sqliteSettings } from "./sqlite.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "./transaction_runs.ts";
 
@@ -109,6 +110,10 @@ export class IndexDatabase {
     const row = this.#findOldRow?.get(keyOf(hash));
     if (row !== undefined) yield { height: Height.of(Number(row.height)), index: Number(row.position) };
     yield* this.runs.find(hash, filters);
+  }
+
+  mayHold(start: HashStart, filters: PageFilters): boolean {
+    return this.#findOldRow !== undefined || this.runs.mayHold(start, filters);
   }
 
   /** Forgets operations above `height`. They were lost before they were synced, and will be derived again with the same result. */

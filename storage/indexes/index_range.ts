@@ -5,6 +5,7 @@
 import { setImmediate, setTimeout } from "node:timers";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { BlockHash, Height, TransactionHash } from "../../types/ids.ts";
 import { StoreError } from "../errors.ts";
 import type { TransactionLocation } from "../interface.ts";
@@ -93,6 +94,12 @@ export class IndexRange {
       const location = run.find(hash);
       if (location !== undefined) yield location;
     }
+  }
+
+  /** False if `findTransaction` would certainly yield nothing, and would not throw. */
+  mayHold(hashes: HashColumn, position: number, filters: PageFilters): boolean {
+    if (this.#failure !== undefined || this.#runs.some((run) => run.hasAt(hashes, position))) return true;
+    return this.#database.mayHold({ high: hashes.wordAt(position, 0) >>> 0, low: hashes.wordAt(position, 1) >>> 0 }, filters);
   }
 
   /** Writes everything pending, except the transactions of an incomplete run. Throws StoreError "writeFailed". */

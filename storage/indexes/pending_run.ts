@@ -64,6 +64,10 @@ export class PendingRun {
       if (this.#hashes.addAt(hashes, index)) this.#positions.push(first + index);
   }
 
+  hasAt(hashes: HashColumn, position: number): boolean {
+    return this.#hashes.indexAt(hashes, position) >= 0;
+  }
+
   find(hash: TransactionHash): TransactionLocation | undefined {
     const at = this.#hashes.indexOf(hash);
     if (at < 0) return undefined;

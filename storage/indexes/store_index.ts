@@ -2,6 +2,7 @@
  *  large enough that a lookup reads few files, and small enough that space is freed in small steps. */
 
 import { assert } from "../../types/assert.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type TransactionHash } from "../../types/ids.ts";
 import type { Files } from "../files/files.ts";
 import type { TransactionLocation } from "../interface.ts";
@@ -82,6 +83,10 @@ export class StoreIndex {
   *findTransaction(hash: TransactionHash, { isLate }: { readonly isLate: boolean }): Generator<TransactionLocation> {
     for (const { range } of isLate ? this.#ranges.slice(-2) : this.#ranges)
       yield* range.findTransaction(hash, isLate ? this.#filters : undefined);
+  }
+
+  mayBeLate(hashes: HashColumn, position: number): boolean {
+    return this.#ranges.slice(-2).some(({ range }) => range.mayHold(hashes, position, this.#filters));
   }
 
   /** Writes everything pending, except the transactions of an incomplete run. Throws StoreError "writeFailed". */

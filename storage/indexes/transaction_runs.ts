@@ -6,7 +6,17 @@ import { Height, type TransactionHash } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { NO_RUNS, type PendingRun, type RunsEnd } from "./pending_run.ts";
-import { EntryWriter, hashStartOf, LEVEL_MAX, pageCountFor, pageOf, positionsIn, RUNS_MERGED, readEntries } from "./run_pages.ts";
+import {
+  EntryWriter,
+  type HashStart,
+  hashStartOf,
+  LEVEL_MAX,
+  pageCountFor,
+  pageOf,
+  positionsIn,
+  RUNS_MERGED,
+  readEntries,
+} from "./run_pages.ts";
 
 /** `run_pages` hold the pages of a run one after the other, from `page` on. */
 export const RUNS_SCHEMA = `
@@ -104,6 +114,10 @@ export class TransactionRuns {
         if (found !== undefined) yield { height: Height.of(Number(found.height)), index: first + place - Number(found.ordinal) };
       }
     }
+  }
+
+  mayHold(start: HashStart, filters: PageFilters): boolean {
+    return this.#runs.some((run) => !filters.lacks(run, start));
   }
 
   /** One query fetches all pages, because a query costs more than a page. */

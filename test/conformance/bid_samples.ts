@@ -4,6 +4,7 @@ import { bidHashOf } from "../../crypto/hashes.ts";
 import { type Bid, type BundleContent, bundleBytesOf, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import { type AccountId, type BlockHash, type BodyRoot, Height, type TransactionHash, View, ZERO_HASH } from "../../types/ids.ts";
 import { TAIL_BYTES_MAX, TAIL_OPERATIONS_MAX, TAIL_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
@@ -58,8 +59,8 @@ const bareSharedBid: Bid = { ...bareBid, share };
 
 export const bids: readonly Bid[] = [bid, bareBid, largestBid, sharedBid, bareSharedBid];
 export const offeredBids: readonly OfferedBid[] = [
-  { bid, tailHashes: [hash<TransactionHash>(0xa0)] },
-  { bid: bareBid, tailHashes: [] },
+  { bid, tailHashes: columnOf([hash<TransactionHash>(0xa0)]) },
+  { bid: bareBid, tailHashes: columnOf([]) },
 ];
 
 /** The second fills more than the smallest size class. */

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { createNullApplication, NULL_RECENT_HASHES_MAX } from "../../ledger/null_application.ts";
+import { createNullApplication } from "../../ledger/null_application.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import { type ChainId, Height, TimestampMs } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
@@ -79,20 +79,10 @@ t.test("NA2: snapshot and restore: same root, same continuation; a damaged snaps
   t.equal(run(twin, [Uint8Array.of(2)]), run(application, [Uint8Array.of(2)]));
 });
 
-t.test("NA3: check: refuses what was ordered lately; the memory is bounded and outside of the root", async (t) => {
+t.test("NA3: check: refuses nothing, not even what was ordered", async (t) => {
   const application = createNullApplication({ chainId });
-  const transaction = parse(application, Uint8Array.of(7));
-  t.strictSame(application.check(transaction), { ok: true });
   run(application, [Uint8Array.of(7)]);
-  t.match(application.check(transaction), { ok: false, refusal: { code: "alreadyOrdered", canRetry: false } });
-  const blocks = Math.ceil((2 * NULL_RECENT_HASHES_MAX) / 8_192);
-  for (let block = 0; block < blocks; block++) {
-    run(
-      application,
-      Array.from({ length: 8_192 }, (_, index) => Uint8Array.of(block, index, index >> 8, 1)),
-    );
-  }
-  t.strictSame(application.check(transaction), { ok: true }, "forgotten after at most 2 * NULL_RECENT_HASHES_MAX others");
+  t.strictSame(application.check(parse(application, Uint8Array.of(7))), { ok: true });
   t.equal(application.describeCode(0), "ok");
   t.equal(application.describeCode(5), "unknown code 5");
 });

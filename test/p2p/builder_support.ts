@@ -6,6 +6,7 @@ import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, type BodyRoot, Height, View, ZERO_HASH } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
@@ -30,7 +31,7 @@ export function bidMessage(sequence: number): Message {
     gas: 0,
     signature: new Uint8Array(64).fill(3),
   };
-  return { type: "bid", bid, tailHashes: [] };
+  return { type: "bid", bid, tailHashes: columnOf([]) };
 }
 
 export function certificateMessage(view: number): Message {

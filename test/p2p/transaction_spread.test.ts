@@ -34,6 +34,7 @@ function fixture(options: { readonly peers: readonly FakePeer[]; readonly isGoin
   const spread = createTransactionSpread({
     peers: { all: peers, count: peers.length } as unknown as PeerTable,
     gossip,
+    links: () => ({ noteBatch: () => undefined }),
     statuses: () => ({ isGoingAround: options.isGoingAround ?? false }),
     self: options.isFullNode === true ? undefined : ValidatorIndex.of(0),
     nowMs: () => clock.ms,

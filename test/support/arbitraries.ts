@@ -144,7 +144,7 @@ export const bids: fc.Arbitrary<Bid> = record({
 export const offeredBids: fc.Arbitrary<OfferedBid> = record({
   bid: bids,
   tailHashes: fc.array(hashes<TransactionHash>(), { maxLength: 4 }),
-}).map(({ bid, tailHashes }) => ({ bid: { ...bid, tailCount: tailHashes.length }, tailHashes }));
+}).map(({ bid, tailHashes }) => ({ bid: { ...bid, tailCount: tailHashes.length }, tailHashes: columnOf(tailHashes) }));
 
 const groupsOf = fc.array(fc.array(transactionBytes, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 3 });
 export const bundleContents: fc.Arbitrary<BundleContent> = record({ groups: groupsOf });

@@ -25,6 +25,7 @@ import {
 import { type Block, type BlockHeader, blockCodec, blockHeaderCodec, type Proposal, proposalCodec } from "../../types/blocks/block.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import {
   type AccountId,
   type BidHash,
@@ -125,7 +126,7 @@ t.test("BID_BYTES_MAX: the largest bid has exactly so many bytes, and the larges
     bundle: new Uint8Array(BUNDLE_BYTES_MAX),
   };
   t.equal(bidCodec.encode(largest).length, BID_BYTES_MAX);
-  const offered = { bid: largest, tailHashes: Array.from({ length: TAIL_TRANSACTIONS_MAX }, () => hash<TransactionHash>(8)) };
+  const offered = { bid: largest, tailHashes: columnOf(Array.from({ length: TAIL_TRANSACTIONS_MAX }, () => hash<TransactionHash>(8))) };
   const frame = encodeMessage({ type: "bid", ...offered });
   t.ok(frame.length < FRAME_BYTES_MAX / 2, `${frame.length} bytes`);
   t.strictSame(decodeMessage(frame), { ok: true, message: { type: "bid", ...offered } });
@@ -135,7 +136,7 @@ t.test("OfferedBid: other than as many hashes as the bid counts, or a bid that i
   const tailHashes = [hash<TransactionHash>(8)];
   expectRefused(t, {
     codec: offeredBidCodec,
-    accepted: { bid, tailHashes },
+    accepted: { bid, tailHashes: columnOf(tailHashes) },
     refused: [
       ["no hash", { tailHashes: [] }],
       ["a hash too many", { tailHashes: [...tailHashes, ...tailHashes] }],

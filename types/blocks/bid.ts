@@ -6,7 +6,9 @@
 
 import { assert } from "../assert.ts";
 import { concatBytes } from "../bytes.ts";
-import { type Codec, defineCodec, HASH_BYTES, hashesFromBytes, hashesToBytes, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import { type Codec, defineCodec, HASH_BYTES, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import { columnOf, HashColumn } from "../collections/hash_column.ts";
+import type { Sequence } from "../collections/sequence.ts";
 import {
   type AccountId,
   type BidHash,
@@ -67,7 +69,7 @@ export interface Bid extends BidContent {
 /** A bid as sent to a proposer, with the transaction hashes behind its tail root. */
 export interface OfferedBid {
   readonly bid: Bid;
-  readonly tailHashes: readonly TransactionHash[];
+  readonly tailHashes: Sequence<TransactionHash>;
 }
 
 /** What a bundle holds: groups of signed open transactions, in order, each group all or none. */
@@ -184,11 +186,11 @@ export const offeredBidCodec: Codec<OfferedBid> = defineCodec({
   version: 1,
   type: ssz.container({ bid: bidType, tailHashes: ssz.byteList(TAIL_TRANSACTIONS_MAX * HASH_BYTES) }, "OfferedBid"),
   bytesMax: BID_BYTES_MAX + 8 + TAIL_TRANSACTIONS_MAX * HASH_BYTES,
-  toSsz: ({ bid, tailHashes }: OfferedBid) => ({ bid: bidToSsz(bid), tailHashes: hashesToBytes(tailHashes) }),
+  toSsz: ({ bid, tailHashes }: OfferedBid) => ({ bid: bidToSsz(bid), tailHashes: columnOf(tailHashes).bytes }),
   fromSsz: (value) => {
     const bid = bidFromSsz(value.bid);
-    const tailHashes = hashesFromBytes<TransactionHash>(value.tailHashes);
-    return bid === undefined || tailHashes?.length !== bid.tailCount ? undefined : { bid, tailHashes };
+    if (bid === undefined || value.tailHashes.length !== HASH_BYTES * bid.tailCount) return undefined;
+    return { bid, tailHashes: new HashColumn(value.tailHashes) };
   },
 });
 

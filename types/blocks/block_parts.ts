@@ -2,7 +2,7 @@
 
 import { assert } from "../assert.ts";
 import { type Block, blockCodec } from "./block.ts";
-import { ENDED_HEADERS, PLAIN_HEADERS } from "./block_header.ts";
+import { type BlockHeader, ENDED_HEADERS, PLAIN_HEADERS } from "./block_header.ts";
 
 const OFFSET_BYTES = 4;
 /** The header is followed by the offsets of a block's five lists. Transactions are the third. */
@@ -21,14 +21,23 @@ export function encodeBlockParts(block: Block): readonly Uint8Array[] {
     size += (transactions[index] as Uint8Array).length;
   }
   assert(rest.length + size <= blockCodec.bytesMax, "Block: encoding is within its bound");
-  const headerBytes = (header.end === undefined ? PLAIN_HEADERS : ENDED_HEADERS).type.fixedSize;
-  assert(headerBytes !== null, "a header has a fixed size");
-  const fields = new DataView(rest.buffer, rest.byteOffset + 1 + headerBytes);
+  const fields = fieldsOf(rest, header);
   for (let field = TRANSACTIONS_FIELD + 1; field < FIELD_COUNT; field++) {
     fields.setUint32(OFFSET_BYTES * field, fields.getUint32(OFFSET_BYTES * field, true) + size, true);
   }
-  const gap = 1 + fields.getUint32(OFFSET_BYTES * TRANSACTIONS_FIELD, true);
+  const gap = transactionsOffsetIn(rest, header);
   return [rest.subarray(0, gap), new Uint8Array(offsets.buffer), ...joinNeighbours(transactions), rest.subarray(gap)];
+}
+
+/** Where the transactions begin in an encoded block, and their hashes in an encoded proposal. */
+export function transactionsOffsetIn(encoded: Uint8Array, header: BlockHeader): number {
+  return 1 + fieldsOf(encoded, header).getUint32(OFFSET_BYTES * TRANSACTIONS_FIELD, true);
+}
+
+function fieldsOf(encoded: Uint8Array, header: BlockHeader): DataView {
+  const headerBytes = (header.end === undefined ? PLAIN_HEADERS : ENDED_HEADERS).type.fixedSize;
+  assert(headerBytes !== null, "a header has a fixed size");
+  return new DataView(encoded.buffer, encoded.byteOffset + 1 + headerBytes);
 }
 
 function joinNeighbours(pieces: readonly Uint8Array[]): readonly Uint8Array[] {

@@ -2,7 +2,7 @@
  *  so a hash becomes a string only when somebody asks for one. */
 
 import { assert } from "../assert.ts";
-import { fromHex, hexWordAt, toHex } from "../bytes.ts";
+import { concatBytes, fromHex, hexWordAt, toHex } from "../bytes.ts";
 import type { TransactionHash } from "../ids.ts";
 import { LazySequence, type Sequence } from "./sequence.ts";
 
@@ -65,10 +65,19 @@ export class HashColumn extends LazySequence<TransactionHash> {
     return -1;
   }
 
-  /** Does it hold the hash that stands at `position` of `other`? */
-  hasAt(other: HashWords, position: number): boolean {
+  /** The first position of the hash that stands at `position` of `other`, or -1. */
+  indexAt(other: HashWords, position: number): number {
     this.#slots ??= this.#index();
-    return this.#slots[this.#search(this.#slots, other, position)] !== 0;
+    return (this.#slots[this.#search(this.#slots, other, position)] as number) - 1;
+  }
+
+  hasAt(other: HashWords, position: number): boolean {
+    return this.indexAt(other, position) >= 0;
+  }
+
+  /** The hashes from `start` up to `end`, in the same memory. */
+  part(start: number, end: number): HashColumn {
+    return new HashColumn(this.bytes.subarray(HASH_BYTES * start, HASH_BYTES * end));
   }
 
   protected itemAt(position: number): TransactionHash {
@@ -119,6 +128,10 @@ export function columnOf(hashes: Sequence<TransactionHash>): HashColumn {
 /** The column of the hashes of transactions or receipts. */
 export function hashesOf(items: HashedSequence<{ readonly hash: TransactionHash }>): HashColumn {
   return items.hashes ?? cached(items, () => items.map(({ hash }) => hash));
+}
+
+export function joinColumns(parts: readonly HashColumn[]): HashColumn {
+  return parts.length === 1 ? (parts[0] as HashColumn) : new HashColumn(concatBytes(parts.map(({ bytes }) => bytes)));
 }
 
 const NO_HASHES = new HashColumn(new Uint8Array(0));

@@ -147,6 +147,7 @@ export class HashList<T extends string> implements HashWords {
 
 export interface RecentHashes<T extends string> extends RecentSet<T> {
   addAll(column: HashColumn): void;
+  hasAt(column: HashColumn, position: number): boolean;
 }
 
 /** As `createRecentSet`, for hashes of 32 bytes. */
@@ -173,6 +174,7 @@ export function createRecentHashes<T extends string>(countMax: number): RecentHa
       }
     },
     has: (hash) => young.indexOf(hash) >= 0 || old.indexOf(hash) >= 0,
+    hasAt: (column, position) => young.indexAt(column, position) >= 0 || old.indexAt(column, position) >= 0,
     clear() {
       young.clear();
       old.clear();

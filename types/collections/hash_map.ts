@@ -39,9 +39,14 @@ export class HashMap<Value extends {}> {
     return gone;
   }
 
-  setAt(column: HashColumn, position: number, value: Value): void {
-    if (this.takeAt(column, position) === undefined) this.#makeRoom();
+  hasAt(column: HashColumn, position: number): boolean {
+    return this.#hashes.indexAt(column, position) !== NONE;
+  }
+
+  setAt(column: HashColumn, position: number, value: Value): Value | undefined {
+    const gone = this.takeAt(column, position) ?? this.#makeRoom();
     this.#append(this.#hashes.insertAt(column, position), value);
+    return gone;
   }
 
   /** Removes the entry and returns its value. */

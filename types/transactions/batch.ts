@@ -6,7 +6,8 @@
 
 import { assert } from "../assert.ts";
 import { plainBytes } from "../bytes.ts";
-import type { Codec, Decoded } from "../codec.ts";
+import { type Codec, type Decoded, HASH_BYTES } from "../codec.ts";
+import { copyHash, HashColumn } from "../collections/hash_column.ts";
 import { TRANSACTION_BYTES_MAX } from "../limits.ts";
 
 export const BATCH_TRANSACTIONS_MAX = 1_024;
@@ -18,6 +19,33 @@ const HEAD_BYTES = 3;
 const LENGTH_BYTES = 4;
 
 assert(TRANSACTION_BYTES_MAX > BATCH_BODY_BYTES_MAX + LENGTH_BYTES * BATCH_TRANSACTIONS_MAX, "the longest batch is a single transaction");
+
+/** Encoded transactions, and the hash of each. */
+export interface HashedTransactions {
+  readonly transactions: readonly Uint8Array[];
+  readonly hashes: HashColumn;
+}
+
+/** Those at the positions that are kept. */
+export function pickFrom({ transactions, hashes }: HashedTransactions, isKept: (position: number) => boolean): HashedTransactions {
+  const positions = [...transactions.keys()].filter(isKept);
+  const column = new DataView(new ArrayBuffer(HASH_BYTES * positions.length));
+  for (const [index, position] of positions.entries()) copyHash(hashes, position, column, HASH_BYTES * index);
+  return {
+    transactions: positions.map((position) => transactions[position] as Uint8Array),
+    hashes: new HashColumn(new Uint8Array(column.buffer)),
+  };
+}
+
+/** Where the longest batch ends that begins at `start` of a list. */
+export function batchEndOf(transactions: readonly Uint8Array[], start: number): number {
+  let end = start;
+  for (let bytes = 0; end < transactions.length && end - start < BATCH_TRANSACTIONS_MAX; end++) {
+    bytes += (transactions[end] as Uint8Array).length;
+    if (bytes > BATCH_BODY_BYTES_MAX && end > start) break;
+  }
+  return end;
+}
 
 function sizeOf(transactions: readonly Uint8Array[]): number {
   let bytes = HEAD_BYTES + LENGTH_BYTES * transactions.length;

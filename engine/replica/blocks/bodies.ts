@@ -4,14 +4,13 @@
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult } from "../../../types/application.ts";
 import type { Block, Proposal } from "../../../types/blocks/block.ts";
-import { columnOf } from "../../../types/collections/hash_column.ts";
+import { columnOf, type HashColumn } from "../../../types/collections/hash_column.ts";
 import type { BlockHash, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_REPORTS_MAX } from "../../../types/members/member_report.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import type { Sender } from "../../../types/sender.ts";
 import type { BatchPool } from "../../mempool/batch_pool.ts";
 import { type BatchRows, NO_ROW } from "../../mempool/batch_rows.ts";
-import type { Pooled } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import { Contents } from "./contents.ts";
 
@@ -20,8 +19,6 @@ export interface Body {
   readonly proposal: Proposal;
   readonly from: Sender;
   readonly transactions: Contents;
-  /** Positions of the transactions that we lack, by hash. */
-  readonly missing: Map<TransactionHash, number>;
   /** "invalid" is permanent. "valid" covers the body alone; the state root is validated elsewhere. */
   state: "incomplete" | "valid" | "invalid";
   /** Whether the block was handed to storage. */
@@ -43,6 +40,8 @@ export interface Bodies {
   }): Body;
   /** Gives a verified transaction to every body that lacks it; returns the bodies that became complete by it. */
   offer(transaction: ParsedTransaction): readonly Body[];
+  /** The same for those of these transactions that have rows. */
+  offerRows(hashes: HashColumn): readonly Body[];
   /** A transaction that a held body has as an object, for peers that ask. */
   find(hash: TransactionHash): ParsedTransaction | undefined;
   delete(blockHash: BlockHash): void;
@@ -52,7 +51,7 @@ export interface Bodies {
 
 export function createBodies(batches: BatchPool): Bodies {
   const bodies = new Map<BlockHash, Body>();
-  const wanted = new Map<TransactionHash, Set<Body>>();
+  const incomplete = new Set<Body>();
   /** The objects of all bodies: a lookup must not depend on the number of bodies. */
   const held = new Map<TransactionHash, ParsedTransaction>();
   /** For transactions in several bodies, the number of additional bodies. */
@@ -71,10 +70,17 @@ export function createBodies(batches: BatchPool): Bodies {
     else shared.set(hash, others - 1);
   }
 
-  function want(hash: TransactionHash, body: Body): void {
-    const waiting = wanted.get(hash);
-    if (waiting === undefined) wanted.set(hash, new Set([body]));
-    else waiting.add(body);
+  /** Lets `fill` put transactions into each incomplete body, and returns those that it completed. */
+  function complete(fill: (transactions: Contents) => void): readonly Body[] {
+    const completed: Body[] = [];
+    for (const body of incomplete) {
+      fill(body.transactions);
+      if (!body.transactions.isWhole) continue;
+      body.state = validate(body);
+      incomplete.delete(body);
+      completed.push(body);
+    }
+    return completed;
   }
 
   function remove(blockHash: BlockHash): void {
@@ -83,11 +89,7 @@ export function createBodies(batches: BatchPool): Bodies {
     bodies.delete(blockHash);
     for (const transaction of body.transactions.objects) release(transaction);
     body.transactions.release();
-    for (const hash of body.missing.keys()) {
-      const waiting = wanted.get(hash);
-      waiting?.delete(body);
-      if (waiting?.size === 0) wanted.delete(hash);
-    }
+    incomplete.delete(body);
   }
 
   return {
@@ -98,24 +100,30 @@ export function createBodies(batches: BatchPool): Bodies {
       const transactions = new Contents(columnOf(proposal.transactionHashes), batches, hold);
       const body = gather({ blockHash, proposal, from, transactions }, batches.rows, find);
       bodies.set(blockHash, body);
-      if (body.state === "incomplete") for (const hash of body.missing.keys()) want(hash, body);
+      if (body.state === "incomplete") incomplete.add(body);
       return body;
     },
     offer(transaction) {
-      const waiting = wanted.size === 0 ? undefined : wanted.get(transaction.hash);
-      if (waiting === undefined) return NONE;
-      wanted.delete(transaction.hash);
-      const completed: Body[] = [];
-      const row = batches.rows.rowOf(transaction.hash);
-      for (const body of waiting) {
-        fill(body, transaction.hash, row === NO_ROW ? transaction : row);
-        if (body.missing.size === 0) completed.push(body);
-      }
-      return completed;
+      if (incomplete.size === 0) return NONE;
+      return complete((transactions) => {
+        const position = transactions.hashes.indexOf(transaction.hash);
+        if (position < 0 || !transactions.lacks(position)) return;
+        const row = batches.rows.rowOf(transaction.hash);
+        transactions.put(position, row === NO_ROW ? transaction : row);
+      });
+    },
+    offerRows(hashes) {
+      return complete((transactions) => {
+        for (let offered = 0, { length } = hashes; offered < length; offered++) {
+          const position = transactions.hashes.indexAt(hashes, offered);
+          const row = position >= 0 && transactions.lacks(position) ? batches.rows.rowAt(hashes, offered) : NO_ROW;
+          if (row !== NO_ROW) transactions.put(position, row);
+        }
+      });
     },
     find: (hash) => held.get(hash),
     delete: remove,
-    incomplete: () => [...bodies.values()].filter((body) => body.state === "incomplete"),
+    incomplete: () => [...incomplete],
     get count() {
       return bodies.size;
     },
@@ -141,7 +149,6 @@ function gather(
     proposal,
     from,
     transactions,
-    missing: new Map(),
     state: "incomplete",
     isStored: false,
     fetches: 0,
@@ -158,21 +165,11 @@ function gather(
       transactions.put(position, row);
       continue;
     }
-    const hash = named.at(position) as TransactionHash;
-    const held = find(hash);
-    if (held === undefined) body.missing.set(hash, position);
-    else transactions.put(position, held);
+    const held = find(named.at(position) as TransactionHash);
+    if (held !== undefined) transactions.put(position, held);
   }
-  if (body.missing.size === 0) body.state = validate(body);
+  if (transactions.isWhole) body.state = validate(body);
   return body;
-}
-
-function fill(body: Body, hash: TransactionHash, pooled: Pooled): void {
-  const position = body.missing.get(hash);
-  if (position === undefined) return;
-  body.transactions.put(position, pooled);
-  body.missing.delete(hash);
-  if (body.missing.size === 0) body.state = validate(body);
 }
 
 /** The verdict depends only on the block, so that honest validators always agree on it. */

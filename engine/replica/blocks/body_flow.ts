@@ -5,6 +5,7 @@
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { Proposal } from "../../../types/blocks/block.ts";
+import type { HashColumn } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, View } from "../../../types/ids.ts";
 import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
@@ -46,6 +47,11 @@ export function offerToBodies(context: Context, transactions: readonly ParsedTra
   }
 }
 
+/** The same for those of these transactions that have rows. */
+export function offerRowsToBodies(context: Context, hashes: HashColumn): void {
+  for (const body of context.blocks.bodies.offerRows(hashes)) settle(context, body);
+}
+
 /** Validates again the complete bodies that waited for an earlier block to arrive or be executed. */
 export function settleAwaiting(context: Context): void {
   for (const body of [...context.blocks.awaitingEarlier]) {
@@ -63,7 +69,7 @@ export function fetchMissing(context: Context): void {
     const graceMs = (body.graceEndMs ?? nowMs) - nowMs;
     if (graceMs > 0) againMs = Math.min(againMs, Math.ceil(graceMs));
     if (graceMs > 0 || isRequested(context, "transactions", body.blockHash)) continue;
-    const hashes = [...body.missing.keys()].slice(0, BODY_REQUEST_TRANSACTIONS_MAX);
+    const hashes = body.transactions.missing(BODY_REQUEST_TRANSACTIONS_MAX);
     const candidates = body.fetches === 0 ? peersOf(body.from) : [];
     body.fetches++;
     sendRequest(context, { request: { type: "transactions", hashes }, candidates, blockHash: body.blockHash });

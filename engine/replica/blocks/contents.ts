@@ -89,6 +89,18 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
     return true;
   }
 
+  lacks(position: number): boolean {
+    return this.#rows[position] === NO_ROW && this.#objects[position] === undefined;
+  }
+
+  /** The hashes of the first transactions that it lacks. */
+  missing(countMax: number): readonly TransactionHash[] {
+    const missing: TransactionHash[] = [];
+    for (let position = 0; position < this.length && missing.length < countMax; position++)
+      if (this.lacks(position)) missing.push(this.hashes.at(position) as TransactionHash);
+    return missing;
+  }
+
   /** Fills an empty position. */
   put(position: number, pooled: Pooled): void {
     const { rows } = this.#batches;

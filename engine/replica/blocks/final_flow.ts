@@ -28,8 +28,6 @@ import { armSync } from "./sync_timer.ts";
 
 /** Final bodies kept in memory for peers that are still fetching them. */
 export const RETAINED_BODIES = 16;
-/** Hashes of lately final transactions kept against late gossip: at least so many, at most twice. */
-export const RECENTLY_FINAL_MAX = 32_768;
 
 /** Final blocks, ascending, with their certificate; `tail` as in `HeaderSync`. */
 interface Proven {

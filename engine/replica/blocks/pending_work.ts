@@ -2,8 +2,7 @@
  *  transaction, or if a failed view left content that is not final yet. Beyond the execution lag blocks are empty, so only the heartbeat
  *  makes them. A final block that waits to be opened is no work, since more blocks do not speed that up. */
 
-import { concatBytes } from "../../../types/bytes.ts";
-import { HashColumn, type HashWords } from "../../../types/collections/hash_column.ts";
+import { type HashColumn, type HashWords, joinColumns } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import type { BatchRows } from "../../mempool/batch_rows.ts";
@@ -106,7 +105,7 @@ export function createPendingWork(sources: {
     const carried = { open: 0, sealed: 0 };
     const hashes = joinedHashesOf(under);
     for (let position = 0, { length, hasRepeats } = hashes; position < length; position++) {
-      if (hasRepeats && hashes.indexOf(hashes.at(position) as TransactionHash) !== position) continue;
+      if (hasRepeats && hashes.indexAt(hashes, position) !== position) continue;
       if (rows.isWaiting(rows.rowAt(hashes, position))) {
         carried.open++;
         continue;
@@ -165,6 +164,5 @@ function carriedIn(under: readonly Body[]): Carried {
 
 /** Usually one block is in flight, and its own column serves. */
 function joinedHashesOf(under: readonly Body[]): HashColumn {
-  const columns = under.map(({ transactions }) => transactions.hashes).filter(({ length }) => length > 0);
-  return columns.length === 1 ? (columns[0] as HashColumn) : new HashColumn(concatBytes(columns.map(({ bytes }) => bytes)));
+  return joinColumns(under.map(({ transactions }) => transactions.hashes).filter(({ length }) => length > 0));
 }

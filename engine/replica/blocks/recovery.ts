@@ -7,8 +7,9 @@ import { genesisBlockHash, hashHeader, hashTransaction } from "../../../crypto/h
 import type { Application, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { type Block, type BlockHeader, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
-import { columnOf } from "../../../types/collections/hash_column.ts";
-import { type BlockHash, type ChainId, Height, type StateRoot, type TimestampMs, View } from "../../../types/ids.ts";
+import { columnOf, hashesOf } from "../../../types/collections/hash_column.ts";
+import { createRecentHashes, type RecentHashes } from "../../../types/collections/hash_list.ts";
+import { type BlockHash, type ChainId, Height, type StateRoot, type TimestampMs, type TransactionHash, View } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { Opening, OpenResult, SealingSuite } from "../../../types/sealing/sealing.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
@@ -29,6 +30,9 @@ import { applyBlock } from "./apply_block.ts";
 import type { ParseTransaction } from "./bodies.ts";
 import { COMMON_ROOTS_KEPT, type ExecutedHeight, ROOTS_KEPT } from "./execution.ts";
 import { createParser } from "./parse.ts";
+
+/** Hashes of lately final transactions kept against late copies: at least so many, at most twice. */
+export const RECENTLY_FINAL_MAX = 65_536;
 
 /** Read access to a store, as recovery needs it. */
 export interface RecoverySource {
@@ -54,6 +58,8 @@ export interface RecoveredReplica {
   readonly recentOpenings: readonly Pick<OperationEntry, "blockHash" | "openings">[];
   /** The last blocks that the replay executed, ascending; none when the snapshot is of the head. */
   readonly recentlyExecuted: readonly ExecutedHistoryBlock[];
+  /** The last transactions that the replay executed. The replica takes it over. */
+  readonly recentlyFinal: RecentHashes<TransactionHash>;
 }
 
 export type RecoveryFailure =
@@ -107,7 +113,13 @@ export function recoverReplica(options: RecoveryOptions): RecoveryResult {
   const restoredHeight = application.height;
   const finalHeight = source.finalHead?.height ?? Height.ZERO;
   rememberRoots(options, restoredHeight, roots);
-  const replayed: Replayed = { certifiedHeight: certifiedHeightOf(source), derived: [], replaced: [], history: [] };
+  const replayed: Replayed = {
+    certifiedHeight: certifiedHeightOf(source),
+    derived: [],
+    replaced: [],
+    history: [],
+    recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
+  };
   while (application.height < finalHeight) {
     const failure = replayNext(options, replayed);
     if (failure !== undefined) return { ok: false, failure };
@@ -115,7 +127,7 @@ export function recoverReplica(options: RecoveryOptions): RecoveryResult {
   }
   return {
     ok: true,
-    recovered: layOut(options, roots, replayed.history),
+    recovered: layOut(options, roots, replayed),
     replayedBlocks: finalHeight - restoredHeight,
     derived: replayed.derived,
     replaced: replayed.replaced,
@@ -157,6 +169,7 @@ interface Replayed {
   readonly replaced: OperationEntry[];
   readonly derived: OperationEntry[];
   readonly history: ExecutedHistoryBlock[];
+  readonly recentlyFinal: RecentHashes<TransactionHash>;
 }
 
 function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailure | undefined {
@@ -183,6 +196,7 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
   const entry = { height, blockHash, stateRoot, receipts, bundleReceipts, openings };
   if (operation === undefined) replayed.derived.push(entry);
   else if (isOther || replayed.replaced.length > 0) replayed.replaced.push(entry);
+  for (const ordered of [receipts, bundleReceipts]) replayed.recentlyFinal.addAll(hashesOf(ordered));
   replayed.history.push({ blockHash, header, bid, changes });
   if (replayed.history.length > BUILDER_HISTORY_HEIGHTS) replayed.history.shift();
   return undefined;
@@ -261,7 +275,7 @@ export function laneBlockOf(blockHash: BlockHash, { header, lists, transactions 
 function layOut(
   options: RecoveryOptions,
   roots: readonly ExecutedHeight[],
-  recentlyExecuted: readonly ExecutedHistoryBlock[],
+  { history: recentlyExecuted, recentlyFinal }: Replayed,
 ): RecoveredReplica {
   const { source } = options;
   const recentFinalHeaders: BlockHeader[] = [];
@@ -300,5 +314,6 @@ function layOut(
     recentLanes: options.sealing === undefined ? [] : recentLanesOf(options, finalHeight),
     recentOpenings: recentOpeningsOf(source, finalHeight),
     recentlyExecuted,
+    recentlyFinal,
   };
 }

@@ -8,6 +8,7 @@ import type { ParsedTransaction } from "../../../types/application.ts";
 import { type Bid, hasBundle, NO_BID, type OfferedBid, promiseOf } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { BuildingMaterial, Opportunity } from "../../../types/blocks/building.ts";
+import { columnOf } from "../../../types/collections/hash_column.ts";
 import {
   type AccountId,
   type BidHash,
@@ -132,10 +133,7 @@ export function chooseBid(
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = answersFor(context, carried).map(({ hash }) => hash);
   const needed = [...answers, ...countingMessages(context).filter((hash) => !carried.has(hash))];
-  const hasNeeded = ({ tailHashes }: OfferedBid): boolean => {
-    const named = needed.length === 0 ? undefined : new Set(tailHashes);
-    return named === undefined || needed.every((hash) => named.has(hash));
-  };
+  const hasNeeded = ({ tailHashes }: OfferedBid): boolean => needed.every((hash) => columnOf(tailHashes).indexOf(hash) >= 0);
   let tail: readonly ParsedTransaction[] | undefined;
   const budget = { lookUpsLeft: LOOK_UPS_MAX };
   const best = builders.auction.best({
@@ -180,7 +178,8 @@ function tailOf(
 ): readonly ParsedTransaction[] | undefined {
   const tail: ParsedTransaction[] = [];
   const seen = new Set<TransactionHash>();
-  for (const hash of tailHashes) {
+  for (let position = 0; position < tailHashes.length; position++) {
+    const hash = tailHashes.at(position) as TransactionHash;
     // A repeated hash also ends the check, so that one held transaction cannot use up the budget of all bids.
     if (block.budget.lookUpsLeft <= 0 || seen.has(hash)) return undefined;
     block.budget.lookUpsLeft--;

@@ -114,7 +114,7 @@ export function createSolvency(
   for (const transaction of block.lane) put(transaction);
   for (let hash = block.parentHash; hash !== context.blocks.execution.final.blockHash; ) {
     const body = context.blocks.bodies.get(hash);
-    if (body === undefined || body.missing.size > 0) isAllRead = false;
+    if (body === undefined || body.state === "incomplete") isAllRead = false;
     if (body === undefined) break;
     for (const transaction of body.transactions.accountable()) put(transaction);
     hash = body.proposal.header.parentHash;

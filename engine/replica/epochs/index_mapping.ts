@@ -29,7 +29,7 @@ export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInp
     const by = indexOfLink(context, input.by);
     return by === undefined ? undefined : { ...input, by };
   }
-  if (input.type === "transactions" && input.source.type === "peer") {
+  if ((input.type === "transactions" || input.type === "batch") && input.source.type === "peer") {
     return { ...input, source: { type: "peer", sender: senderOfLink(context, input.source.sender) } };
   }
   if (input.type === "response") return input;

@@ -2,12 +2,15 @@
 
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
+import { toHex } from "../../../types/bytes.ts";
+import type { Sequence } from "../../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { ALWAYS_READ_BYTES_MAX, submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
-import type { SubmitResult } from "../../ingress/transaction_ingress.ts";
+import { BatchResults } from "../../ingress/client_batches.ts";
+import type { SubmitResult } from "../../ingress/refusals.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
@@ -43,10 +46,10 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
       return failureResponse(badRequest(`the body is no batch of transactions (${decoded.reason})`, advice));
     }
     const results = await core.submit(decoded.value, connectionOf(context));
-    if (results.some(({ refusal }) => refusal !== undefined)) return { results: results.map(batchResultOf) };
+    const accepted = acceptedHashesOf(results);
+    if (accepted === undefined) return { results: results.map(batchResultOf) };
     // SP8: the usual response is written straight from the hashes.
-    const accepted = results.map(({ hash }) => hash).join('","status":"accepted"},{"hash":"');
-    const text = `{"results":[{"hash":"${accepted}","status":"accepted"}]}`;
+    const text = `{"results":[${accepted.replace(/.{64}/g, ',{"hash":"$&","status":"accepted"}').slice(1)}]}`;
     return context.body(text, 200, { "content-type": "application/json" });
   }),
 
@@ -86,6 +89,12 @@ async function readTransaction(context: Context): Promise<Uint8Array | Response>
   if (result.ok) return result.bytes;
   const advice = 'correct the named fields; the shape is {"payload":{chainId,sender,nonce,expiryHeight,feeMax,operations},"signature"}';
   return failureResponse(badRequest(result.message, advice));
+}
+
+/** The digits of all hashes, one after the other; undefined if any transaction was refused. */
+function acceptedHashesOf(results: Sequence<SubmitResult>): string | undefined {
+  if (results instanceof BatchResults) return results.refusals.size === 0 ? toHex(results.hashes.bytes) : undefined;
+  return results.some(({ refusal }) => refusal !== undefined) ? undefined : results.map(({ hash }) => hash).join("");
 }
 
 function batchResultOf(result: SubmitResult): ResponseOf<typeof submitBatchRoute>["results"][number] {

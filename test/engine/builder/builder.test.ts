@@ -50,7 +50,7 @@ t.test("consider: a bid is well-formed, signed, names its tail, and its bundle o
   t.equal(promiseOf(bid), 40n, "half of 20 from the tail and 60 from the bundle");
   t.same([bid.height, bid.parentHash, bid.builder, bid.expiryView], [3, named("genesis"), ACCOUNT, 7 + BUILDER_LIMITS.expiryViews]);
   t.same(
-    tailHashes,
+    tailHashes.slice(),
     open.map(({ hash }) => hash),
   );
   t.equal(faultOfTail(bid, open), undefined);
@@ -154,7 +154,7 @@ t.test("T3: consider: what is in our bid in an ancestor is in no bid above it, b
   const same = world.tx({ sender: "s", nonce: 1, variant: 2 });
   const other = world.tx({ sender: "a" });
   const above = must(world.consider({ height: 2, parent: "ours", transactions: [same, other], ancestorBids: [bidHashOf(below.bid)] }));
-  t.same([hasBundle(above.bid), above.tailHashes], [false, [other.hash]]);
+  t.same([hasBundle(above.bid), above.tailHashes.slice()], [false, [other.hash]]);
   const elsewhere = must(world.consider({ height: 2, parent: "theirs", ancestorBids: [named<BidHash>("their bid")] }));
   t.equal(openedOf(elsewhere)?.length, 1);
   t.equal(typeOf(world.builder, id), "offered");

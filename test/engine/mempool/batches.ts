@@ -3,6 +3,7 @@
 import { BatchPool } from "../../../engine/mempool/batch_pool.ts";
 import { createOpenPool, type OpenPoolLimits } from "../../../engine/mempool/open_pool.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
+import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height, MonotonicMs, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 
@@ -17,7 +18,16 @@ export function createBatches(change: Partial<OpenPoolLimits> = {}) {
   const pool = createOpenPool(limits);
   const dropped: [TransactionHash, string][] = [];
   const batches = new BatchPool({ limits, authorCount: 4, pool, onDropped: (hash, { code }) => dropped.push([hash, code]) });
-  const bring = (author: number | "self", transactions: readonly ParsedTransaction[], nowMs = 0) =>
-    batches.add(author === "self" ? author : ValidatorIndex.of(author), transactions, MonotonicMs.of(nowMs));
+  /** Returns those that were not taken. */
+  function bring(author: number | "self", transactions: readonly ParsedTransaction[], nowMs = 0): readonly ParsedTransaction[] {
+    const at = (position: number) => transactions[position] as ParsedTransaction;
+    const offered = {
+      transactions: transactions.map(({ bytes }) => bytes),
+      hashes: hashesOf(transactions),
+      isFit: () => true,
+      fieldsAt: at,
+    };
+    return batches.add(author === "self" ? author : ValidatorIndex.of(author), offered, MonotonicMs.of(nowMs)).map(at);
+  }
   return { pool, batches, bring, dropped };
 }

@@ -1,12 +1,14 @@
 /** D6: batches of validators are taken or refused as a whole. */
 
 import t from "tap";
+import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createBatchIngress } from "../../../node/ingress/batch_ingress.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import { bytesOf, hashOf, parse } from "./ingress_bench.ts";
+import { bytesOf, parse } from "./ingress_bench.ts";
 
+const hashOf = (byte: number) => hashTransaction(Uint8Array.of(byte));
 const author: Sender = { type: "validator", validator: ValidatorIndex.of(2), peer: "author" as PeerKey };
 
 /** Byte 0 does not parse; bytes from 200 on have a bad signature, those from 160 to 199 are sealed. 7 waits already. */
@@ -18,7 +20,11 @@ function bench(isBusy = false) {
   let checked = 0;
   const fromBatch = createBatchIngress({
     parse,
-    isPending: (hash) => hash === hashOf(7),
+    plain: {
+      read: ([byte = 0]) => byte > 0 && (byte < 160 || byte >= 200),
+      signatureOf: (bytes) => ({ publicKey: bytes, message: bytes, signature: bytes }),
+    },
+    isPending: (hashes, position) => hashes.at(position) === hashOf(7),
     verify(checks, done) {
       checked += checks.length;
       if (!isBusy) done(checks.map(({ message }) => ({ isValid: (message[0] as number) < 200 })));
@@ -29,7 +35,7 @@ function bench(isBusy = false) {
       done(true);
     },
     submit: (input: ReplicaInput) => {
-      if (input.type === "transactions") taken.push(input.transactions.map(({ hash }) => hash));
+      if (input.type === "batch") taken.push(input.hashes.slice());
     },
     penalize: (_, reason) => penalties.push(reason),
   });
@@ -37,10 +43,10 @@ function bench(isBusy = false) {
   return { send, taken, penalties, others, verdicts, checked: () => checked };
 }
 
-t.test("D6: a good batch is taken at once; what waits already is passed over, unchecked", async (t) => {
+t.test("D6: a good batch is taken at once; what waits already is not checked again", async (t) => {
   const { send, taken, penalties, verdicts, checked } = bench();
   send(1, 7, 2);
-  t.same(taken, [[hashOf(1), hashOf(2)]]);
+  t.same(taken, [[hashOf(1), hashOf(7), hashOf(2)]]);
   t.equal(checked(), 2);
   t.same(penalties, []);
   t.same(verdicts, [true]);

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import type { SubmitResult } from "../../../node/ingress/transaction_ingress.ts";
+import type { SubmitResult } from "../../../node/ingress/refusals.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Refusal } from "../../../types/application.ts";

@@ -6,6 +6,7 @@ import { blockOf, createBodies } from "../../../../engine/replica/blocks/bodies.
 import { createPendingWork } from "../../../../engine/replica/blocks/pending_work.ts";
 import type { ParsedTransaction } from "../../../../types/application.ts";
 import { PLAIN_BLOCK, type Proposal } from "../../../../types/blocks/block.ts";
+import { columnOf } from "../../../../types/collections/hash_column.ts";
 import {
   type BlockHash,
   Epoch,
@@ -65,7 +66,7 @@ t.test("createBodies: a body completes as its transactions arrive, in any order 
     find: (hash) => (hash === b.hash ? b : undefined),
   });
   t.equal(body.state, "incomplete");
-  t.equal(body.missing.size, 2);
+  t.same([body.transactions.missing(9), body.transactions.missing(1)], [[a.hash, c.hash], [a.hash]]);
   t.same(bodies.offer(c), []);
   t.same(bodies.offer(c), [], "a second copy changes nothing");
   t.same(bodies.offer(a), [body]);
@@ -111,7 +112,7 @@ function batchedBody() {
   bring(1, [a]);
   const body = bodies.open({ blockHash: hashOf("1"), proposal: proposalOf([a, b]), from, find: findNone });
   bring(1, [b]);
-  bodies.offer(b);
+  bodies.offerRows(columnOf([c.hash, b.hash, a.hash]));
   const flood = (): void => {
     for (let name = 0; name < 40; name++) bring(1, [plain(name, { bytes: 20_000 })]);
   };

@@ -1,0 +1,83 @@
+/** SP2, SP5: admission of plain transactions that come together, from another validator or from our own clients. They are read in place
+ *  and become rows. The driver has checked their signatures, or knows them to be valid. What no batch takes goes to admission.ts. */
+
+import type { Refusal } from "../../types/application.ts";
+import { toHex } from "../../types/bytes.ts";
+import { pickFrom } from "../../types/transactions/batch.ts";
+import { createPlainFields } from "../../types/transactions/plain.ts";
+import type { BatchAuthor, OfferedBatch } from "../mempool/batch_pool.ts";
+import type { RowFields } from "../mempool/batch_rows.ts";
+import { POOL_REFUSALS } from "../mempool/refusals.ts";
+import { ALREADY_FINAL, admit } from "./admission.ts";
+import { offerRowsToBodies, offerToBodies } from "./blocks/body_flow.ts";
+import { drainFinalQueue } from "./blocks/final_flow.ts";
+import { armTimer, type Context } from "./context.ts";
+import type { ReplicaInput } from "./interface.ts";
+
+type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
+
+const SENDER_BYTES = 32;
+
+export function acceptBatch(context: Context, input: BatchInput): void {
+  const { source, transactions, hashes } = input;
+  const author = authorOf(context, input);
+  const left = author === undefined ? transactions.keys() : context.batches.add(author, offerOf(context, input), context.nowMs);
+  offerRowsToBodies(context, hashes);
+  const refusals = new Map<number, Refusal>();
+  for (const position of left) {
+    const refusal = admitAlone(context, input, position);
+    if (refusal !== undefined) refusals.set(position, refusal);
+  }
+  drainFinalQueue(context);
+  if (source.type === "peer") return;
+  context.outbox.effects.push({ type: "batchAdmitted", requestId: source.requestId, refusals });
+  if (refusals.size === transactions.length) return;
+  const accepted = refusals.size === 0 ? { transactions, hashes } : pickFrom(input, (position) => !refusals.has(position));
+  context.outbox.effects.push({ type: "gossipTransactions", ...accepted });
+  armTimer(context, "republish", context.config.republishMs);
+}
+
+/** Undefined where there are no batches: at an observer, and for a peer outside the active set. */
+function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor | undefined {
+  if (isObserver) return undefined;
+  if (source.type === "client") return "self";
+  return source.sender.type === "validator" ? source.sender.validator : undefined;
+}
+
+function offerOf({ plain, application, blocks }: Context, { source, transactions, hashes }: BatchInput): OfferedBatch {
+  const read = createPlainFields();
+  const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
+  return {
+    transactions,
+    hashes,
+    isFit(position) {
+      const bytes = transactions[position] as Uint8Array;
+      if (!plain.read(bytes, 0, bytes.length, read) || read.expiryHeight <= application.height) return false;
+      // M5, M6: only the open pool accounts for the senders among our own clients.
+      if (source.type === "client" && read.senderAt >= 0) return false;
+      return !blocks.recentlyFinal.hasAt(hashes, position) && plain.check(bytes, 0, bytes.length).ok;
+    },
+    fieldsAt(position): RowFields {
+      const bytes = transactions[position] as Uint8Array;
+      plain.read(bytes, 0, bytes.length, read);
+      fields.sender = read.senderAt < 0 ? "" : toHex(bytes.subarray(read.senderAt, read.senderAt + SENDER_BYTES));
+      fields.nonce = read.nonce;
+      fields.expiryHeight = read.expiryHeight;
+      fields.operationCount = read.operationCount;
+      return fields;
+    },
+  };
+}
+
+function admitAlone(context: Context, { source, transactions, hashes }: BatchInput, position: number): Refusal | undefined {
+  const { rows } = context.batches;
+  if (rows.isWaiting(rows.rowAt(hashes, position))) return POOL_REFUSALS.duplicate;
+  if (context.blocks.recentlyFinal.hasAt(hashes, position)) return ALREADY_FINAL;
+  // The copy keeps nothing else of the batch in memory.
+  const parsed = context.parse((transactions[position] as Uint8Array).slice());
+  if (!parsed.ok) return parsed.refusal;
+  offerToBodies(context, [parsed.transaction]);
+  const refusal = admit(context, parsed.transaction);
+  if (refusal === undefined && source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
+  return refusal;
+}

@@ -1,0 +1,141 @@
+/** SP2: the way of our own clients' transactions that have neither sender nor signature. Nothing has to be checked or accounted for each
+ *  of them, so a request is cut into batches (D4), and each batch has one verdict of admission control, one input and one effect.
+ *  Known transactions are accepted again regardless of the backlog (W2). A client always gets a response. */
+
+import { hashEach } from "../../crypto/hashes.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { Refusal } from "../../types/application.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
+import { LazySequence } from "../../types/collections/sequence.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
+import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+import { type AdmissionControl, type AdmissionRequest, workOf } from "./admission_control.ts";
+import { BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
+import type { Arrival } from "./transaction_tracker.ts";
+
+/** The results of transactions that all parsed: their hashes, and the refusals by position. */
+export class BatchResults extends LazySequence<SubmitResult> {
+  readonly hashes: HashColumn;
+  readonly refusals: ReadonlyMap<number, Refusal>;
+
+  constructor(hashes: HashColumn, refusals: ReadonlyMap<number, Refusal>) {
+    super();
+    this.hashes = hashes;
+    this.refusals = refusals;
+  }
+
+  get length(): number {
+    return this.hashes.length;
+  }
+
+  protected itemAt(position: number): SubmitResult {
+    return { hash: this.hashes.at(position) as TransactionHash, refusal: this.refusals.get(position) };
+  }
+}
+
+export interface ClientBatchesOptions {
+  readonly plain: Pick<PlainReader, "read" | "signatureOf">;
+  /** Is it pending or final? */
+  readonly isKnown: (hashes: HashColumn, position: number) => boolean;
+  readonly admissionControl: Pick<AdmissionControl, "leave" | "noteWaiting">;
+  readonly submit: (input: ReplicaInput) => void;
+  readonly onAccepted: (hashes: HashColumn, arrival: Arrival) => void;
+  /** The most transactions that may wait for the replica's verdict. */
+  readonly admissionsMax: number;
+}
+
+export interface ClientRequest {
+  /** On the monotonic clock. */
+  readonly arrivedAtMs: number;
+  readonly admissionRequest: AdmissionRequest;
+  readonly connection: string;
+}
+
+export interface ClientBatches {
+  /** Is this the way for all of these transactions? */
+  takes(transactions: readonly Uint8Array[]): boolean;
+  /** Admits one batch of transactions that it `takes`, and calls `done` once. */
+  admit(transactions: readonly Uint8Array[], request: ClientRequest, done: (results: BatchResults) => void): void;
+  /** Receives the replica's verdict. */
+  onAdmitted(requestId: number, refusals: ReadonlyMap<number, Refusal>): void;
+  /** Responds to all waiting clients, because the node is stopping. */
+  stop(): void;
+}
+
+type Settle = (refusals: ReadonlyMap<number, Refusal>) => void;
+
+const refuseAll = (count: number, refusal: Refusal): ReadonlyMap<number, Refusal> =>
+  new Map(Array.from({ length: count }, (_, position) => [position, refusal]));
+
+export function createClientBatches(options: ClientBatchesOptions): ClientBatches {
+  const { plain, admissionControl } = options;
+  const fields = createPlainFields();
+  const waiting = new Map<number, { readonly count: number; readonly settle: Settle }>();
+  let waitingCount = 0;
+  let nextRequestId = 0;
+  let isStopped = false;
+
+  /** `settle` gets the refusals by position in `fresh`. */
+  function admitFresh(fresh: HashedTransactions, { arrivedAtMs, admissionRequest, connection }: ClientRequest, settle: Settle): void {
+    const count = fresh.transactions.length;
+    const bytes = fresh.transactions.reduce((sum, { length }) => sum + length, 0);
+    // A mean of whole bytes keeps the sums of work exact.
+    const each = { client: connection, work: workOf("open", { count: 1, bytes: Math.round(bytes / count) }), offer: 1 };
+    const whole = { ...each, work: count * each.work };
+    const closed = isStopped ? STOPPING : waitingCount >= options.admissionsMax ? BUSY : admissionRequest.enter(whole);
+    if (closed !== undefined) return settle(refuseAll(count, closed));
+    const requestId = nextRequestId++;
+    waitingCount += count;
+    waiting.set(requestId, {
+      count,
+      settle(refusals) {
+        const { hashes } = refusals.size === 0 ? fresh : pickFrom(fresh, (position) => !refusals.has(position));
+        admissionControl.leave(whole, undefined);
+        admissionControl.noteWaiting(hashes, each);
+        options.onAccepted(hashes, { atMs: arrivedAtMs, isSealed: false });
+        settle(refusals);
+      },
+    });
+    options.submit({ type: "batch", source: { type: "client", requestId }, ...fresh });
+  }
+
+  function onAdmitted(requestId: number, refusals: ReadonlyMap<number, Refusal>): void {
+    const batch = waiting.get(requestId);
+    if (batch === undefined) return;
+    waiting.delete(requestId);
+    waitingCount -= batch.count;
+    batch.settle(refusals);
+  }
+
+  return {
+    takes: (transactions) =>
+      transactions.every(
+        (bytes) => plain.read(bytes, 0, bytes.length, fields) && fields.senderAt < 0 && !plain.signatureOf(bytes, 0, bytes.length),
+      ),
+    admit(transactions, request, done) {
+      const hashes = hashEach(transactions);
+      const positions: number[] = [];
+      for (let position = 0; position < transactions.length; position++) if (!options.isKnown(hashes, position)) positions.push(position);
+      const settle: Settle = (ofFresh) => {
+        const refusals = new Map<number, Refusal>();
+        // "duplicate" says that the pool holds it already: for the client that is acceptance.
+        for (const [index, refusal] of ofFresh) if (refusal.code !== "duplicate") refusals.set(positions[index] as number, refusal);
+        done(new BatchResults(hashes, refusals));
+      };
+      if (positions.length === 0) return settle(new Map());
+      if (positions.length === transactions.length) return admitFresh({ transactions, hashes }, request, settle);
+      const unknown = new Set(positions);
+      admitFresh(
+        pickFrom({ transactions, hashes }, (position) => unknown.has(position)),
+        request,
+        settle,
+      );
+    },
+    onAdmitted,
+    stop() {
+      isStopped = true;
+      for (const [requestId, { count }] of waiting) onAdmitted(requestId, refuseAll(count, STOPPING));
+    },
+  };
+}
