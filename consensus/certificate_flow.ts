@@ -6,7 +6,7 @@ import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
-import { emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
+import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
 
 /** held: we already have a certificate for this ballot, or it is obsolete. */
@@ -53,8 +53,16 @@ function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean 
   return ballot.kind === "timeout" && ballot.view < machine.view && !isAsked && !isInRange;
 }
 
+/** R3, R11: aggregates the votes for a ballot, and blames wrong signatures. Returns false if the valid ones are no quorum. */
+export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
+  const { certificate, bad } = machine.votes.certify(ballot);
+  for (const wrong of bad) blame(machine, wrong);
+  if (certificate !== undefined) acceptCertificate(machine, certificate);
+  return certificate !== undefined;
+}
+
 /** Acts on a certificate that is verified or our own aggregate. */
-export function acceptCertificate(machine: Machine, certificate: Certificate): void {
+function acceptCertificate(machine: Machine, certificate: Certificate): void {
   const { ballot } = certificate;
   const isAnswer = ballot.kind === "timeout" && ballot.view < machine.view;
   machine.certificates.add(certificate);

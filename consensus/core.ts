@@ -8,6 +8,7 @@ import { absorbCertificate } from "./certificate_flow.ts";
 import { askForSignatures, endDoubleSignCheck, heldSignaturesOf, onHeldSignatures, retryDoubleSignCheck } from "./double_sign_check.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
+import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
@@ -66,8 +67,11 @@ function accept(machine: Machine, input: ConsensusInput): void {
     case "vote":
       return onVote(machine, input.from, input.vote);
     case "certificate":
+      if (isCheckPostponed(machine, input.certificate.ballot)) return;
       absorbCertificate(machine, input.certificate, { from: input.from, isAsked: false });
       return;
+    case "prove":
+      return input.height === undefined ? proveAll(machine) : proveHeight(machine, input.height);
     case "signatures":
       return onHeldSignatures(machine, input.from, input.held);
     case "signaturesAsked":
@@ -97,6 +101,7 @@ function onTimer(machine: Machine, timer: ConsensusTimer): void {
   pacemaker.fired(timer);
   // The leader cannot be timed out before our startup double-sign check has ended (R16).
   if (timer === "view" && machine.doubleSignCheck.isOver && nowMs >= pacemaker.deadlineMs) machine.shouldTimeOut = true;
+  if (timer === "proof" && nowMs >= (machine.proofDueMs ?? Number.POSITIVE_INFINITY)) proveAll(machine);
   if (timer === "resend" && nowMs >= pacemaker.resendDueMs && isAnythingPending(machine)) {
     askForSignatures(machine);
     repeatAll(machine);
@@ -122,6 +127,7 @@ function decide(machine: Machine): void {
   retryDoubleSignCheck(machine);
   if (!machine.hasEnded) finalizeCertified(machine);
   if (machine.hasEnded) return;
+  if (machine.proofDueMs !== undefined) armTimer(machine, "proof", machine.proofDueMs);
   machine.pacemaker.setUnfinal(unfinalHeightsOf(machine));
   resumeSigning(machine);
   endDoubleSignCheck(machine);

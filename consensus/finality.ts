@@ -100,7 +100,10 @@ function moveRoot(
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
   forgetUpTo(machine, root.view);
-  machine.pacemaker.noteProgress(machine.nowMs);
+  // SP14: an unproven block counted as progress when it became final.
+  if (!machine.unproven.some(({ blockHash }) => blockHash === root.blockHash)) machine.pacemaker.noteProgress(machine.nowMs);
+  machine.unproven = machine.unproven.filter(({ view }) => view > root.view);
+  if (machine.unproven.length === 0) machine.proofDueMs = undefined;
   machine.hasEnded = isClosing(last.header);
   if (machine.hasEnded) return abandonTails(machine);
   const { view } = certificate.ballot;

@@ -16,8 +16,8 @@ import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/v
 import type { EpochStart } from "./epoch_start.ts";
 
 /** view: R5's timers of the current view (proposal and view deadline share it). propose: leader's heartbeat or pacing.
- *  resend: repetition while stuck. Setting a timer replaces the one of the same name. */
-export type ConsensusTimer = "view" | "propose" | "resend";
+ *  resend: repetition while stuck. proof: the postponed check of commit votes (SP14). Setting a timer replaces the one of the same name. */
+export type ConsensusTimer = "view" | "propose" | "resend" | "proof";
 
 export type ConsensusInput =
   /** Once, first: re-sends what the records say and enters the recovered view. */
@@ -33,6 +33,8 @@ export type ConsensusInput =
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** The replica's verdict on a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
+  /** SP14: somebody needs a checked CC for this final height now. Left out: for all final blocks. */
+  | { readonly type: "prove"; readonly height?: Height }
   /** Is there anything to order? The pacemaker proposes at once, or waits for the heartbeat. */
   | { readonly type: "work"; readonly isAvailable: boolean }
   /** Answer to `build`. `header` undefined: the build failed (R5 at once). */
@@ -93,6 +95,8 @@ export type ConsensusEffect =
       readonly certificate: Certificate;
       readonly tail?: BlockHeader | undefined;
     }
+  /** SP14: this child of the last final block is final, and may be executed. `finalize` names it too, once there is a checked CC. */
+  | { readonly type: "committed"; readonly blockHash: BlockHash; readonly header: BlockHeader }
   /** A certificate names a block whose ancestors we lack: catch up to at least this height. A QC triggers this only when it is repeated,
    *  since its CC usually follows. */
   | { readonly type: "behind"; readonly certificate: Certificate }
@@ -112,6 +116,9 @@ export interface ConsensusConfig {
   /** A leader waits this long after entering a view before it proposes, so that blocks fill under load; 0 proposes at once. Read when a view
    *  begins: a driver may change it from view to view. */
   readonly proposeDelayMs: number;
+  /** SP14: commit votes are checked when no further block has become final for this long, which must be less than `resendMs`. Read for
+   *  each block. Undefined: they are checked before the block is final. */
+  readonly proofDelayMs?: number | undefined;
   /** Interval between resends while there is no progress. */
   readonly resendMs: number;
   /** R15: from this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are. */

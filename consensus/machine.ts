@@ -9,7 +9,7 @@ import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
-import type { Certificate } from "../types/votes/vote.ts";
+import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import type { BlockTree, ParentFacts } from "./block_tree.ts";
 import type { Certificates } from "./certificates.ts";
 import type { EpochStart } from "./epoch_start.ts";
@@ -18,7 +18,7 @@ import { foldPauses, leaderOf, type Pauses, type ScheduleBlock, scheduleHeight }
 import type { Pacemaker } from "./pacemaker.ts";
 import type { SeenProposals } from "./proposal_check.ts";
 import type { RecordGain, Records } from "./records.ts";
-import type { VoteCollector } from "./vote_collector.ts";
+import type { Slot, VoteCollector } from "./vote_collector.ts";
 
 /** Bounds on blocks requested by hash: how many at a time, and how far above the highest connected block. Catch-up fetches anything
  *  higher. */
@@ -85,6 +85,10 @@ export interface Machine {
   readonly lastSigned: Map<ValidatorIndex, Certificate>;
   /** The CC that made the root final, or a descendant of it; undefined over genesis. */
   finalCertificate: Certificate | undefined;
+  /** SP14: the commit ballots of the blocks above the root that are final without a checked CC, ascending. */
+  unproven: Ballot[];
+  /** When their votes are checked; undefined if there are none, or the check has failed. */
+  proofDueMs: number | undefined;
   /** R17: undefined while we may sign. */
   stop: SigningStop | undefined;
   /** R17: an operator asked us to sign again; `aboveView`: when the chain is final beyond it. */
@@ -137,6 +141,12 @@ export function persist(machine: Machine, view: View, gain: RecordGain): void {
 
 export function penalize(machine: Machine, sender: Sender, reason: Extract<ConsensusEffect, { type: "penalize" }>["reason"]): void {
   if (sender.type !== "self") emit(machine, { type: "penalize", sender, reason });
+}
+
+/** R11: the vote in this slot has a wrong signature. */
+export function blame(machine: Machine, slot: Slot): void {
+  if (slot.from.type === "validator") machine.suspects.add(slot.from.validator);
+  penalize(machine, slot.from, "invalidSignature");
 }
 
 /** R10: nothing can come of this view any more: it has a TC, so no CC (R8), and it is far behind. */

@@ -75,6 +75,8 @@ export function createMachine(options: ConsensusOptions): Machine {
     doubleSignCheck: createDoubleSignCheck(options),
     lastSigned,
     finalCertificate,
+    unproven: [],
+    proofDueMs: undefined,
     stop: recovered.stop ?? foreign,
     resumption: options.resumesSigning === true ? { aboveView: undefined } : undefined,
     shouldTimeOut: false,

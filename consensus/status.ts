@@ -3,19 +3,20 @@
 import { ValidatorIndex, View, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { AwaitedVotes, ConsensusStatus } from "./interface.ts";
-import { finalViewOf, leaderOfView, type Machine } from "./machine.ts";
+import { leaderOfView, type Machine } from "./machine.ts";
 import { candidateOf, earlyTimeOf } from "./signing.ts";
 
 export function statusOf(machine: Machine): ConsensusStatus {
-  const { tree, certificates, pacemaker } = machine;
+  const { certificates, pacemaker } = machine;
   const oldest = machine.view - FUTURE_VIEWS_MAX;
   const first = waitingFor(machine);
+  const final = lastFinalOf(machine);
   return {
     epoch: machine.epoch,
     view: machine.view,
     leader: leaderOfView(machine),
-    finalHeight: tree.root.height,
-    finalView: finalViewOf(machine),
+    finalHeight: final.height,
+    finalView: final.view,
     highestCertifiedView: certificates.highestQuorum?.ballot.view ?? View.ZERO,
     deltaMs: pacemaker.deltaMs,
     consecutiveTimeouts: pacemaker.consecutiveTimeouts,
@@ -32,6 +33,9 @@ export function statusOf(machine: Machine): ConsensusStatus {
     ...waiting(machine, first),
   };
 }
+
+/** SP14: the last final block, proven or not. */
+const lastFinalOf = ({ unproven, tree }: Machine) => unproven.at(-1) ?? tree.root;
 
 /** In the current view a vote or, once we gave it up, a timeout; between views the commit votes of the last certified one. */
 function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): AwaitedVotes | undefined {
@@ -65,6 +69,6 @@ function waitingFor(machine: Machine): ConsensusStatus["waitingFor"] {
     return block.body === "valid" ? "votes" : "body";
   }
   if (machine.pacemaker.proposalDueMs <= machine.nowMs) return "proposal";
-  const isUnfinal = (machine.certificates.highestQuorum?.ballot.view ?? 0) > finalViewOf(machine);
+  const isUnfinal = (machine.certificates.highestQuorum?.ballot.view ?? 0) > lastFinalOf(machine).view;
   return isUnfinal ? "votes" : "idle";
 }

@@ -36,6 +36,8 @@ export interface VoteCollector {
   /** Empties a slot whose signature proved wrong. */
   drop(slot: Slot): void;
   hasQuorum(ballot: Ballot): boolean;
+  /** True if no signature for this ballot is still to be checked. */
+  isVerified(ballot: Ballot): boolean;
   /** R3: makes the certificate of a ballot that has a quorum. */
   certify(ballot: Ballot): Certified;
   verify(vote: SignedVote): boolean;
@@ -174,6 +176,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     },
     drop,
     hasQuorum,
+    isVerified: (ballot) => [...(tallyOf(ballot)?.slots.values() ?? [])].every((slot) => slot.isVerified),
     certify,
     verify,
     forgetWhere(isOver) {

@@ -7,8 +7,9 @@ import { Height, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Ballot, SignedVote } from "../types/votes/vote.ts";
-import { acceptCertificate } from "./certificate_flow.ts";
-import { accuse, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
+import { certifyVotes } from "./certificate_flow.ts";
+import { postponeCheck } from "./link_finality.ts";
+import { accuse, blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";
 import type { Slot } from "./vote_collector.ts";
 
@@ -25,9 +26,7 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   machine.lastVoteViews.set(validator, ballot.view);
   considerLeadersTimeout(machine, vote);
   if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
-  const { certificate, bad } = machine.votes.certify(ballot);
-  for (const wrong of bad) blame(machine, wrong);
-  if (certificate !== undefined) acceptCertificate(machine, certificate);
+  if (!postponeCheck(machine, ballot)) certifyVotes(machine, ballot);
 }
 
 /** Puts the vote into its slot; undefined when it is dropped. */
@@ -75,11 +74,6 @@ function verifySlot(machine: Machine, slot: Slot): boolean {
   slot.isVerified = machine.votes.verify(slot.vote);
   if (!slot.isVerified) blame(machine, slot);
   return slot.isVerified;
-}
-
-function blame(machine: Machine, slot: Slot): void {
-  if (slot.from.type === "validator") machine.suspects.add(slot.from.validator);
-  penalize(machine, slot.from, "invalidSignature");
 }
 
 /** R12 across kinds: a commit vote against a timeout of the same view and validator. */

@@ -8,6 +8,7 @@ import { Height } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../types/limits.ts";
 import type { NodeConfig } from "./config/config.ts";
 import type { InputQueueLimits } from "./driver/input_queue.ts";
+import type { UnprovenBlocks } from "./driver/unproven_blocks.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
 import type { AdmissionLimits } from "./ingress/admission_control.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
@@ -44,6 +45,9 @@ export const RESERVED_FILES = 512;
 
 /** Z6: a node is not ready when a block is overdue by this long, in ms. */
 export const OVERDUE_MS_MAX = 10_000;
+
+/** SP14, in ms. The pause is half the shortest interval of resends. A wait outlasts the usual heartbeat, which brings the next CC. */
+export const PROOF_LIMITS = { pauseMs: 250, waitMsMax: 2_000 } as const;
 
 /** Y4: the number of recent heights that can be listed without reading the store. */
 export const RECENT_SUMMARIES_MAX = 256;
@@ -108,7 +112,15 @@ export const HEIGHT_DISTANCES: HeightDistances = {
 export function replicaConfig(
   parameters: ChainParameters,
   chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint">,
-  { pacing, distances }: { readonly pacing: Pick<ViewPacing, "delayMs">; readonly distances: HeightDistances },
+  {
+    pacing,
+    unproven,
+    distances,
+  }: {
+    readonly pacing: Pick<ViewPacing, "delayMs">;
+    readonly unproven: Pick<UnprovenBlocks, "delayMs">;
+    readonly distances: HeightDistances;
+  },
 ): ReplicaConfig {
   const { bids, returnedLanes: returned } = chosen;
   const newRulesFromHeight = chosen.newRulesFromHeight === undefined ? undefined : Height.of(chosen.newRulesFromHeight);
@@ -118,6 +130,9 @@ export function replicaConfig(
       ...{ deltaMsMin, deltaMsMax, heartbeatMs, newRulesFromHeight, resendMs: Math.max(500, 4 * deltaMsMin) },
       get proposeDelayMs() {
         return pacing.delayMs;
+      },
+      get proofDelayMs() {
+        return unproven.delayMs;
       },
       commonHeightsApart: distances.commonHeightsApart,
     },

@@ -20,6 +20,7 @@ import { createDriver } from "./driver/driver.ts";
 import { createEffects } from "./driver/effects.ts";
 import { createInputQueue, type InputQueue } from "./driver/input_queue.ts";
 import { createLatestMessages } from "./driver/latest_messages.ts";
+import { passProofRequests } from "./driver/proof_requests.ts";
 import { createViewLog } from "./driver/view_log.ts";
 import { startPruner } from "./history/pruner.ts";
 import { type NodeHistory, startNodeHistory } from "./history/setup.ts";
@@ -278,7 +279,7 @@ function watchForDuplicateNodes({ machine, shutdown, log }: Base, network: Netwo
 function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   const { log, cleanups, machine, shutdown, inputs, now, tracker, sealed, built, latest, views } = base;
   const { network, builder, ingress, admissionControl, activity, stateSync } = traffic;
-  const { replica, store, signer, application, pacing } = machine;
+  const { replica, store, signer, application, pacing, unproven } = machine;
   const follow = followValidators(base, {
     network,
     onRenewed: () => reportLinks(base, network),
@@ -293,6 +294,8 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
     admissionControl,
     tracker,
     sealed,
+    views,
+    unproven,
     syncClient: stateSync,
     store,
     log,
@@ -301,7 +304,6 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       activity.onFinalized(blocks);
       application.noteFinal(blocks, performance.now());
       built.noteFinal(blocks);
-      views.noteExecuted(blocks, performance.now());
       base.history.indexer?.noteFinal();
       machine.modules.onFinal();
       follow?.();
@@ -318,15 +320,13 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
         ),
       ),
   });
-  const watched: Pick<Replica, "step"> = {
-    step(input, moment) {
-      views.note(input, moment);
-      pacing.note(input, moment.nowMs);
-      return replica.step(input, moment);
-    },
+  const step: Replica["step"] = (input, moment) => {
+    views.note(input, moment);
+    pacing.note(input, moment.nowMs);
+    return replica.step(input, moment);
   };
   const driver = createDriver({
-    replica: watched,
+    replica: { step },
     store: { save: (durable) => save(base, durable) },
     now,
     inputs,
@@ -339,7 +339,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   });
   driver.start();
   driving.stop = () => driver.stop();
-  cleanups.push({ name: "driver", run: () => driver.stop() });
+  cleanups.push({ name: "driver", run: () => driver.stop() }, passProofRequests(unproven, inputs, network));
 }
 
 async function save({ machine: { meters, store, replica }, summaries }: Base, durable: Durable): Promise<void> {
@@ -368,6 +368,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     views,
     summaries: base.summaries,
     meters: machine.meters,
+    unproven: machine.unproven,
     dataDirectory: config.dataDirectory,
     archives: config.rpc.archives,
     fileKinds: machine.modules.hosted.flatMap(({ node }) => node.fileKinds ?? []),

@@ -77,7 +77,7 @@ export function recountWork(context: Context): void {
 /** The last block that a CC proves, executed or not. */
 export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): FinalPosition {
   const last = finalQueue.at(-1);
-  return last === undefined ? execution.final : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
+  return last === undefined ? execution.proven : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
 }
 
 /** E25: below the checkpoint a certificate alone proves nothing. */

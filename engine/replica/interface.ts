@@ -43,10 +43,10 @@ import type { OpeningStatus } from "../sealing/opening/interface.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
-/** view, propose, resend: consensus. sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
+/** view, propose, resend, proof: consensus. sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
  *  opening: what the opening of sealed lanes waits for. */
-export type ReplicaTimer = "view" | "propose" | "resend" | "sync" | "bodies" | "republish" | "lists" | "opening";
+export type ReplicaTimer = "view" | "propose" | "resend" | "proof" | "sync" | "bodies" | "republish" | "lists" | "opening";
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or an answer to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
@@ -82,6 +82,8 @@ export type ReplicaInput =
   | ({ readonly type: "requestFailed"; readonly requestId: number } & Unhelpful)
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
   | { readonly type: "peerGone"; readonly peer: PeerKey }
+  /** SP14: somebody waits until the blocks that are executed so far are stored with a checked CC. */
+  | { readonly type: "prove" }
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer };
@@ -142,10 +144,13 @@ export interface ReplicaSnapshot extends StateSnapshot {
   readonly keygen: Uint8Array;
 }
 
-export interface FinalizedBlock {
+export interface FinalizedBlock extends ExecutedBlock {
+  readonly certificate: Certificate;
+}
+
+export interface ExecutedBlock {
   readonly blockHash: BlockHash;
   readonly header: BlockHeader;
-  readonly certificate: Certificate;
   readonly stateRoot: StateRoot;
   readonly receipts: Receipts;
   /** Undefined: its proposer built it. */
@@ -191,9 +196,11 @@ export type ReplicaEffect =
   | { readonly type: "spreadBoundary"; readonly proof: BoundaryProof }
   /** E10: sends this epoch's boundary proof, from the driver's store, to validator `to`. */
   | { readonly type: "notifyBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
-  /** These blocks have a CC: their order is final, and what is open in them. Each once, before `finalized`, which follows at once unless
-   *  a body or an opening is awaited. */
-  | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[] }
+  /** The order of these blocks is final, and what is open in them. Each once, before `finalized`, which follows at once unless a body, an
+   *  opening or, with `isUnproven`, a checked CC is awaited. */
+  | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[]; readonly isUnproven?: true }
+  /** SP14: this final block is executed, and not stored as final yet. `finalized` names it again, with a checked CC. */
+  | { readonly type: "executed"; readonly block: ExecutedBlock }
   /** All of the block's sealed lane is open. Once per block that has one; final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
   /** Publish transactions that a client gave us. Their hashes come along where they are at hand. */
@@ -239,6 +246,9 @@ export interface ReplicaStatus {
   /** The last final block that is executed here, and the state after it. */
   readonly executedHeight: Height;
   readonly executedHash: BlockHash;
+  /** SP14: the last executed block that has a checked CC. The store ends there. */
+  readonly provenHeight: Height;
+  readonly provenHash: BlockHash;
   readonly stateRoot: StateRoot;
   /** R15: of the last executed block; the latest before there is one. */
   readonly rules: ProtocolRules;

@@ -9,7 +9,7 @@ import { acceptTransactions, refusalOf, republish } from "./admission.ts";
 import { acceptBatch } from "./batch_admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
-import { diverge, drainFinalQueue, queueFinal } from "./blocks/final_flow.ts";
+import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { acceptBid, isBundleWaiting, materialFor, notifyBuildable } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
@@ -192,6 +192,8 @@ function accept(context: Context, input: ReplicaInput): void {
     case "signaturesAsked":
       sendListAgain(context, input.by);
       return context.feed(input);
+    case "prove":
+      return context.feed(input);
     case "signedVote":
       return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
     case "signedProposal":
@@ -284,6 +286,8 @@ function perform(context: Context, effect: ConsensusEffect): void {
       const { fromView, toView } = effect;
       return sendRequest(context, { request: { type: "timeoutCertificates", fromView, toView }, candidates: [], blockHash: undefined });
     }
+    case "committed":
+      return executeCommitted(context, effect);
     case "finalize":
       return queueFinal(context, effect);
     case "behind":

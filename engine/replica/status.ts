@@ -17,7 +17,7 @@ import { keyIdAt } from "./sealing/sealing.ts";
 
 export function statusOf(context: Context): ReplicaStatus {
   const { status } = context.consensus;
-  const { final } = context.blocks.execution;
+  const { final, proven } = context.blocks.execution;
   const obstacle = context.blocks.checkpoint.obstacleAt(final.height, context.wallMs);
   const isCatchingUp =
     obstacle !== undefined ||
@@ -28,6 +28,8 @@ export function statusOf(context: Context): ReplicaStatus {
     finalHeight: status.finalHeight,
     executedHeight: final.height,
     executedHash: final.blockHash,
+    provenHeight: proven.height,
+    provenHash: proven.blockHash,
     stateRoot: context.application.root,
     rules: context.blocks.finalHeader?.rules ?? LATEST_RULES,
     view: status.view,

@@ -1,6 +1,13 @@
 /** Performs the replica's effects with the real parts of a node. The driver calls it in order, after the durable write. */
 
-import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSnapshot } from "../../engine/replica/interface.ts";
+import type {
+  ExecutedBlock,
+  FinalizedBlock,
+  Opportunity,
+  OrderedBlock,
+  ReplicaInput,
+  ReplicaSnapshot,
+} from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
@@ -22,6 +29,8 @@ import type { SealedProgress } from "../rpc/readers/sealed_progress.ts";
 import type { DriverEffect } from "./driver.ts";
 import type { LatestMessages } from "./latest_messages.ts";
 import type { Signer } from "./signer.ts";
+import type { UnprovenBlocks } from "./unproven_blocks.ts";
+import type { ViewLog } from "./view_log.ts";
 
 export type EpochBegan = Extract<DriverEffect, { readonly type: "epochBegan" }>;
 
@@ -35,6 +44,8 @@ export interface EffectsOptions {
   readonly tracker: Pick<TransactionTracker, "noteDropped" | "noteOrdered" | "noteFinal">;
   readonly admissionControl: Pick<AdmissionControl, "noteDropped" | "noteFinal">;
   readonly sealed: Pick<SealedProgress, "noteListed" | "noteOrdered" | "noteOpened" | "noteFinal">;
+  readonly views: Pick<ViewLog, "noteExecuted">;
+  readonly unproven: Pick<UnprovenBlocks, "noteExecuted" | "noteStored">;
   readonly syncClient: Pick<SyncClient, "perform">;
   readonly store: Pick<Store, "saveSnapshot" | "boundary">;
   readonly log: Logger;
@@ -64,7 +75,8 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
     for (const { transactionHashes } of blocks) tracker.noteOrdered(transactionHashes ?? [], nowMs);
   }
 
-  function noteFinal(blocks: readonly FinalizedBlock[]): void {
+  function noteExecuted(blocks: readonly ExecutedBlock[]): void {
+    if (blocks.length === 0) return;
     const nowMs = performance.now();
     options.sealed.noteFinal(blocks);
     // Transactions executed in a bundle have left the pool, but the header does not count them as work.
@@ -73,7 +85,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
     for (const block of blocks) {
       for (const receipts of [block.receipts, receiptsOfBundle(block)]) tracker.noteFinal(hashesOf(receipts), nowMs);
     }
-    options.onFinalized(blocks);
+    options.views.noteExecuted(blocks, nowMs);
   }
 
   return (effect) => {
@@ -148,8 +160,13 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         tracker.noteDropped(effect.hash, effect.refusal);
         options.admissionControl.noteDropped(effect.hash);
         return undefined;
+      case "executed":
+        options.unproven.noteExecuted(effect.block);
+        noteExecuted([effect.block]);
+        return undefined;
       case "finalized":
-        noteFinal(effect.blocks);
+        noteExecuted(options.unproven.noteStored(effect.blocks));
+        options.onFinalized(effect.blocks);
         return undefined;
       case "buildable":
         options.onBuildable(effect.opportunity);
@@ -179,7 +196,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
 }
 
 /** The receipts of the bundle's groups that had an effect. */
-function receiptsOfBundle({ bundle = [] }: FinalizedBlock): readonly TransactionReceipt[] {
+function receiptsOfBundle({ bundle = [] }: ExecutedBlock): readonly TransactionReceipt[] {
   return bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 

@@ -72,7 +72,7 @@ export function createNodeIngress(parts: {
   readonly submit: (input: ReplicaInput) => void;
 }): TransactionIngress {
   const { machine, workers, network, tracker, admissionControl, submit } = parts;
-  const { replica, store, keygen, application } = machine;
+  const { replica, store, unproven, keygen, application } = machine;
   return createTransactionIngress({
     parse: (bytes) => replica.parse(bytes),
     refusalOf: (transaction) => replica.refusalOf(transaction),
@@ -88,7 +88,8 @@ export function createNodeIngress(parts: {
     submissionOf: (transaction, connection) => submissionOf(application.application, transaction, connection),
     isPending: (hash) => replica.isPending(hash),
     isFinal: (transaction) =>
-      mayBeFinal(application.application, transaction) && store.locate(transaction.hash, { isLate: true }) !== undefined,
+      mayBeFinal(application.application, transaction) &&
+      (unproven.locate(transaction.hash) ?? store.locate(transaction.hash, { isLate: true })) !== undefined,
     submit,
     penalize: (sender, reason) => network.penalize(sender, reason),
     onAccepted: tracker.noteAccepted,

@@ -21,8 +21,9 @@ import type { Passphrase } from "../config/passphrase.ts";
 import type { DriverOptions } from "../driver/driver.ts";
 import { createSigner, type Signer } from "../driver/signer.ts";
 import { openFailure } from "../driver/store_errors.ts";
+import { createUnprovenBlocks, type UnprovenBlocks } from "../driver/unproven_blocks.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
-import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
+import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -75,6 +76,7 @@ export interface Machine {
   readonly modules: ModuleHost;
   /** The driver reports the cost of views to it, and the replica delays its proposals accordingly. */
   readonly pacing: ViewPacing;
+  readonly unproven: UnprovenBlocks;
   readonly meters: Meters;
 }
 
@@ -112,6 +114,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
     isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
+  const unproven = createUnprovenBlocks(PROOF_LIMITS);
   const replica = createReplica({
     domain,
     validators,
@@ -121,7 +124,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     application: application.application,
     sealing,
     epochs,
-    config: replicaConfig(genesis.parameters, config, { pacing, distances }),
+    config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
     recovered,
     resumesSigning: options.resumeSigning,
   });
@@ -144,6 +147,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     epochs,
     modules,
     pacing,
+    unproven,
     meters,
     keygen: sealing?.keygen,
   });

@@ -14,6 +14,7 @@ import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
+import type { Proofs } from "../driver/unproven_blocks.ts";
 import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
@@ -79,6 +80,8 @@ export interface NodeCore {
   readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
+  readonly proofs: Proofs;
+  /** SP14: the newest final blocks may be missing here, unless `proofs.whenStored` was awaited. */
   blockAt(height: Height): StoredBlock | undefined;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;

@@ -5,10 +5,12 @@ import type { StateSyncProgress } from "../../engine/replica/state_sync/interfac
 import type { Network } from "../../p2p/interface.ts";
 import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
+import { NO_BID } from "../../types/blocks/bid.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { BuiltBlocks } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
 import type { NodeIdentity } from "../config/identity.ts";
+import type { UnprovenBlocks } from "../driver/unproven_blocks.ts";
 import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
@@ -35,6 +37,7 @@ interface NodeParts {
   readonly identity: NodeIdentity;
   readonly application: NodeApplication;
   readonly store: Store;
+  readonly unproven: UnprovenBlocks;
   readonly replica: Replica;
   readonly network: Network;
   readonly ingress: TransactionIngress;
@@ -70,6 +73,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
     const place = location === undefined ? undefined : lanes.positionOf(location);
     if (location === undefined || finality === undefined || receipt === undefined || place === undefined) {
+      const unproven = unprovenStatus(parts, hash);
+      if (unproven !== undefined) return unproven;
       const ordered = sealed.locate(hash);
       if (ordered !== undefined) return { status: "ordered", ...ordered };
       if (!replica.isPending(hash)) return { status: "unknown", refusal: tracker.droppedBecause(hash) };
@@ -93,6 +98,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     views: parts.views,
     viewsOf: (height) => parts.views.viewsOf(height),
     stateSync: parts.stateSync,
+    proofs: parts.unproven,
     blockAt: (height) => blockAt(store, height),
     recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),
@@ -141,6 +147,18 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     identity: reportedIdentity(identity, application),
     usage: usageOf(parts),
   };
+}
+
+/** SP14: the result of a transaction whose block is not stored as final yet. Such a block has an open lane only. */
+function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): TransactionStatus | undefined {
+  const found = unproven.locate(hash);
+  const receipt = found?.block.receipts.at(found.index);
+  if (found === undefined || receipt === undefined) return undefined;
+  const { index } = found;
+  const { blockHash, header } = found.block;
+  const bid = header.bidHash === NO_BID ? undefined : store.blockByHash(blockHash)?.bid;
+  const place = { lane: "open", position: index, builder: bid?.builder, paid: bid?.value ?? 0n } as const;
+  return { status: "final", height: header.height, index, place, blockHash, code: receipt.code, operationCodes: receipt.operationCodes };
 }
 
 function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {

@@ -15,11 +15,17 @@ export function createTurnEnd(): TurnEnd {
   const releases: (() => void)[] = [];
   let isScheduled = false;
 
-  function run(): void {
+  /** Two passes: the first closes a batch, and the second writes it. */
+  function runFlushes(): void {
     runAll(flushes);
+    runAll(flushes);
+  }
+
+  function run(): void {
+    runFlushes();
     isScheduled = false;
     runAll(releases);
-    // A flush that was requested by a flush or a release runs in the next turn.
+    // A flush that was requested by the second pass or by a release runs in the next turn.
     if (flushes.length > 0) schedule();
   }
 
@@ -39,9 +45,7 @@ export function createTurnEnd(): TurnEnd {
       schedule();
     },
     now() {
-      // Two passes: the first closes a batch, and the second writes it. A proposal may refer to its transactions.
-      runAll(flushes);
-      runAll(flushes);
+      runFlushes();
       runAll(releases);
     },
   };

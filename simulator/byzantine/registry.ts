@@ -49,6 +49,7 @@ import { createUnbidBundle } from "./unbid_bundle.ts";
 import { createUncertifiedParent } from "./uncertified_parent.ts";
 import { createVoteWithholding } from "./vote_withholding.ts";
 import { createWithheldCommits } from "./withheld_commits.ts";
+import { createWrongCommits } from "./wrong_commits.ts";
 import { createWrongSeeds } from "./wrong_seeds.ts";
 import { createWrongStateRoot } from "./wrong_state_root.ts";
 
@@ -102,4 +103,5 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   otherOpenings: createOtherOpenings,
   forgedBatches: createForgedBatches,
   toggledClaims: createToggledClaims,
+  wrongCommits: createWrongCommits,
 };

@@ -24,7 +24,7 @@ export interface FinalClaims {
 }
 
 /** Facts that say what is final. */
-export const CLAIM_FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "finalized"];
+export const CLAIM_FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "finalized", "ordered"];
 
 export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, shown: ShownCertificates): FinalClaims {
   const claims: (FinalClaim | undefined)[] = [];
@@ -48,6 +48,10 @@ export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, sh
       } else if (fact.type === "finalized" && honest.has(fact.validator)) {
         const { validator, blocks } = fact;
         for (const { blockHash, header } of blocks) claim(header.height, { blockHash, validator, certificateView: undefined });
+      } else if (fact.type === "ordered" && fact.isUnproven === true && honest.has(fact.validator)) {
+        // SP14: clients see these results, and a crash may come before the block is saved.
+        const { validator, blocks } = fact;
+        for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, certificateView: undefined });
       }
       for (const { certificate, fault, validator } of shown.read(fact)) {
         const { kind, height, blockHash, view } = certificate.ballot;

@@ -1,5 +1,5 @@
 /** Unique certificates: all QCs and CCs of a view name the same block (R2, R3), and every certificate that an honest validator forwards,
- *  proposes with or stores to act on is valid (R10: verify before storing). */
+ *  proposes with, serves or stores to act on is valid (R10, SP14: verify before storing). */
 
 import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker, Violation } from "./checker.ts";
@@ -21,6 +21,7 @@ const ACTS: Readonly<Record<Exclude<CertificateSource, "passedOn">, string>> = {
   finality: "saved, as the proof of final blocks,",
   parent: "stored, in a block to vote for,",
   proposal: "proposed with",
+  served: "served",
 };
 
 export function createOneCertificateChecker(shown: ShownCertificates): Checker {

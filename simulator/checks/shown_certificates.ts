@@ -5,6 +5,7 @@
 import { compareBytes } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
@@ -12,8 +13,9 @@ import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 
 /** forwarded: broadcast. record: admitted the validator to a view. finality: the CC of final blocks. parent: the QC in a block stored for
- *  voting. proposal: in the validator's own proposal. passedOn: received from a peer, so its holder is not responsible for it. */
-export type CertificateSource = "forwarded" | "record" | "finality" | "parent" | "proposal" | "passedOn";
+ *  voting. proposal: in the validator's own proposal. served: the proof in a response to a peer that catches up. passedOn: received from a
+ *  peer, so its holder is not responsible for it. */
+export type CertificateSource = "forwarded" | "record" | "finality" | "parent" | "proposal" | "served" | "passedOn";
 
 export interface ShownCertificate {
   readonly certificate: Certificate;
@@ -72,6 +74,12 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
     for (const certificate of proposal.timeoutCertificates) note(certificate, "proposal", validator);
   }
 
+  function noteResponse({ from, to }: FactOf<"delivered">, response: SyncResponse): void {
+    if (response.type === "timeoutCertificates") for (const certificate of response.certificates) note(certificate, "passedOn", to);
+    const proof = response.type === "headers" || response.type === "snapshot" ? response.certificate : undefined;
+    if (proof?.ballot.epoch === cluster.domain.epoch && honest.has(from)) note(proof, "served", from);
+  }
+
   return {
     read(fact) {
       if (fact === lastFact) return shown ?? NOTHING;
@@ -89,8 +97,7 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
           break;
         case "delivered":
           if (fact.kind !== "response" || fact.message.type !== "response" || !honest.has(fact.to)) break;
-          if (fact.message.response.type !== "timeoutCertificates") break;
-          for (const certificate of fact.message.response.certificates) note(certificate, "passedOn", fact.to);
+          noteResponse(fact, fact.message.response);
           break;
         default:
           break;

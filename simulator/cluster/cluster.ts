@@ -259,6 +259,7 @@ export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
       proposeDelayMs,
       resendMs,
       newRulesFromHeight,
+      proofDelayMs: protocol.proofDelayMs,
       commonHeightsApart: protocol.commonHeightsApart ?? COMMON_HEIGHTS_APART,
     },
     pool: { countMax: protocol.poolTransactionsMax, bytesMax: 4 * 1024 * 1024, senderCountMax: 256 },

@@ -248,6 +248,7 @@ export function createEffects(parts: EffectsParts): Effects {
           }
           return;
         case "signingStop":
+        case "executed":
           return;
         case "epochBegan":
           return onEpoch(effect);

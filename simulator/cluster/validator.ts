@@ -110,8 +110,8 @@ class Validator implements SimulatedValidator {
   }
 
   get status(): PeerStatus {
-    const { epoch, view, executedHeight, executedHash } = this.machineStatus;
-    return { epoch, view, finalHeight: executedHeight, finalHash: executedHash, oldestHeight: this.disk.store.oldestHeight };
+    const { epoch, view, provenHeight, provenHash } = this.machineStatus;
+    return { epoch, view, finalHeight: provenHeight, finalHash: provenHash, oldestHeight: this.disk.store.oldestHeight };
   }
 
   start(): void {

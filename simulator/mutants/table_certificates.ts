@@ -54,6 +54,31 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     scenario: "range_with_trailing_headers",
   },
   {
+    name: "postponed-check-skipped",
+    rule: "SP14",
+    class: "certificates",
+    file: COLLECTOR,
+    find: "const isTrusted = slots.every(({ isVerified }) => isVerified);",
+    replace: 'const isTrusted = ballot.kind === "commit" || slots.every(({ isVerified }) => isVerified);',
+    what: "Commit votes that came over their own links are never checked, so a wrong certificate is stored and shown.",
+    needs: "A validator that sends commit votes with a wrong signature.",
+    scenario: "strategy_wrong_commits",
+  },
+  {
+    name: "final-by-votes",
+    rule: "SP14",
+    class: "finality",
+    file: "consensus/link_finality.ts",
+    find: '  if (ballot.kind !== "commit") return false;\n',
+    replace: `  const early = ballot.kind === "vote" ? machine.tree.get(ballot.blockHash) : undefined;
+  if (early?.body === "valid" && machine.options.config.proofDelayMs !== undefined && isPlain(early.proposal.header))
+    emit(machine, { type: "committed", blockHash: ballot.blockHash, header: early.proposal.header });
+  if (ballot.kind !== "commit") return false;\n`,
+    what: "A quorum of votes, not of commit votes, lets a block be executed.",
+    needs: "A certified block with transactions whose view the others give up.",
+    scenario: "unproven_revoked",
+  },
+  {
     name: "dropped-vote-still-counts",
     rule: "R11",
     class: "quorum",

@@ -24,8 +24,9 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     rule: "R2",
     class: "bodies",
     file: BODY_FLOW,
-    find: 'if (header.executedHeight > context.blocks.execution.final.height) return "unknown";',
-    replace: 'if (header.executedHeight > context.blocks.execution.final.height) return "valid";',
+    find: "  if (header.executedHeight > context.blocks.execution.proven.height) {\n",
+    replace: `  if (header.executedHeight > context.blocks.execution.final.height) return "valid";
+  if (header.executedHeight > context.blocks.execution.proven.height) {\n`,
     what: "A validator votes for a state root of a height that it has not executed yet.",
     needs: "A leader that names a wrong state root, and voters that learn of finality late.",
     scenario: "strategy_wrong_header",

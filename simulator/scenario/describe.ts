@@ -41,6 +41,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.commonHeightsApart === undefined ? [] : [["commonHeightsApart", protocol.commonHeightsApart] as const]),
     ...(protocol.joiningLead === undefined ? [] : [["joiningLead", protocol.joiningLead] as const]),
     ...(protocol.checkpointDepth === undefined ? [] : [["checkpointDepth", protocol.checkpointDepth] as const]),
+    ...(protocol.proofDelayMs === undefined ? [] : [["proofDelayMs", protocol.proofDelayMs] as const]),
     ["application", scenario.application],
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),

@@ -75,6 +75,12 @@ export function drawNewRules(stream: Stream): Pick<Protocol, "newRulesFromHeight
   return { newRulesFromHeight: stream.chance(0.25) ? 0 : stream.between(2, 30) };
 }
 
+/** SP14: a third of the chains check commit votes after finality, right away or when they pause. */
+export function drawProofDelay(stream: Stream, { resendMs }: Protocol): Pick<Protocol, "proofDelayMs"> {
+  if (!stream.chance(1 / 3)) return {};
+  return { proofDelayMs: stream.chance(0.25) ? 0 : Math.floor(resendMs / 2) };
+}
+
 /** Time between two views under load, roughly: two delays, two writes, and the wait for a fuller block. */
 export function viewMsOf(topology: Topology, { syncMs, proposeDelayMs }: Protocol): number {
   return Math.ceil(1.5 * slowestMsOf(topology) + syncMs[0] + syncMs[1] + proposeDelayMs);

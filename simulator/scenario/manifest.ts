@@ -93,6 +93,8 @@ export interface Protocol {
   readonly joiningLead?: number | undefined;
   /** A validator that starts behind the others gets a checkpoint this many heights below their head (E25). If omitted, it gets none. */
   readonly checkpointDepth?: number | undefined;
+  /** SP14: commit votes are checked when the chain has paused for this long. If omitted, they are checked before a block is final. */
+  readonly proofDelayMs?: number | undefined;
 }
 
 export interface MembersPlan {
@@ -364,7 +366,14 @@ export const OPEN_STRATEGIES = [
 ] as const;
 
 /** Strategies that need a scenario of their own to matter: seeds do not draw them. */
-export const CHAOS_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches", "toggledClaims"] as const;
+export const CHAOS_STRATEGIES = [
+  "poisonedBlocks",
+  "otherBodies",
+  "otherOpenings",
+  "forgedBatches",
+  "toggledClaims",
+  "wrongCommits",
+] as const;
 
 /** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
 export const SEALED_STRATEGIES = [

@@ -125,6 +125,9 @@ const protocolSchema = strict({
   checkpointDepth: integer(0, 1_000_000)
     .optional()
     .describe("A validator that starts further behind gets a checkpoint this many heights below the head."),
+  proofDelayMs: wholeDuration(0, 30_000)
+    .optional()
+    .describe("Commit votes make a block final unchecked, and are checked after a pause of this length. Default: they are checked first."),
 });
 
 const share = integer(0, 1_000_000).optional();

@@ -129,7 +129,13 @@ export type Fact =
       readonly handed?: { readonly epoch: number };
     }
   /** These blocks are irrevocable; their contents may still be sealed. */
-  | { readonly type: "ordered"; readonly atUs: number; readonly validator: number; readonly blocks: readonly OrderedBlock[] }
+  | {
+      readonly type: "ordered";
+      readonly atUs: number;
+      readonly validator: number;
+      readonly blocks: readonly OrderedBlock[];
+      readonly isUnproven?: true;
+    }
   /** The validator has decrypted the block's whole sealed lane. */
   | { readonly type: "opened"; readonly atUs: number; readonly validator: number; readonly blockHash: BlockHash }
   | { readonly type: "evidence"; readonly atUs: number; readonly validator: number; readonly evidence: Evidence }

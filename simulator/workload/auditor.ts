@@ -15,7 +15,7 @@
  *  retry. */
 
 import { createCodeNames } from "../../types/transactions/result_codes.ts";
-import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
+import type { CheckedCluster, Checker, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
@@ -31,7 +31,7 @@ import {
   type Report,
 } from "./audited_height.ts";
 import { checkedOf, findFinalError, isKeygenMessage, isOfChangingSets, isWrongRefusal, sealedOf } from "./audited_transaction.ts";
-import { type AuditorOptions, INTERESTS } from "./auditor_options.ts";
+import { AUDITED, type Audited, type AuditorOptions, INTERESTS } from "./auditor_options.ts";
 import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
@@ -65,16 +65,6 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
     },
   }));
 }
-
-const AUDITED = [
-  "determinism",
-  "outcomes",
-  "bonds",
-  "conservation",
-  "executedOnce",
-  "everyTransactionAnswered",
-] as const satisfies readonly Invariant[];
-type Audited = (typeof AUDITED)[number];
 
 class Audit {
   readonly #cluster: CheckedCluster;
@@ -164,6 +154,8 @@ class Audit {
         return this.#answers.noteDropped(fact);
       case "saved":
         return this.#isHonest(fact.validator) ? this.#onSaved(fact) : undefined;
+      case "ordered":
+        return fact.isUnproven === true && this.#isHonest(fact.validator) ? this.#onUnproven(fact) : undefined;
       case "finalized":
         return this.#isHonest(fact.validator) ? this.#onFinalized(fact) : undefined;
       case "started":
@@ -219,6 +211,15 @@ class Audit {
     if (again !== undefined) this.#report("executedOnce", { kind: "safety", atUs, validators: [validator], detail: again });
   }
 
+  /** SP14: the validator has executed these blocks, and answers from the state after them. */
+  #onUnproven({ blocks, validator, atUs }: FactOf<"ordered">): void {
+    for (const { height, blockHash } of blocks) {
+      this.#chain.noteUnproven(height, blockHash);
+      this.#executed.set(validator, height);
+    }
+    this.#advance(validator, atUs);
+  }
+
   #onFinalized(fact: FactOf<"finalized">): void {
     const { blocks, validator, atUs } = fact;
     const silent = this.#promises.noteFinalized(fact);
@@ -229,7 +230,7 @@ class Audit {
       const bundleReceipts = bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
       const entry = { height: header.height, blockHash, stateRoot, receipts, bundleReceipts, openings: [] };
       this.#compare({ validator, atUs, entry, built: { reported: built } });
-      this.#executed.set(validator, header.height);
+      this.#executed.set(validator, Math.max(header.height, this.#executed.get(validator) ?? 0));
     }
   }
 

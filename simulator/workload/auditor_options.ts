@@ -1,9 +1,9 @@
-/** The auditor's options, and the types of facts that it observes. */
+/** The auditor's options, the types of facts that it observes, and the invariants that it checks. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
-import type { CheckedCluster } from "../checks/checker.ts";
+import type { CheckedCluster, Invariant } from "../checks/checker.ts";
 import type { Tally } from "../modules/tally.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { ModelHooks } from "./module_model.ts";
@@ -33,6 +33,7 @@ export const INTERESTS = [
   "bidMade",
   "keyLive",
   "saved",
+  "ordered",
   "finalized",
   "started",
   "stopped",
@@ -41,3 +42,13 @@ export const INTERESTS = [
   "refusedStart",
   "halted",
 ] as const;
+
+export const AUDITED = [
+  "determinism",
+  "outcomes",
+  "bonds",
+  "conservation",
+  "executedOnce",
+  "everyTransactionAnswered",
+] as const satisfies readonly Invariant[];
+export type Audited = (typeof AUDITED)[number];

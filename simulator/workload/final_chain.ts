@@ -19,6 +19,8 @@ export interface FinalChain {
   /** The next height, if it is known to be final but its block is not known yet. */
   readonly missing: number | undefined;
   noteSaved(fact: FactOf<"saved">): void;
+  /** SP14: a saved block is final, and its finality is not saved yet. */
+  noteUnproven(height: number, blockHash: BlockHash): void;
   noteFinalized(block: FinalizedBlock): void;
   /** The next final block, if it is known. */
   next(): ChainBlock | undefined;
@@ -60,6 +62,7 @@ export function createFinalChain(bytesOf: (hash: TransactionHash) => Uint8Array 
       }
       for (const entry of durable.finality) name(entry.height, entry.blockHash);
     },
+    noteUnproven: name,
     noteFinalized({ blockHash, header, receipts }) {
       if (header.height <= height) return;
       name(header.height, blockHash);

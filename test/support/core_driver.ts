@@ -1,7 +1,14 @@
 /** One consensus core under hand-fed inputs: keeps its clock, and answers what a replica would answer at once if wished. */
 
 import { createConsensus } from "../../consensus/core.ts";
-import type { Consensus, ConsensusConfig, ConsensusEffect, ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
+import type {
+  Consensus,
+  ConsensusConfig,
+  ConsensusEffect,
+  ConsensusInput,
+  ConsensusTimer,
+  RecoveredConsensus,
+} from "../../consensus/interface.ts";
 import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { TimestampMs, type TransactionHash } from "../../types/ids.ts";
 import type { Sender } from "../../types/sender.ts";
@@ -32,7 +39,7 @@ export interface CoreDriver {
     header: BlockHeader,
     options?: { justification?: Partial<Justification>; from?: Sender; transactionHashes?: readonly TransactionHash[] },
   ): readonly ConsensusEffect[];
-  timer(timer: "view" | "propose" | "resend"): readonly ConsensusEffect[];
+  timer(timer: ConsensusTimer): readonly ConsensusEffect[];
   /** Verdict that `checkBody` gets; undefined leaves it unanswered. */
   bodies: boolean | undefined;
 }

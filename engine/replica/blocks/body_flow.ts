@@ -143,13 +143,17 @@ export function storeBody(context: Context, body: Body): void {
   context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body, "lent") });
 }
 
-/** unknown: we have not executed that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
+/** unknown: we have not executed and proven that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
  *  the vote to others. A root at the parent's executed height is compared with the parent's. */
 function validateRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
   const { header } = body.proposal;
+  // SP14: a block may only name what we can prove final. Otherwise a validator that lacks those commit votes could never vote again.
+  if (header.executedHeight > context.blocks.execution.proven.height) {
+    if (header.executedHeight <= context.blocks.execution.final.height) context.feed({ type: "prove", height: header.executedHeight });
+    return "unknown";
+  }
   const ours = context.blocks.execution.rootAt(header.executedHeight);
   if (ours !== undefined) return ours === header.executedRoot ? "valid" : "invalid";
-  if (header.executedHeight > context.blocks.execution.final.height) return "unknown";
   const parent = context.blocks.bodies.get(header.parentHash)?.proposal.header ?? context.blocks.finalHeader;
   const isUnchanged = parent?.executedHeight === header.executedHeight && parent.executedRoot === header.executedRoot;
   if (isUnchanged) return "valid";

@@ -1,5 +1,5 @@
 /** Executes final blocks in order and remembers recent state roots, against which header roots are validated. R7: each height exactly
- *  once, in order. It never decides what is final. */
+ *  once, in order. SP14: a result is stored only with a checked CC. It never decides what is final. */
 
 import { assert } from "../../../types/assert.ts";
 import type { Bid } from "../../../types/blocks/bid.ts";
@@ -12,7 +12,7 @@ import { isCommon } from "../../../types/sync/common_heights.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { encodeEpochPart } from "../epochs/snapshot_part.ts";
-import type { FinalizedBlock } from "../interface.ts";
+import type { ExecutedBlock, FinalizedBlock, OperationEntry, ReplicaSnapshot } from "../interface.ts";
 import type { Outbox } from "../outbox.ts";
 import { type AppliedBlock, applyBlock, type ExecutionParts } from "./apply_block.ts";
 import type { BlockTransactions } from "./contents.ts";
@@ -37,11 +37,24 @@ export interface FinalPosition {
 }
 
 export interface Execution {
+  /** The last executed block. */
   readonly final: FinalPosition;
+  /** The last executed block that has a checked CC. */
+  readonly proven: FinalPosition;
+  /** True while a snapshot waits for a checked CC. */
+  readonly isSnapshotHeld: boolean;
   /** The root after `height`, while remembered. */
   rootAt(height: Height): StateRoot | undefined;
-  /** Executes the block after `final`; its finality, result and effect go to `outbox`. */
-  execute(next: ExecutableFinalBlock, outbox: Outbox): { readonly finalized: FinalizedBlock; readonly applied: AppliedBlock };
+  /** Executes the block after `final`. */
+  execute(next: ExecutableFinalBlock): { readonly executed: ExecutedBlock; readonly applied: AppliedBlock };
+  /** The executed block after `proven` has a checked CC: its finality, result and snapshot go to `outbox`. */
+  prove(proof: { readonly blockHash: BlockHash; readonly certificate: Certificate }, outbox: Outbox): FinalizedBlock;
+}
+
+interface Unproven {
+  readonly executed: ExecutedBlock;
+  readonly operation: OperationEntry;
+  readonly snapshot: ReplicaSnapshot | undefined;
 }
 
 export interface ExecutableFinalBlock {
@@ -50,9 +63,6 @@ export interface ExecutableFinalBlock {
   readonly transactions: BlockTransactions;
   readonly bid: Bid | undefined;
   readonly lists: readonly InclusionList[];
-  readonly certificate: Certificate;
-  /** E6: the certificate is of this tail block. */
-  readonly tail?: BlockHeader | undefined;
   /** The decryption result and its proof for each sealed transaction, then for the bundle. */
   readonly opened: readonly OpenResult[];
   readonly openings: readonly Opening[];
@@ -80,14 +90,15 @@ export function createExecution(options: {
   assert(application.height === options.final.height, "the application stands at the final head");
   const roots = new Map<Height, StateRoot>(options.roots.map(({ height, root }) => [height, root]));
   roots.set(application.height, application.root);
+  const unproven: Unproven[] = [];
 
   function forgetRoot(height: Height): void {
     if (!isCommon(height, commonHeightsApart)) roots.delete(height);
     else roots.delete(Height.of(Math.max(0, height - COMMON_ROOTS_KEPT * commonHeightsApart)));
   }
 
-  function execute(next: ExecutableFinalBlock, outbox: Outbox): ReturnType<Execution["execute"]> {
-    const { blockHash, header, certificate } = next;
+  function execute(next: ExecutableFinalBlock): ReturnType<Execution["execute"]> {
+    const { blockHash, header } = next;
     assert(header.height === execution.final.height + 1, "final blocks are executed in order of height");
     assert(header.parentHash === execution.final.blockHash, "a final block extends the final head");
     const { height, view } = header;
@@ -96,20 +107,38 @@ export function createExecution(options: {
     execution.final = { height, blockHash, view };
     roots.set(height, stateRoot);
     forgetRoot(Height.of(Math.max(0, height - ROOTS_KEPT)));
-    outbox.durable.finality.push({ height, blockHash, view, certificate });
-    outbox.durable.operations.push({ height, blockHash, stateRoot, receipts, bundleReceipts, openings: next.openings });
+    const operation = { height, blockHash, stateRoot, receipts, bundleReceipts, openings: next.openings };
+    let snapshot: ReplicaSnapshot | undefined;
     if (schedule.isDueAfter(height, header.bodyBytes + (next.bid?.bundle.length ?? 0))) {
-      const snapshot = { ...application.snapshot(), keygen: derivedPartOf(parts) };
+      snapshot = { ...application.snapshot(), keygen: derivedPartOf(parts) };
       schedule.noteTaken(snapshot.chunks.reduce((sum, { length }) => sum + length, 0));
-      outbox.effects.push({ type: "snapshotDue", height, snapshot });
     }
-    return { finalized: { blockHash, header, certificate, stateRoot, receipts, built, bundle }, applied };
+    const executed = { blockHash, header, stateRoot, receipts, built, bundle };
+    unproven.push({ executed, operation, snapshot });
+    return { executed, applied };
+  }
+
+  function prove({ blockHash, certificate }: Parameters<Execution["prove"]>[0], outbox: Outbox): FinalizedBlock {
+    const next = unproven.shift();
+    assert(next?.executed.blockHash === blockHash, "R8: a CC proves the block that was executed");
+    const { executed, operation, snapshot } = next;
+    const { height, view } = executed.header;
+    execution.proven = { height, blockHash, view };
+    outbox.durable.finality.push({ height, blockHash, view, certificate });
+    outbox.durable.operations.push(operation);
+    if (snapshot !== undefined) outbox.effects.push({ type: "snapshotDue", height, snapshot });
+    return { ...executed, certificate };
   }
 
   const execution: Writable<Execution> = {
     final: options.final,
+    proven: options.final,
+    get isSnapshotHeld() {
+      return unproven.some(({ snapshot }) => snapshot !== undefined);
+    },
     rootAt: (height) => roots.get(height),
     execute,
+    prove,
   };
   return execution;
 }

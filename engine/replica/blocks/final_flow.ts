@@ -1,5 +1,5 @@
 /** What happens once consensus or catch-up says that a block is final: fetch a missing body, execute in order, report,
- *  clean up. R7 in order, exactly once. Divergence: a certified root that differs from ours stops all signing. */
+ *  clean up. R7 in order, exactly once. SP14 execution may precede the checked CC. Divergence: a certified root that differs from ours stops all signing. */
 
 import { upToClosing } from "../../../consensus/finality.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
@@ -13,12 +13,12 @@ import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
-import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
+import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
+import { keyIdAt } from "../sealing/sealing.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
-import type { QueuedFinal } from "./blocks.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { accountableOf } from "./contents.ts";
@@ -37,10 +37,8 @@ interface Proven {
 }
 
 export function queueFinal(context: Context, { blocks, certificate, tail }: Proven): void {
-  const ordered = blocks.map(({ blockHash, header: { height } }): OrderedBlock => {
-    return { blockHash, height, transactionHashes: context.blocks.bodies.get(blockHash)?.proposal.transactionHashes };
-  });
-  context.outbox.effects.push({ type: "ordered", blocks: ordered });
+  const ordered = blocks.filter(({ header }) => header.height > context.blocks.execution.final.height);
+  if (ordered.length > 0) context.outbox.effects.push({ type: "ordered", blocks: ordered.map((block) => orderedOf(context, block)) });
   for (const { blockHash, header } of blocks) context.blocks.finalQueue.push({ blockHash, header, certificate, tail });
   drainFinalQueue(context);
   if (context.blocks.finalQueue.length > 0) recountWork(context);
@@ -51,20 +49,44 @@ export function queueFinal(context: Context, { blocks, certificate, tail }: Prov
   }
 }
 
-/** Executes queued blocks as far as their bodies are held. */
+function orderedOf(context: Context, { blockHash, header: { height } }: HashedHeader): OrderedBlock {
+  return { blockHash, height, transactionHashes: context.blocks.bodies.get(blockHash)?.proposal.transactionHashes };
+}
+
+/** SP14: executes a block that is final without a checked CC. If it has to wait for anything, it takes the usual way through the queue. */
+export function executeCommitted(context: Context, { blockHash, header }: HashedHeader): void {
+  const { blocks, sealing, outbox } = context;
+  const { execution } = blocks;
+  const isNext = blocks.finalQueue.length === 0 && header.parentHash === execution.final.blockHash && !blocks.hasDiverged;
+  const executed = isNext ? executeFinal(context, { blockHash, header }) : undefined;
+  if (executed === undefined) return context.feed({ type: "prove" });
+  outbox.effects.push({ type: "ordered", blocks: [orderedOf(context, executed)], isUnproven: true }, { type: "executed", block: executed });
+  afterExecution(context, [executed]);
+  // Inclusion lists follow the key at the executed height, and headers that at the proven one (SL2), so the two must not differ for long.
+  const isOtherKey = keyIdAt(sealing, header.height) !== keyIdAt(sealing, execution.proven.height);
+  if (isOtherKey || execution.isSnapshotHeld) context.feed({ type: "prove" });
+}
+
+/** Executes queued blocks as far as their bodies are held, and hands them to the store. */
 export function drainFinalQueue(context: Context): void {
-  const executed: FinalizedBlock[] = [];
+  const { execution } = context.blocks;
+  const executed: ExecutedBlock[] = [];
+  const finalized: FinalizedBlock[] = [];
   for (let next = context.blocks.finalQueue[0]; next !== undefined && !context.blocks.hasDiverged; next = context.blocks.finalQueue[0]) {
-    if (next.header.height > context.blocks.execution.final.height) {
-      // UP7: the block waits for another release. The driver ends the process.
-      if (next.header.height === context.application.query("missingModules")?.height) break;
-      const finalized = executeQueued(context, next);
-      if (finalized === undefined) break;
-      executed.push(finalized);
+    if (next.header.height > execution.final.height) {
+      const block = executeFinal(context, next);
+      if (block === undefined) break;
+      executed.push(block);
+    }
+    if (next.header.height > execution.proven.height) {
+      finalized.push(execution.prove(next, context.outbox));
+      if (isClosing(next.header)) noteClosed(context, next);
     }
     context.blocks.finalQueue.shift();
   }
-  afterExecution(context, executed);
+  if (finalized.length > 0) context.outbox.effects.push({ type: "finalized", blocks: finalized });
+  if (executed.length > 0) afterExecution(context, executed);
+  else if (finalized.length > 0) settleAwaiting(context);
   if (context.blocks.finalQueue.length > 0) {
     seekBlocks(context);
     armSync(context);
@@ -82,7 +104,10 @@ export function queueProven(context: Context, proven: Proven): void {
   queueFinal(context, { blocks, certificate, tail });
 }
 
-function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | undefined {
+/** Returns undefined while the block has to wait. */
+function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | undefined {
+  // UP7: the block waits for another release. The driver ends the process.
+  if (next.header.height === context.application.query("missingModules")?.height) return undefined;
   const served = takeServed(context, next.blockHash);
   if (served !== undefined) {
     if (served.openings.length === openingCountOf(next.header)) return executeServed(context, next, served);
@@ -104,7 +129,7 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
 }
 
 /** Executes a downloaded block with the openings that came with it. */
-function executeServed(context: Context, next: QueuedFinal, { block, openings, from }: ServedBlock): FinalizedBlock | undefined {
+function executeServed(context: Context, next: HashedHeader, { block, openings, from }: ServedBlock): ExecutedBlock | undefined {
   const { blockHash, header } = next;
   const transactions = parseBody(context.parse, block);
   if (transactions === undefined || isAnyTooEarly(context.application, transactions, header) || differsFromOurs(context, header)) {
@@ -124,16 +149,16 @@ function executeServed(context: Context, next: QueuedFinal, { block, openings, f
   // Its body no longer needs to be collected.
   if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
   context.blocks.finalHeader = header;
-  const finalized = execute(context, { ...next, bid, lists, transactions, opened, openings });
+  const executed = execute(context, { ...next, bid, lists, transactions, opened, openings });
   // Lagging peers may request these openings from us.
   if (openings.length > 0) context.sealing?.openings.restoreOpenings({ blockHash, openings });
   // Consensus may be waiting to learn that the body of its root is held.
   if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
-  return finalized;
+  return executed;
 }
 
 /** The peer had not opened the block either, so it waits for shares. */
-function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from: peer }: ServedBlock): void {
+function holdServed(context: Context, { blockHash }: HashedHeader, { block, from: peer }: ServedBlock): void {
   const transactions = parseBody(context.parse, block) ?? [];
   const byHash = new Map(transactions.map((transaction) => [transaction.hash, transaction]));
   const from = { type: "relay", peer } as const;
@@ -148,11 +173,10 @@ function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from:
 
 /** Executes a final block, and drops pooled transactions whose nonce it used. Otherwise they would look like pending work that no other
  *  validator has, and we would time out alone. */
-function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
-  const { finalized, applied } = context.blocks.execution.execute(next, context.outbox);
-  if (isClosing(next.header)) noteClosed(context, next);
+function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
+  const { executed, applied } = context.blocks.execution.execute(next);
   context.builders.history.execute({ ...next, changes: applied.changes });
-  noteBuilt(context, finalized);
+  noteBuilt(context, executed);
   const { sealing, application } = context;
   sealing?.lanes.execute(next.blockHash);
   const transactions = [...accountableOf(next.transactions), ...applied.bundleTransactions];
@@ -168,10 +192,10 @@ function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
     }
   }
   leavePools(context, transactions);
-  if (sealing === undefined) return finalized;
+  if (sealing === undefined) return executed;
   const height = Height.next(next.header.height);
   sealing.listed.advance({ height, transactions, checkPayable: (transaction, promised) => application.check(transaction, promised) });
-  return finalized;
+  return executed;
 }
 
 function receiptsOf(bundle: FinalizedBlock["bundle"]): readonly TransactionReceipt[] {
@@ -179,7 +203,7 @@ function receiptsOf(bundle: FinalizedBlock["bundle"]): readonly TransactionRecei
 }
 
 /** Releases the block's openings and advances our part of the key generation. */
-function afterSealedExecution(context: Context, executed: readonly FinalizedBlock[]): void {
+function afterSealedExecution(context: Context, executed: readonly ExecutedBlock[]): void {
   if (context.sealing === undefined) return;
   forgetOpened(
     context,
@@ -205,10 +229,9 @@ export function diverge(context: Context, header: BlockHeader): void {
   context.outbox.effects.push({ type: "diverged", height: header.executedHeight, ours, certified: header.executedRoot });
 }
 
-function afterExecution(context: Context, executed: readonly FinalizedBlock[]): void {
+function afterExecution(context: Context, executed: readonly ExecutedBlock[]): void {
   const last = executed.at(-1);
   if (last === undefined) return;
-  context.outbox.effects.push({ type: "finalized", blocks: executed });
   for (const { blockHash, receipts, bundle } of executed) {
     for (const ordered of [receipts, receiptsOf(bundle)]) context.blocks.recentlyFinal.addAll(hashesOf(ordered));
     context.blocks.retained.push(blockHash);

@@ -1,6 +1,6 @@
 /** Builds our block when we lead: the sealed lane from the inclusion lists, the rest from a builder's bid or from the pool, within the
  *  limits and without transactions of unfinalized ancestors. R1: one build per view, when consensus asks. The header names the latest
- *  height that we executed, never below the parent's (deferred root). SL2: with too few lists the build waits, since nobody would vote
+ *  height that we executed and can prove (SP14), never below the parent's (deferred root). SL2: with too few lists the build waits, since nobody would vote
  *  for it. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
@@ -106,7 +106,7 @@ export function resumeBuild(context: Context, author: Author | undefined): void 
 
 /** A counter that grows with every list, transaction and executed block that could unblock a waiting build. */
 function updateOf(context: Context, { inclusion, pool, listed }: Sealing): number {
-  return inclusion.addedCount + pool.firstSeenCount + listed.keptCount + context.blocks.execution.final.height;
+  return inclusion.addedCount + pool.firstSeenCount + listed.keptCount + context.blocks.execution.proven.height;
 }
 
 /** The executed height and root for the new header; undefined when the parent is not held. */
@@ -114,7 +114,7 @@ function executedPosition(
   context: Context,
   { parentHash, rules }: Pick<BuildEffect, "parentHash" | "rules">,
 ): (Pick<BlockHeader, "executedHeight" | "executedRoot" | "keyId"> & { readonly end?: EpochEnd }) | undefined {
-  const { final } = context.blocks.execution;
+  const { final, proven } = context.blocks.execution;
   const parent = parentHash === final.blockHash ? context.blocks.finalHeader : context.blocks.bodies.get(parentHash)?.proposal.header;
   if (parent === undefined && (parentHash !== final.blockHash || final.height !== Height.ZERO)) return undefined;
   if (parent?.end !== undefined && parent.epoch === context.epochContext.domain.epoch) {
@@ -123,14 +123,14 @@ function executedPosition(
     return { executedHeight, executedRoot, keyId, end: endAbove(parent.end, parentHash) };
   }
   // Our execution can be behind the parent's claim only while a CC or an opening is in flight; a quorum has checked that claim.
-  if (parent !== undefined && parent.executedHeight > final.height) {
+  if (parent !== undefined && parent.executedHeight > proven.height) {
     const { executedHeight, executedRoot } = parent;
     // A key generated under other rules may lack shares, so it is not named.
     return { executedHeight, executedRoot, keyId: parent.rules === rules ? parent.keyId : NO_KEY };
   }
   // E26: applied under rules 1 too, although they do not require it.
   const nameable = nameableAbove(parent?.executedHeight ?? Height.ZERO, context.config.consensus.commonHeightsApart);
-  const executedHeight = Height.of(Math.min(final.height, nameable));
+  const executedHeight = Height.of(Math.min(proven.height, nameable));
   const root = context.blocks.execution.rootAt(executedHeight);
   if (root === undefined) return undefined;
   const end = endOfBlock(context, executedHeight);

@@ -3,7 +3,8 @@
 import type { CertifiedState } from "../../../node/modules/service.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
-import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
+import type { ServedRoute } from "../../../node/rpc/http/serve.ts";
+import { serveStored } from "../../../node/rpc/http/serve_stored.ts";
 import { executionOrdersOf } from "../../../node/rpc/readers/execution_order.ts";
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
@@ -21,7 +22,7 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
     serveMarkets(marketEventRoute, ({ place }, markets) => proveEvent(parseEventPosition(place), markets)),
-    serve(receiptProofRoute, ({ hash }) => {
+    serveStored(view.core, receiptProofRoute, ({ hash }) => {
       const receipts = view.service?.receipts;
       return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts);
     }),

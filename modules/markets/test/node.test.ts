@@ -48,7 +48,8 @@ async function tradedNode(test: Test): Promise<TradedNode> {
 
 function coreOf(node: TradedNode): NodeChange {
   const { replica } = fakeCore();
-  return { services: node.services(), replica: { ...replica, executedHeight: node.world.ledger.height } };
+  const { height } = node.world.ledger;
+  return { services: node.services(), replica: { ...replica, executedHeight: height, provenHeight: height } };
 }
 
 t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => {

@@ -3,7 +3,7 @@
  *
  *  Memory is bounded. The oldest waiting block is forgotten first, and its transactions then show as pending until they are executed. */
 
-import type { FinalizedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
+import type { ExecutedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
@@ -30,7 +30,7 @@ export interface SealedProgress {
   timesOf(hash: TransactionHash, blockHash: BlockHash): SealedTimes;
   noteOrdered(blocks: readonly OrderedBlock[], nowMs: number): void;
   noteOpened(blockHash: BlockHash, nowMs: number): void;
-  noteFinal(blocks: readonly FinalizedBlock[]): void;
+  noteFinal(blocks: readonly ExecutedBlock[]): void;
   /** The position of a transaction whose block is final and not yet executed here. */
   locate(hash: TransactionHash): OrderedLocation | undefined;
   /** The time from finality to decryption, with one sample per sealed transaction. */

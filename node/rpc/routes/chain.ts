@@ -14,6 +14,7 @@ import { genesisToJson } from "../../config/genesis_file.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
 import { failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { serveStored } from "../http/serve_stored.ts";
 import { nameResults } from "../modules/results.ts";
 import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
 
@@ -23,19 +24,19 @@ const LIST_SLICE = 16;
 export const chainRoutes = (core: NodeCore): ServedRoute[] => [
   serve(genesisRoute, () => ({ chainId: core.chainId, genesis: genesisToJson(core.genesis) })),
 
-  serve(blocksRoute, async ({ from, count }) => {
+  serveStored(core, blocksRoute, async ({ from, count }) => {
     const first = Height.of(Math.max(1, from));
     return isPruned(first, core) ? failureResponse(pruned(first, core)) : { blocks: await listBlocks(core, from, count) };
   }),
 
-  serve(blockRoute, ({ heightOrHash }) => {
+  serveStored(core, blockRoute, ({ heightOrHash }) => {
     const hash = parseHash<BlockHash>(heightOrHash);
     const height = hash === undefined ? Height.of(Number(heightOrHash)) : core.heightOf(hash);
     const stored = height === undefined ? undefined : core.blockAt(height);
     return stored === undefined ? failureResponse(missingBlock(heightOrHash, height, core)) : blockOf(stored, core);
   }),
 
-  serve(certificateRoute, ({ height }) => {
+  serveStored(core, certificateRoute, ({ height }) => {
     const stored = core.blockAt(height);
     return stored === undefined ? failureResponse(missingBlock(String(height), height, core)) : certificateOf(stored);
   }),
@@ -120,7 +121,7 @@ const isPruned = (height: Height, { oldestHeight }: NodeCore): boolean => height
 
 function missingBlock(name: string, height: Height | undefined, core: NodeCore) {
   if (height !== undefined && isPruned(height, core)) return pruned(height, core);
-  const { executedHeight } = core.replica;
-  const range = executedHeight === 0 ? "nothing is final yet" : `this node holds heights ${core.oldestHeight} to ${executedHeight}`;
+  const { provenHeight } = core.replica;
+  const range = provenHeight === 0 ? "nothing is final yet" : `this node holds heights ${core.oldestHeight} to ${provenHeight}`;
   return notFound(`no final block ${name.slice(0, 80)}: ${range}`, "ask for a height in that range, or another node");
 }

@@ -47,8 +47,10 @@ interface Beginning {
 }
 
 export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
-  const heights = () => ({ executedHeight: core.replica.executedHeight, oldestHeight: core.oldestHeight });
+  const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
   const followers = createFollowers({ source: createEventSource(core, modules), heights });
+  // SP14: events are made from stored blocks, and carry their certificates.
+  core.proofs.checkEachWhile(() => followers.count > 0);
   const joinWith =
     (format: Format, beginning: Beginning) =>
     (connection: Connection): Following =>

@@ -5,11 +5,12 @@ import { detailsRoute } from "../../../types/rpc/transactions.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
 import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ServedRoute } from "../http/serve.ts";
+import { serveStored } from "../http/serve_stored.ts";
 import { contentsOf } from "./history.ts";
 
 export const detailsRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(detailsRoute, ({ hash }) => {
+  serveStored(core, detailsRoute, ({ hash }) => {
     const status = core.transaction(hash);
     const contents = status.status === "final" ? contentsOf(core, { location: status, account: undefined }) : undefined;
     if (status.status !== "final" || contents === undefined)

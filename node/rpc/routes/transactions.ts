@@ -59,7 +59,10 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
       if (waiting === undefined) return failureResponse(busy("too many requests wait for transactions already"));
       await waiting;
     }
-    return statusOf(hash, core.transaction(hash), core);
+    const status = core.transaction(hash);
+    // SP14: naming a failure takes the stored block.
+    if (status.status === "final" && status.code !== 0) await core.proofs.whenStored();
+    return statusOf(hash, status, core);
   }),
 ];
 

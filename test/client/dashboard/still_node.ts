@@ -68,7 +68,7 @@ export function nodeAfter(looks: number) {
     (peer) => ({ ...peer, isLinked: true, queuedBytes: 0 }) as unknown as PeerInfo,
   );
   const [validator] = genesis.validators;
-  const heights = { finalHeight: HEIGHT, executedHeight: HEIGHT, view: View.of(LAST_VIEW + 1) };
+  const heights = { finalHeight: HEIGHT, executedHeight: HEIGHT, provenHeight: HEIGHT, view: View.of(LAST_VIEW + 1) };
   const last = { height: HEIGHT, builder: HASH as string as AccountId, paid: 77n };
   const app = appOf({
     genesis: { ...genesis, name: NAME, validators: Array.from({ length: 4 }, () => ({ ...validator, weight: 1 }) as never) },

@@ -3,8 +3,9 @@
 import t from "tap";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createEffects, type EffectsOptions } from "../../../node/driver/effects.ts";
+import { createUnprovenBlocks } from "../../../node/driver/unproven_blocks.ts";
 import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
-import { ADMISSION_LIMITS } from "../../../node/limits.ts";
+import { ADMISSION_LIMITS, PROOF_LIMITS } from "../../../node/limits.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 
 t.test("W1: what a builder's bundle has executed of our clients' transactions is no longer ahead of anybody", async (t) => {
@@ -17,6 +18,8 @@ t.test("W1: what a builder's bundle has executed of our clients' transactions is
     admissionControl,
     tracker: deaf,
     sealed: deaf,
+    views: { noteExecuted: () => undefined },
+    unproven: createUnprovenBlocks(PROOF_LIMITS),
     onFinalized: () => undefined,
   } as unknown as EffectsOptions);
   const submission = { client: "a", work: 1, offer: 1 };

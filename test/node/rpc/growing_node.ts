@@ -37,7 +37,7 @@ export function growing(oldest = 1) {
     blockAt,
     oldestHeight: Height.of(oldest),
     get replica() {
-      return { ...replica, executedHeight: height };
+      return { ...replica, executedHeight: height, provenHeight: height };
     },
   };
   const app = createRpcApp({

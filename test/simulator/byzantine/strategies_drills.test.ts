@@ -30,6 +30,7 @@ const ACTS: Readonly<Record<string, readonly RegExp[]>> = {
     /^justifies its block with the QC of view/,
   ],
   uncertified_parent: [/^builds on the uncertified block/],
+  wrong_commits: [/a commit vote with a wrong signature/],
   wrong_header: [/with its true root/, /a wrong body root/, /a root of another height/, /a time before its parent's/],
 };
 

@@ -11,7 +11,14 @@ export const protocolPart: ScenarioPart = {
     const changed = (Object.keys(DEFAULT_PROTOCOL) as (keyof Protocol)[]).filter(
       (name) => !TIMING.includes(name) && JSON.stringify(protocol[name]) !== JSON.stringify(DEFAULT_PROTOCOL[name]),
     );
-    const optional = ["answerBytesMax", "newRulesFromHeight", "commonHeightsApart", "joiningLead", "checkpointDepth"] as const;
+    const optional = [
+      "answerBytesMax",
+      "newRulesFromHeight",
+      "commonHeightsApart",
+      "joiningLead",
+      "checkpointDepth",
+      "proofDelayMs",
+    ] as const;
     const only = [...changed, ...optional.filter((name) => protocol[name] !== undefined)];
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
