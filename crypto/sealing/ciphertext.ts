@@ -7,7 +7,7 @@
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { type OpenResult, SEALING_SIZES, type Share } from "../../types/sealing/sealing.ts";
-import type { Group } from "./group.ts";
+import { type EncodedPoint, type Group, parseEncoded } from "./group.ts";
 import type { LagrangeAtZero } from "./lagrange.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "./transcript.ts";
 
@@ -54,7 +54,8 @@ export interface Ciphertexts {
 
 export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, lagrange: LagrangeAtZero<Scalar>): Ciphertexts {
   /** Ḡ. */
-  const secondBase = group.pointFromHash(hashInputs(group, SEALING_TAGS.generator, []));
+  const secondBase = group.fixPoint(group.pointFromHash(hashInputs(group, SEALING_TAGS.generator, [])));
+  const keyOf = createKeyParser(group);
 
   const exponentOf = (given: Binding & { readonly seed: Uint8Array; readonly body: Uint8Array }): Scalar =>
     hashToScalar(group, SEALING_TAGS.exponent, [given.seed, given.body, given.label, given.publicKey]);
@@ -77,7 +78,7 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
   return {
     seal({ publicKey, label, message, randomness }) {
       assert(randomness.length === 64, "sealing takes 64 random bytes");
-      const key = group.parsePoint(publicKey);
+      const key = keyOf(publicKey);
       assert(key !== undefined, "a sealing key is a point");
       const seed = randomness.subarray(0, 32);
       const body = group.encrypt({ key: bodyKeyOf({ seed, publicKey, label }), associated: label, text: message });
@@ -104,7 +105,7 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
       const point = group.parsePoint(part.point);
       const secondPoint = group.parsePoint(part.secondPoint);
       if (point === undefined || secondPoint === undefined) return false;
-      const first = group.subtract(group.multiplyBase(response), group.multiplyPublic(point, challenge));
+      const first = group.subtract(group.multiplyBasePublic(response), group.multiplyPublic(point, challenge));
       const second = group.subtract(group.multiplyPublic(secondBase, response), group.multiplyPublic(secondPoint, challenge));
       return bytesEqual(group.encodeScalar(challengeOf({ publicKey, label }, part, [first, second])), part.challenge);
     },
@@ -134,10 +135,11 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
 
     isSeedOf({ publicKey, label, sealed, seed }) {
       const part = splitSealed(sealed);
-      const key = group.parsePoint(publicKey);
+      const key = keyOf(publicKey);
       if (part === undefined || key === undefined || seed.length !== SEALING_SIZES.seed) return false;
       const exponent = exponentOf({ seed, body: part.body, label, publicKey });
-      if (!bytesEqual(group.encodePoint(group.multiplyBase(exponent)), part.point)) return false;
+      // C3: a seed is no secret here. A peer has sent it, or the shares that give it.
+      if (!bytesEqual(group.encodePoint(group.multiplyBasePublic(exponent)), part.point)) return false;
       const hidden = hideSeed({ seed, shared: group.multiplyPublic(key, exponent), point: part.point, label });
       return bytesEqual(hidden, part.hiddenSeed);
     },
@@ -148,6 +150,19 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
       const message = group.decrypt({ key: bodyKeyOf({ seed, publicKey, label }), associated: label, text: part.body });
       return message === undefined ? { ok: false, reason: "badBody" } : { ok: true, message };
     },
+  };
+}
+
+/** Parses Y as a fixed point, and remembers the last one, since a key serves many sealed parts. */
+function createKeyParser<Point, Scalar>(group: Group<Point, Scalar>): (publicKey: Uint8Array) => Point | undefined {
+  let last: EncodedPoint<Point> | undefined;
+  return (publicKey) => {
+    if (last !== undefined && bytesEqual(last.bytes, publicKey)) return last.point;
+    // The copy outlives the caller's buffer.
+    const key = parseEncoded(group, new Uint8Array(publicKey));
+    if (key === undefined) return undefined;
+    last = { bytes: key.bytes, point: group.fixPoint(key.point) };
+    return last.point;
   };
 }
 

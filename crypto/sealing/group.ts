@@ -1,7 +1,7 @@
 /** The interface that threshold encryption needs from a group of prime order ℓ and from symmetric primitives. The protocol (suite.ts) is
  *  written once against it; libsodium, noble and the simulator's test double implement it. Points and scalars are opaque and valid by
- *  construction: external bytes enter only through `parsePoint` and `parseScalar`, which never throw. Scalars are treated as secret, and
- *  only operations with "public" in their name may run in variable time. */
+ *  construction: external bytes enter only through `parsePoint` and `parseScalar`, which never throw. C3: scalars are treated as secret.
+ *  Only operations with "public" in their name, and those that say so, may run in variable time. */
 
 export interface Group<Point, Scalar> {
   readonly name: string;
@@ -27,10 +27,14 @@ export interface Group<Point, Scalar> {
   encodePoint(point: Point): Uint8Array;
   /** 64 uniform bytes to a point whose discrete logarithm nobody knows (RFC 9496 §4.3.4). */
   pointFromHash(hash: Uint8Array): Point;
+  /** Both points are public, as in `subtract` and `parsePoint`. */
   add(left: Point, right: Point): Point;
   subtract(left: Point, right: Point): Point;
   multiplyBase(scalar: Scalar): Point;
   multiply(point: Point, scalar: Scalar): Point;
+  /** The same point, for one that `multiplyPublic` gets many times. A group may keep a table of its multiples. */
+  fixPoint(point: Point): Point;
+  multiplyBasePublic(scalar: Scalar): Point;
   multiplyPublic(point: Point, scalar: Scalar): Point;
   /** `factor` is a public integer >= 1, small enough for an evaluation point. */
   multiplySmall(point: Point, factor: number): Point;

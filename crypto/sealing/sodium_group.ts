@@ -1,6 +1,7 @@
-/** ristretto255, SHA-512 and ChaCha20-Poly1305 by libsodium in WebAssembly: what validators run, on Node and Deno. The instance is handed in ready
- *  (node/machine/sodium.ts), since a pure folder cannot wait for WebAssembly. Points and scalars are their canonical bytes, never changed.
- *  The library frees what it copied of a secret into its memory without wiping it. */
+/** ristretto255, SHA-512 and ChaCha20-Poly1305 by libsodium in WebAssembly. Validators run it for all but the arithmetic on public points,
+ *  for which it is the reference (split_group.ts). The instance is handed in ready (node/machine/sodium.ts), since a pure folder cannot
+ *  wait for WebAssembly. Points and scalars are their canonical bytes, never changed. The library frees what it copied of a secret into
+ *  its memory without wiping it. */
 
 import { assert } from "../../types/assert.ts";
 import { SEALING_SIZES, SEALING_SUITES } from "../../types/sealing/sealing.ts";
@@ -76,6 +77,8 @@ export function createSodiumGroup(sodium: SodiumModule): Group<Uint8Array, Uint8
     subtract: (left, right) => sodium.crypto_core_ristretto255_sub(left, right),
     multiplyBase,
     multiply,
+    fixPoint: (point) => point,
+    multiplyBasePublic: multiplyBase,
     multiplyPublic: multiply,
     multiplySmall(point, factor) {
       const bits = factor.toString(2);

@@ -42,6 +42,8 @@ export const fastGroup: Group<number, number> = {
   subtract,
   multiplyBase: (scalar) => multiply(BASE, scalar),
   multiply,
+  fixPoint: (point) => point,
+  multiplyBasePublic: (scalar) => multiply(BASE, scalar),
   multiplyPublic: multiply,
   multiplySmall: multiply,
   combinePublic: (points, scalars) => points.reduce((sum, point, index) => add(sum, multiply(point, scalars[index] as number)), 0),

@@ -8,13 +8,14 @@ import type { SealingSuite } from "../../../types/sealing/sealing.ts";
 import { SEALING_GOLDEN_FILE, sealingGolden } from "../../conformance/sealing_golden.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";
-import { contextOf, counting, dealOf, fast, freshKey, indices, noble, recipientsOf, sharesOf, sodium } from "./support.ts";
+import { contextOf, counting, dealOf, fast, freshKey, indices, noble, recipientsOf, sharesOf, sodium, split } from "./support.ts";
 
 const stored = JSON.parse(readFileSync(SEALING_GOLDEN_FILE, "utf8")) as { readonly suite: unknown; readonly double: unknown };
 
-t.test("golden vectors: sealing.json, both implementations make the stored bytes", async (t) => {
+t.test("golden vectors: sealing.json, all implementations make the stored bytes", async (t) => {
   t.strictSame(sealingGolden(sodium.suite), stored.suite, "libsodium");
   t.strictSame(sealingGolden(noble.suite), stored.suite, "noble");
+  t.strictSame(sealingGolden(split.suite), stored.suite, "the group of validators");
 });
 
 t.test("golden vectors: sealing.json, the double makes the same bytes on every runtime", async (t) => {
@@ -73,6 +74,7 @@ t.test("SealingSuite: what one implementation made, the other checks, opens and 
   for (const [maker, reader] of [
     [sodium, noble],
     [noble, sodium],
+    [noble, split],
   ] as const) {
     const key = freshKey(maker.suite, 4);
     const label = counting(40, 2);

@@ -1,4 +1,4 @@
-/** The groups under the sealing suite: published vectors of ristretto255 on both real ones, agreement on anything, laws of all three. */
+/** The groups under the sealing suite: published vectors of ristretto255 on the real ones, agreement on anything, laws of all. */
 
 import fc from "fast-check";
 import t from "tap";
@@ -7,7 +7,7 @@ import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";
 import { readVectors } from "../../support/vectors.ts";
-import { counting, fastGroup, nobleGroup, sodiumGroup } from "./support.ts";
+import { counting, fastGroup, nobleGroup, sodiumGroup, splitGroup } from "./support.ts";
 
 interface Encoded {
   readonly encoding: string;
@@ -45,6 +45,7 @@ function inHex<Point, Scalar>(group: Group<Point, Scalar>) {
       const [a, b, p, q] = [scalar(left), scalar(right), point(left), point(right)];
       const scalars = [a, group.addScalars(a, b), group.subtractScalars(a, b), group.multiplyScalars(a, b), group.invertScalar(a)];
       const points = [p, group.add(p, q), group.subtract(p, q), group.multiplyBase(a), group.multiply(p, b), group.multiplyPublic(p, b)];
+      points.push(group.multiplyBasePublic(a), group.multiplyPublic(group.fixPoint(p), b));
       points.push(group.multiplySmall(p, small), group.combinePublic([p, q, p], [a, b, group.scalarOf(small)]));
       return [...scalars.map(hexOfScalar), ...points.map(hex)];
     },
@@ -75,7 +76,8 @@ function inHex<Point, Scalar>(group: Group<Point, Scalar>) {
 const sodium = inHex(sodiumGroup);
 const noble = inHex(nobleGroup);
 const fast = inHex(fastGroup);
-const real = [sodium, noble];
+const split = inHex(splitGroup);
+const real = [sodium, split, noble];
 const all = [...real, fast];
 
 t.test("RFC 9496 A.1: multiples of the generator", { skip: published.missing }, async (t) => {
@@ -105,13 +107,14 @@ t.test("RFC 9496 A.3: elements from uniform bytes and from hashed labels", { ski
 t.test("Group: any inputs, libsodium and noble compute the same bytes", async (t) => {
   const inputs = fc.property(bytesOf(64), bytesOf(64), fc.integer({ min: 1, max: 128 }), (left, right, small) => {
     t.strictSame(sodium.everything(left, right, small), noble.everything(left, right, small));
+    t.strictSame(sodium.everything(left, right, small), split.everything(left, right, small));
   });
   holds(t, inputs, 8);
 });
 
 t.test("Group: every evaluation point, multiplySmall is multiplication", async (t) => {
   const [hash] = [counting(64, 7)];
-  for (const group of [sodium, fast]) {
+  for (const group of [sodium, split, fast]) {
     for (let small = 1; small <= 128; small++) {
       const [product, expected] = group.laws(hash, hash, small)[11] as [string, string];
       if (product !== expected) t.fail(`${group.name}: ${small}`);

@@ -6,6 +6,7 @@ import { nobleGroup } from "../../../crypto/sealing/noble_group.ts";
 import { createSodiumGroup } from "../../../crypto/sealing/sodium_group.ts";
 import { createSealingSuite } from "../../../crypto/sealing/suite.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "../../../crypto/sealing/transcript.ts";
+import { loadSealingGroup } from "../../../node/machine/sealing_suite.ts";
 import { loadSodium } from "../../../node/machine/sodium.ts";
 import { fastGroup } from "../../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
@@ -13,6 +14,7 @@ import { ValidatorIndex } from "../../../types/ids.ts";
 import type { KeyDeal, SealingSuite, Share } from "../../../types/sealing/sealing.ts";
 
 export const sodiumGroup = createSodiumGroup(await loadSodium());
+export const splitGroup = await loadSealingGroup();
 export { fastGroup, nobleGroup };
 
 /** A suite with what only its group can do. */
@@ -27,8 +29,9 @@ export interface Tested {
 export const fast = testedOf(fastGroup);
 export const noble = testedOf(nobleGroup);
 export const sodium = testedOf(sodiumGroup);
-export const real: readonly Tested[] = [sodium, noble];
-export const all: readonly Tested[] = [sodium, noble, fast];
+export const split = testedOf(splitGroup);
+export const real: readonly Tested[] = [sodium, split, noble];
+export const all: readonly Tested[] = [...real, fast];
 
 export const counting = (length: number, start: number): Uint8Array => Uint8Array.from({ length }, (_, index) => start + index);
 export const indices = (count: number): ValidatorIndex[] => Array.from({ length: count }, (_, index) => ValidatorIndex.of(index));
