@@ -1,10 +1,12 @@
-/** Sealed transfers for the load generator, made with the client library. Sealing takes about a millisecond, so a bounded number is
- *  sealed in advance. */
+/** Sealed transfers for the load generator, made with the client library. Sealing is slow, so a bounded number is sealed in
+ *  advance. */
 
 import type { Account } from "../client/keys.ts";
 import { transfer } from "../client/operations.ts";
 import { feeFor, type Sealer, sealTransaction } from "../client/seal.ts";
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
+import { createSealingSuite } from "../crypto/sealing/suite.ts";
+import { loadSealingGroup } from "../node/machine/sealing_suite.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { ChainId, Height } from "../types/ids.ts";
@@ -43,6 +45,13 @@ interface Lane {
   readonly senders: { readonly account: Account; nonce: number }[];
   readonly ready: Uint8Array[];
   turn: number;
+}
+
+/** SP18: seals to the same bytes as a client, but in variable time, at a third of the cost. That leaks the content through timing, which
+ *  is acceptable only because generated load is no secret. */
+export async function loadGeneratorSealer(): Promise<Sealer> {
+  const group = await loadSealingGroup();
+  return createSealingSuite({ ...group, multiply: group.multiplyPublic, multiplyBase: group.multiplyBasePublic });
 }
 
 export function createSealedSource(options: SealedSourceOptions): SealedSource {

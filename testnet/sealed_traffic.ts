@@ -4,7 +4,6 @@ import { verifyKeyProof } from "../client/key_proof.ts";
 import { createRpc } from "../client/rpc.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
 import { CommandFailure } from "../node/command/failure.ts";
-import { loadSealingSuite } from "../node/machine/sealing_suite.ts";
 import { Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../types/limits.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
@@ -15,7 +14,7 @@ import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
-import { createSealedSource, type SealedSource } from "./sealed_source.ts";
+import { createSealedSource, loadGeneratorSealer, type SealedSource } from "./sealed_source.ts";
 
 export interface SealedTraffic {
   readonly source: SealedSource;
@@ -92,7 +91,7 @@ export async function createSealedTraffic(context: SealedTrafficContext, key: Se
     chainId: chainIdOf(files.genesis),
     parameters: files.genesis.parameters,
     key,
-    suite: await loadSealingSuite(),
+    suite: await loadGeneratorSealer(),
     senders: accounts,
     application: await loadApplicationLoad(options, accounts),
     lanes: options.validators,

@@ -5,10 +5,9 @@ import { randomBytes } from "node:crypto";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
 import { type BlockSummary, fetchBlocks } from "../../testnet/rpc_shapes.ts";
-import { createSealedSource } from "../../testnet/sealed_source.ts";
+import { createSealedSource, loadGeneratorSealer } from "../../testnet/sealed_source.ts";
 import { createPayloadSource, createTransferSource, type TransactionSource } from "../../testnet/transactions.ts";
 import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
@@ -122,7 +121,7 @@ async function sourceOf(plan: ProcessorPlan, cluster: MeasuredCluster, finalHeig
     ...shared,
     parameters: genesis.parameters,
     key: cluster.sealingKey,
-    suite: await loadSealingSuite(),
+    suite: await loadGeneratorSealer(),
     senders: accounts,
     aheadMax: 0,
     // The margin is for a validator that is some blocks behind.

@@ -7,7 +7,7 @@ import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.t
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { deriveAccounts } from "../../testnet/network_files.ts";
 import { parametersFor } from "../../testnet/parameters.ts";
-import { createSealedSource } from "../../testnet/sealed_source.ts";
+import { createSealedSource, loadGeneratorSealer } from "../../testnet/sealed_source.ts";
 import { batchCountMax } from "../../testnet/transactions.ts";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
@@ -39,6 +39,11 @@ function decode(batch: Uint8Array): readonly Uint8Array[] {
   assert(decoded.ok, "a batch decodes");
   return decoded.value;
 }
+
+t.test("SP18: loadGeneratorSealer: the same bytes as the suite of clients", async (t) => {
+  const given = { publicKey, label: new Uint8Array(142).fill(1), message: new Uint8Array(256), randomness: new Uint8Array(64).fill(2) };
+  t.strictSame((await loadGeneratorSealer()).seal(given), suite.seal(given));
+});
 
 t.test("createSealedSource: signed, sealed to the key, paid for; one nonce once, lanes share no sender", async (t) => {
   const source = sourceOf(3);
