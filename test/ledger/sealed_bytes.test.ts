@@ -1,6 +1,7 @@
 /** L11 for sealed transactions: envelopes are taken exactly when the codec takes them and what needs no state is right; opened messages
  *  are read by fixed offsets with the same acceptance as `decodeContent`. */
 
+import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import t from "tap";
 import { chainIdOf, hashTransaction, sha256 } from "../../crypto/hashes.ts";
@@ -16,6 +17,7 @@ import {
   ENVELOPE_AT,
   encodeContent,
   envelopeSigningBytes,
+  labelIn,
   labelOf,
   type SealedEnvelope,
   sealedEnvelopeCodec,
@@ -73,6 +75,21 @@ t.test("L11: parseSealedTransaction: damaged bytes never throw and are taken onl
     return !parsed.ok || sealedEnvelopeCodec.decode(bytes).ok;
   });
   holds(t, property, 1_000);
+});
+
+t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same verdict and fields as the codec", async (t) => {
+  const { bytes: original } = new LedgerWorld().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
+  for (let at = 0; at < ENVELOPE_AT.sealed; at++) {
+    for (const byte of [0, 1, 0x1f, 0x20, 0xff]) {
+      const bytes = original.slice().fill(byte, at, at + 1);
+      const [parsed, decoded] = [parseSealedTransaction(bytes), sealedEnvelopeCodec.decode(bytes)];
+      const isRead = parsed.ok || parsed.refusal.code !== "malformedEnvelope";
+      if (isRead !== decoded.ok) t.fail(`verdict with ${byte} at ${at}`);
+      if (!parsed.ok || !decoded.ok) continue;
+      const isSame = isDeepStrictEqual(parsed.transaction.sealed, decoded.value) && bytesEqual(labelIn(bytes), labelOf(decoded.value));
+      if (!isSame) t.fail(`fields with ${byte} at ${at}`);
+    }
+  }
 });
 
 t.test("L11: parse of a sealed transaction: each refusal has its code and says what to do", async (t) => {

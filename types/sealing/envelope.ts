@@ -148,6 +148,11 @@ export function labelOf(fields: EnvelopeFields): Uint8Array {
   return label;
 }
 
+/** The label of an encoded envelope, copied from its bytes. */
+export function labelIn(encoding: Uint8Array): Uint8Array {
+  return concatBytes([TAGS.label, encoding.subarray(ENVELOPE_AT.chainId, ENVELOPE_AT.sealedHash)]);
+}
+
 /** Bytes under the sender's Ed25519 signature: tag ‖ label ‖ hash of the sealed part. */
 export function envelopeSigningBytes(envelope: EnvelopeFields & { readonly sealedHash: string }): Uint8Array {
   return concatBytes([TAGS.envelope, labelOf(envelope), hashToBytes(envelope.sealedHash)]);

@@ -5,7 +5,8 @@
  *  neither takes a list that names one id twice. Nothing here verifies signatures. */
 
 import { assert } from "../assert.ts";
-import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import { writeHex } from "../bytes.ts";
+import { type Codec, defineCodec, hashFromBytes, ssz } from "../codec.ts";
 import { Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, FRAME_BYTES_MAX, SEALED_LANE_BYTES_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { inclusionListSigningBytes, type SigningDomain } from "../votes/signing.ts";
@@ -59,11 +60,17 @@ interface EntrySsz {
   sizeClass: number;
 }
 
-const entryToSsz = (entry: ListEntry): EntrySsz => ({ ...entry, id: hashToBytes(entry.id) });
+/** SP15: an entry is converted a dozen times on each validator. A small array costs far less than the buffer that `fromHex` allocates. */
+function entryToSsz({ id: hash, expiryHeight, feeClass, sizeClass }: ListEntry): EntrySsz {
+  const id = new Uint8Array(hash.length / 2);
+  writeHex(hash, id, 0);
+  return { id, expiryHeight, feeClass, sizeClass };
+}
 
 function entryFromSsz(value: EntrySsz): ListEntry | undefined {
-  if (value.feeClass > FEE_CLASS_MAX || value.sizeClass > SEALED_SIZE_CLASS_MAX) return undefined;
-  return { ...value, id: hashFromBytes<TransactionHash>(value.id), expiryHeight: Height.of(value.expiryHeight) };
+  const { feeClass, sizeClass } = value;
+  if (feeClass > FEE_CLASS_MAX || sizeClass > SEALED_SIZE_CLASS_MAX) return undefined;
+  return { id: hashFromBytes<TransactionHash>(value.id), expiryHeight: Height.of(value.expiryHeight), feeClass, sizeClass };
 }
 
 const contentType = ssz.container(
