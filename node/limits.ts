@@ -29,7 +29,7 @@ export const ADMISSION_LIMITS: AdmissionLimits = {
   waitingMax: 65_536,
 };
 
-/** W6. A sealed transaction costs about eight times as much as an open one. */
+/** W6. The minimum is low enough for a slow machine whose code is still cold. */
 export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 250 };
 
 export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, droppedMax: 8_192, waitersMax: 1_024 };
@@ -59,8 +59,9 @@ export const SEALED_PROGRESS_LIMITS = { blocksMax: 256 } as const;
 export const SEALING_CONFIG: SealingConfig = {
   pool: { countMax: 16_384, bytesMax: 32 * MIB, senderCountMax: 1_024 },
   // Below `fewSealed`, the extra hop to an opener costs more than combining the shares everywhere. After `openMs`, every validator
-  // combines all shares itself, so an early fallback makes a busy machine busier.
-  opening: { fewSealed: 4, openMs: 250 },
+  // combines all shares itself, so an early fallback makes a busy machine busier. Below `offloadMin`, waking a worker costs about
+  // as much as the work.
+  opening: { fewSealed: 4, offloadMin: 8, openMs: 250 },
   // The first new entry after a quiet period is sent at once regardless. Each further list costs the leader a check of a hundred
   // entries.
   listIntervalMs: 10,

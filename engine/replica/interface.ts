@@ -26,7 +26,7 @@ import type {
 } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { SealingMessage } from "../../types/sealing/opening_message.ts";
-import type { KeyId, Opening } from "../../types/sealing/sealing.ts";
+import type { FoundSeed, KeyId, Opening, PositionedSeedTask } from "../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
@@ -68,6 +68,8 @@ export type ReplicaInput =
   | { readonly type: "boundary"; readonly from: Sender; readonly proof: BoundaryProof }
   /** Inclusion lists, shares, seeds, disputes. */
   | { readonly type: "sealing"; readonly from: Sender; readonly message: SealingMessage }
+  /** SP15: the results of a `findSeeds` effect. */
+  | { readonly type: "seedsFound"; readonly blockHash: BlockHash; readonly found: readonly FoundSeed[] }
   /** From a builder, for a block that we may be about to propose. */
   | { readonly type: "bid"; readonly from: Sender; readonly offered: OfferedBid }
   /** Parsed, with signatures already checked on worker threads. */
@@ -203,6 +205,8 @@ export type ReplicaEffect =
   | { readonly type: "executed"; readonly block: ExecutedBlock }
   /** All of the block's sealed lane is open. Once per block that has one; final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
+  /** SP15: run `findSeed` on each task, off this thread, and feed back `seedsFound` with a result for each. */
+  | { readonly type: "findSeeds"; readonly blockHash: BlockHash; readonly tasks: readonly PositionedSeedTask[] }
   /** Publish transactions that a client gave us. Their hashes come along where they are at hand. */
   | { readonly type: "gossipTransactions"; readonly transactions: readonly Uint8Array[]; readonly hashes?: HashColumn }
   /** Raw transactions from a peer's answer: parse, check signatures on workers, feed back as `transactions`. */

@@ -24,7 +24,7 @@ import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
-import { acceptOpeningMessage, advanceOpenings, onOpeningTimer } from "./sealing/opening_flow.ts";
+import { acceptOpeningMessage, advanceOpenings, onOpeningTimer, onSeedsFound } from "./sealing/opening_flow.ts";
 import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
 
@@ -180,6 +180,8 @@ function accept(context: Context, input: ReplicaInput): void {
       return context.feed(input);
     case "sealing":
       return acceptSealing(context, input);
+    case "seedsFound":
+      return onSeedsFound(context, input);
     case "proposal":
     case "vote":
     case "certificate":

@@ -39,7 +39,7 @@ export interface EffectsOptions {
   readonly signer: Signer | undefined;
   readonly network: Pick<Network, "broadcast" | "send" | "publishTransactions" | "penalize">;
   readonly latest: Pick<LatestMessages, "note">;
-  readonly ingress: Pick<TransactionIngress, "fromRequest" | "onAdmitted">;
+  readonly ingress: Pick<TransactionIngress, "fromRequest" | "onAdmitted" | "findSeeds">;
   readonly clientBatches: Pick<ClientBatches, "onAdmitted">;
   readonly tracker: Pick<TransactionTracker, "noteDropped" | "noteOrdered" | "noteFinal">;
   readonly admissionControl: Pick<AdmissionControl, "noteDropped" | "noteFinal">;
@@ -146,6 +146,9 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "verifyTransactions":
         ingress.fromRequest(effect.source, effect.transactions);
+        return undefined;
+      case "findSeeds":
+        ingress.findSeeds(effect);
         return undefined;
       case "request":
         options.syncClient.perform(effect);

@@ -1,18 +1,20 @@
-/** The memory that the main thread and one signature worker share: slots, each one batch of checks (Ed25519 signatures and
- *  seals), and for each check one verdict byte and space for one share. Data is never posted as a message: only a slot's number is, since
+/** The memory that the main thread and one signature worker share: slots, each one batch of checks (Ed25519 signatures,
+ *  seals and seeds), and for each check one verdict byte and space for one share or seed. Data is never posted as a message: only a slot's number is, since
  *  copying costs 60 ns a byte on Deno.
  *
  *  Words: [0] wake counter, [1 + slot] number of checks in the slot, [1 + RING_SLOTS + slot] their bytes. A slot is written by the main thread while it is free, then
  *  belongs to the worker until the worker has posted its number. Check: kind (4) ‖ length of the first part (4) ‖ of the second (4) ‖
  *  public key (32) ‖ first part (signature, or label) ‖ second part (message, or sealed part) ‖ secret share (32, when our share is asked for).
+ *  A seed task has its source in place of the secret share: number of shares (1) ‖ validator (1) and share (32) of each, or 0 ‖ seed (32).
  *
  *  The secret share travels with each check that wants it: a worker keeps no key, so none can be out of date.
  *  Every worker loads this file: it imports no codecs, whose library would cost each of them 15 MB and a tenth of a second. */
 
 import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import { SEALING_SIZES, type SeedTask } from "../../types/sealing/sealing.ts";
 import { SplitCheck } from "../../types/transactions/split_check.ts";
 
 /** A slot is freed when the main thread has read it. That may take a second on a busy machine, during which a worker must not run out of
@@ -31,11 +33,13 @@ export interface SealedPartCheck {
 }
 
 /** Whatever a worker checks. */
-export type WorkerCheck = SignatureCheck | SealedPartCheck;
+export type WorkerCheck = SignatureCheck | SealedPartCheck | SeedTask;
 
-export const isSealCheck = (check: WorkerCheck): check is SealedPartCheck => "sealed" in check;
+export const isSealCheck = (check: WorkerCheck): check is SealedPartCheck => "sealed" in check && !isSeedTask(check);
+export const isSeedTask = (check: WorkerCheck): check is SeedTask => "source" in check;
 
-/** `share` is set only for a valid sealed part, if it was requested and a worker did the check. */
+/** `share` is set only for a valid sealed part, if it was requested and a worker did the check. For a seed task it is the
+ *  seed, if a worker found it. */
 export interface CheckVerdict {
   readonly isValid: boolean;
   readonly share: Uint8Array | undefined;
@@ -45,10 +49,13 @@ export const VALID: CheckVerdict = { isValid: true, share: undefined };
 export const INVALID: CheckVerdict = { isValid: false, share: undefined };
 
 /** The cost of a check, in units of one signature check (about 50 µs). */
-export const costOf = (check: WorkerCheck): number =>
-  isSealCheck(check) ? SEAL_COST + (check.secretShare === undefined ? 0 : SHARE_COST) : 1;
+export function costOf(check: WorkerCheck): number {
+  if (isSeedTask(check)) return Math.min(SLOT_CHECKS_MAX, SEED_COST + (check.source.type === "shares" ? check.source.shares.length : 0));
+  return isSealCheck(check) ? SEAL_COST + (check.secretShare === undefined ? 0 : SHARE_COST) : 1;
+}
 const SEAL_COST = 8;
 const SHARE_COST = 3;
+const SEED_COST = 2;
 
 /** The maximum cost of one slot, in signature checks: large enough to amortize the wake-up, small enough to bound the next batch's wait. */
 export const SLOT_CHECKS_MAX = 64;
@@ -61,7 +68,7 @@ const SECRET_BYTES = SEALING_SIZES.scalar;
 const SHARE_BYTES = SEALING_SIZES.point;
 /** The maximum size of a check's label and sealed part together. */
 export const SEALED_CHECK_BYTES_MAX = SLOT_BYTES - CHECK_HEAD_BYTES - SECRET_BYTES;
-const KINDS = { signature: 0, seal: 1, sealAndShare: 2 } as const;
+const KINDS = { signature: 0, seal: 1, sealAndShare: 2, seed: 3 } as const;
 const VERDICTS = { invalid: 0, valid: 1, validWithShare: 2 } as const;
 const WORDS_BYTES = 512;
 const VERDICTS_BYTES = RING_SLOTS * SLOT_CHECKS_MAX;
@@ -115,6 +122,7 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
       bytes.set(first, offset + CHECK_HEAD_BYTES);
       writeSecondPart(check, bytes, offset + CHECK_HEAD_BYTES + first.length);
       if (isSealCheck(check) && check.secretShare !== undefined) bytes.set(check.secretShare, end - SECRET_BYTES);
+      if (isSeedTask(check)) writeSource(check.source, bytes.subarray(end - sourceBytesOf(check.source)));
       offset = end;
       count += 1;
     }
@@ -138,6 +146,12 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
       const first = bytes.subarray(offset + CHECK_HEAD_BYTES, middle);
       const second = bytes.subarray(middle, end);
       const kind = heads.getUint32(offset, true);
+      if (kind === KINDS.seed) {
+        const source = readSource(bytes.subarray(end));
+        checks.push({ publicKey, label: first, sealed: second, source });
+        offset = end + sourceBytesOf(source);
+        continue;
+      }
       const secretShare = kind === KINDS.sealAndShare ? bytes.subarray(end, end + SECRET_BYTES) : undefined;
       const isSignature = kind === KINDS.signature;
       checks.push(
@@ -174,33 +188,58 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
 
 /** Only checks of these sizes can be valid; others are refused before they reach a ring. */
 export function hasCheckSizes(check: WorkerCheck): boolean {
-  const isSigned = isSealCheck(check) || check.signature.length === SIGNATURE_BYTES;
+  const isSigned = "sealed" in check || check.signature.length === SIGNATURE_BYTES;
   return check.publicKey.length === 32 && isSigned && bytesOf(check) <= SLOT_BYTES;
 }
 
 /** The space that a check takes in a slot. */
 export function bytesOf(check: WorkerCheck): number {
   const secretBytes = kindOf(check) === KINDS.sealAndShare ? SECRET_BYTES : 0;
-  return CHECK_HEAD_BYTES + firstPartOf(check).length + secondBytesOf(check) + secretBytes;
+  return (
+    CHECK_HEAD_BYTES + firstPartOf(check).length + secondBytesOf(check) + (isSeedTask(check) ? sourceBytesOf(check.source) : secretBytes)
+  );
 }
 
 function kindOf(check: WorkerCheck): number {
+  if (isSeedTask(check)) return KINDS.seed;
   if (!isSealCheck(check)) return KINDS.signature;
   if (check.secretShare === undefined) return KINDS.seal;
   assert(check.secretShare.length === SECRET_BYTES, "our share of a key is a scalar");
   return KINDS.sealAndShare;
 }
 
-const firstPartOf = (check: WorkerCheck): Uint8Array => (isSealCheck(check) ? check.label : check.signature);
+const firstPartOf = (check: WorkerCheck): Uint8Array => ("sealed" in check ? check.label : check.signature);
 
 function secondBytesOf(check: WorkerCheck): number {
   if (check instanceof SplitCheck) return check.prefix.length + check.rest.length;
-  return (isSealCheck(check) ? check.sealed : check.message).length;
+  return ("sealed" in check ? check.sealed : check.message).length;
 }
 
 function writeSecondPart(check: WorkerCheck, target: Uint8Array, at: number): void {
   if (check instanceof SplitCheck) {
     target.set(check.prefix, at);
     target.set(check.rest, at + check.prefix.length);
-  } else target.set(isSealCheck(check) ? check.sealed : check.message, at);
+  } else target.set("sealed" in check ? check.sealed : check.message, at);
+}
+
+const sourceBytesOf = (source: SeedTask["source"]): number =>
+  1 + (source.type === "seed" ? SEALING_SIZES.seed : source.shares.length * (1 + SHARE_BYTES));
+
+function writeSource(source: SeedTask["source"], bytes: Uint8Array): void {
+  bytes[0] = source.type === "seed" ? 0 : source.shares.length;
+  if (source.type === "seed") return bytes.set(source.seed, 1);
+  for (const [index, { validator, share }] of source.shares.entries()) {
+    bytes[1 + index * (1 + SHARE_BYTES)] = validator;
+    bytes.set(share, 2 + index * (1 + SHARE_BYTES));
+  }
+}
+
+function readSource(bytes: Uint8Array): SeedTask["source"] {
+  const length = bytes[0] as number;
+  if (length === 0) return { type: "seed", seed: bytes.subarray(1, 1 + SEALING_SIZES.seed) };
+  const shares = Array.from({ length }, (_, index) => {
+    const at = 1 + index * (1 + SHARE_BYTES);
+    return { validator: bytes[at] as ValidatorIndex, share: bytes.subarray(at + 1, at + 1 + SHARE_BYTES) };
+  });
+  return { type: "shares", shares };
 }

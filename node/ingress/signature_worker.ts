@@ -5,13 +5,15 @@
 
 import { parentPort, workerData } from "node:worker_threads";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { findSeed } from "../../engine/sealing/opening/validate.ts";
 import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingSuite, SeedTask } from "../../types/sealing/sealing.ts";
 import {
   type CheckVerdict,
   INVALID,
   isSealCheck,
+  isSeedTask,
   openRing,
   RING_SLOTS,
   type SealedPartCheck,
@@ -19,14 +21,18 @@ import {
   WORKER_READY,
 } from "./signature_ring.ts";
 
-let suite: Pick<SealingSuite, "check" | "shareOf"> | undefined;
+let suite: SealingSuite | undefined;
 
 function validateSignature({ publicKey, message, signature }: SignatureCheck): CheckVerdict {
   return verifyEd25519(publicKey, message, signature) ? VALID : INVALID;
 }
 
-async function validateSeal(check: SealedPartCheck): Promise<CheckVerdict> {
+async function validateSeal(check: SealedPartCheck | SeedTask): Promise<CheckVerdict> {
   suite ??= await (await import("../machine/sealing_suite.ts")).loadSealingSuite();
+  if (isSeedTask(check)) {
+    const seed = findSeed(suite, check);
+    return seed === undefined ? INVALID : { isValid: true, share: seed };
+  }
   if (!suite.check(check)) return INVALID;
   // C1: a decryption share is computed only after the check has passed.
   return check.secretShare === undefined ? VALID : { isValid: true, share: suite.shareOf(check.secretShare, check.sealed) };
@@ -45,7 +51,7 @@ async function run(): Promise<void> {
     while (done !== filled) {
       const slot = done & (RING_SLOTS - 1);
       for (const [index, check] of ring.read(slot).entries()) {
-        ring.setVerdict(slot, index, isSealCheck(check) ? await validateSeal(check) : validateSignature(check));
+        ring.setVerdict(slot, index, "sealed" in check ? await validateSeal(check) : validateSignature(check));
         // The ring's copy is reused, and a key share must not stay in it.
         if (isSealCheck(check)) check.secretShare?.fill(0);
       }

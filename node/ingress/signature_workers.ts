@@ -18,6 +18,7 @@ import {
   hasCheckSizes,
   INVALID,
   isSealCheck,
+  isSeedTask,
   openRing,
   RING_BYTES,
   RING_SLOTS,
@@ -216,7 +217,7 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
    *  a wake-up. */
   function isAlone(): boolean {
     for (const { batches } of threads) if (batches.length > 0) return false;
-    return waiting.length <= ALONE_MAX && !waiting.some(({ check }) => isSealCheck(check));
+    return waiting.length <= ALONE_MAX && !waiting.some(({ check }) => "sealed" in check);
   }
 
   function dispatch(thread: Thread): void {
@@ -240,6 +241,11 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   function checkInLoop(items: readonly Item[]): void {
     for (const item of items) {
       const { check } = item;
+      // SP15: the replica does a seed task itself if no worker has.
+      if (isSeedTask(check)) {
+        settle(item, INVALID);
+        continue;
+      }
       const isValid = isSealCheck(check)
         ? options.checkSeal?.(check) === true
         : options.verifyEd25519(check.publicKey, check.message, check.signature);

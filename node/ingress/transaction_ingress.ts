@@ -24,6 +24,7 @@ import type { ClientRequest } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
+import { createSeedFinder, type SeedFinder } from "./seed_finder.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
 import type { Arrival } from "./transaction_tracker.ts";
@@ -67,6 +68,8 @@ export interface TransactionIngress {
   /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;
   readonly droppedBatches: number;
+  /** SP15: the workers that check seals also find seeds. */
+  readonly findSeeds: SeedFinder;
 }
 
 /** Transactions parsed before the event loop gets its turn; also the size of one batch for the workers. */
@@ -345,6 +348,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   return {
     fromClient,
+    findSeeds: createSeedFinder(workers, options.submit),
     fromGossip(sender, encoded) {
       return fromPeer({ type: "peer", sender }, encoded, (transaction) => {
         const { hash } = transaction;

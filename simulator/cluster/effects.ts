@@ -2,6 +2,7 @@
  *  node/ingress/transaction_ingress.ts, but signature checks take no time. */
 
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
+import { findSeed } from "../../engine/sealing/opening/validate.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
 import { createClientBatches } from "../../node/ingress/client_batches.ts";
@@ -272,6 +273,10 @@ export function createEffects(parts: EffectsParts): Effects {
           return;
         case "verifyTransactions":
           return offer(effect.source, effect.transactions, () => false);
+        case "findSeeds": {
+          const found = effect.tasks.map((task) => ({ position: task.position, seed: findSeed(host.world.suite, task) }));
+          return parts.input({ type: "seedsFound", blockHash: effect.blockHash, found });
+        }
         case "request":
           return parts.requests.perform(effect);
         case "admitted":

@@ -247,7 +247,8 @@ function withSilence(keygen: Keygen, cheat: KeygenCheat): Keygen {
 function sealingConfigOf({ fewSealed, openMs, listIntervalMs, poolTransactionsMax }: SealingPlan): SealingConfig {
   return {
     pool: { countMax: poolTransactionsMax, bytesMax: 4 * 1024 * 1024, senderCountMax: 256 },
-    opening: { fewSealed, openMs },
+    // SP15: the ratio is that of real nodes, so runs have blocks on both sides of it.
+    opening: { fewSealed, offloadMin: 2 * fewSealed, openMs },
     listIntervalMs,
   };
 }

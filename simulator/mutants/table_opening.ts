@@ -11,8 +11,8 @@ const OPENING = "engine/sealing/opening/openings.ts";
 const OUR_LIST = '  if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);';
 const OPENING_IMPORT = {
   file: "engine/replica/replica.ts",
-  find: "import { acceptOpeningMessage, advanceOpenings, onOpeningTimer }",
-  replace: "import { acceptOpeningMessage, onOpeningTimer, openFinalBlock, advanceOpenings }",
+  find: "import { acceptOpeningMessage, advanceOpenings,",
+  replace: "import { acceptOpeningMessage, openFinalBlock, advanceOpenings,",
 };
 
 /** Code that opens the block as if it were final, as soon as we sign a ballot of this kind for it. */
@@ -82,6 +82,16 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     find: "if (seed !== undefined && isSeedRight({ suite: shared.suite, key, item, seed })) {",
     replace: "if (seed !== undefined && isSeedRight !== undefined) {",
     what: "Whatever shares combine to is taken for the seed.",
+    scenario: "sealed_disputes",
+  },
+  {
+    name: "offloaded-seed-not-checked",
+    rule: "SP15",
+    class: "sealing",
+    file: VALIDATE,
+    find: "suite.isSeedOf({ publicKey, label, sealed, seed }) ? seed : undefined;",
+    replace: "publicKey.length > 0 ? seed : undefined;",
+    what: "A worker thread returns whatever a peer claims or shares combine to.",
     scenario: "sealed_disputes",
   },
   {

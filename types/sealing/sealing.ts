@@ -42,6 +42,24 @@ export type Opening =
   | { readonly type: "seed"; readonly seed: Uint8Array }
   | { readonly type: "failed"; readonly shares: readonly ProvenShare[] };
 
+/** SP15: the search for the seed of one sealed part, which may run on another thread: a claimed seed is checked, or shares are combined
+ *  and the result is checked. */
+export interface SeedTask {
+  readonly publicKey: Uint8Array;
+  readonly label: Uint8Array;
+  readonly sealed: Uint8Array;
+  readonly source: { readonly type: "seed"; readonly seed: Uint8Array } | { readonly type: "shares"; readonly shares: readonly Share[] };
+}
+
+/** `position` counts the sealed parts of a block. */
+export type PositionedSeedTask = SeedTask & { readonly position: number };
+
+/** The result of a SeedTask: a seed that passed `isSeedOf`, or undefined if the task gave none or was not done. */
+export interface FoundSeed {
+  readonly position: number;
+  readonly seed: Uint8Array | undefined;
+}
+
 /** Why a sealed transaction has no content. `badSeed`: no seed fits U. `badBody`: the seed fits, the body does not open under it. `returned`: too few shares
  *  exist to open it, and the operators of the validators decided to go on without (SL6). */
 export type OpenFailure = "badSeed" | "badBody" | "returned";

@@ -7,11 +7,11 @@ import { assert, unreachable } from "../../../types/assert.ts";
 import { type Bid, bundleLabelOf, hasBundle } from "../../../types/blocks/bid.ts";
 import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
 import type { BlockHash, ChainId, ValidatorIndex } from "../../../types/ids.ts";
-import { labelOf } from "../../../types/sealing/envelope.ts";
+import { labelIn } from "../../../types/sealing/envelope.ts";
 import type { OpeningMessage } from "../../../types/sealing/opening_message.ts";
 import { type Opening, type OpenResult, RETURNED } from "../../../types/sealing/sealing.ts";
 import type { Sender } from "../../../types/sender.ts";
-import type { OpeningEffect, SealedItem } from "../../sealing/opening/interface.ts";
+import type { OpeningEffect, Openings, SealedItem } from "../../sealing/opening/interface.ts";
 import { resultOf, validateOpenings } from "../../sealing/opening/validate.ts";
 import type { Body } from "../blocks/bodies.ts";
 import type { BlockTransactions } from "../blocks/contents.ts";
@@ -48,9 +48,9 @@ export interface OpenableBlock {
 
 /** The sealed lane in its order, then the bundle. */
 export function itemsOf({ header, bid, transactions }: OpenableBlock, chainId: ChainId): readonly SealedItem[] {
-  const items: SealedItem[] = transactions.slice(0, header.sealedCount).map(({ sealed: envelope }) => {
+  const items: SealedItem[] = transactions.slice(0, header.sealedCount).map(({ bytes, sealed: envelope }) => {
     assert(envelope !== undefined, "a sealed lane holds sealed transactions");
-    return { label: labelOf(envelope), sealed: envelope.sealed };
+    return { label: labelIn(bytes), sealed: envelope.sealed };
   });
   if (bid !== undefined && hasBundle(bid)) items.push({ label: bundleLabelOf(chainId, bid), sealed: bid.bundle });
   return items;
@@ -136,6 +136,12 @@ export function acceptOpeningMessage(context: Context, from: Sender, message: Op
   carryOut(context, sealing, { blockHash, height }, sealing.openings.receive({ from: from.validator, message, nowMs }));
 }
 
+/** SP15: the driver has done what a `findSeeds` effect asked for. */
+export function onSeedsFound(context: Context, results: Parameters<Openings["takeSeeds"]>[0]): void {
+  const { sealing } = context;
+  if (sealing !== undefined) carryOut(context, sealing, undefined, sealing.openings.takeSeeds(results));
+}
+
 export function onOpeningTimer(context: Context): void {
   const { sealing, nowMs } = context;
   if (sealing === undefined) return;
@@ -194,6 +200,9 @@ function carryOut(
       case "opened":
         outbox.effects.push({ type: "opened", blockHash: effect.blockHash });
         sealing.isNewOpening = true;
+        break;
+      case "findSeeds":
+        outbox.effects.push(effect);
         break;
       case "penalize":
         blame(context, sealing, effect.validator);

@@ -3,7 +3,7 @@
 
 import type { BlockHash, Height, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { OpeningMessage } from "../../../types/sealing/opening_message.ts";
-import type { Opening, OpenResult, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { FoundSeed, Opening, OpenResult, PositionedSeedTask, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
 
 /** One sealed transaction. It has passed the suite's `check` under its label. */
 export interface SealedItem {
@@ -26,6 +26,8 @@ export interface HeldBlock {
 export interface OpeningConfig {
   /** Blocks with fewer sealed transactions send their shares to everybody at once. 0: never. */
   readonly fewSealed: number;
+  /** SP15: blocks with at least this many sealed transactions hand combinations and seed checks to the driver. */
+  readonly offloadMin: number;
   /** After a block is final, seeds are waited for this long before everybody sends shares to everybody, in ms. */
   readonly openMs: number;
 }
@@ -64,6 +66,8 @@ export type OpeningEffect =
   /** `openingsOf` and `resultsOf` are complete for this block. Emitted once per block, final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
   | { readonly type: "penalize"; readonly validator: ValidatorIndex; readonly offence: OpeningOffence }
+  /** SP15: run `findSeed` on each task, on any thread, and then call `takeSeeds` with a result for each. */
+  | { readonly type: "findSeeds"; readonly blockHash: BlockHash; readonly tasks: readonly PositionedSeedTask[] }
   /** Work is left: call `proceed` after other inputs had their turn. */
   | { readonly type: "proceed" };
 
@@ -95,6 +99,8 @@ export interface Openings {
   readonly dueMs: number | undefined;
   /** Continues the work that a step left over, as requested by the `proceed` effect. */
   proceed(): readonly OpeningEffect[];
+  /** SP15: the results of a `findSeeds` effect. They are trusted. Those for a block that is no longer held are ignored. */
+  takeSeeds(given: { readonly blockHash: BlockHash; readonly found: readonly FoundSeed[] }): readonly OpeningEffect[];
   /** Validates openings obtained through block sync, and accepts them if they are correct. */
   adopt(given: { readonly blockHash: BlockHash; readonly openings: readonly Opening[] }): {
     readonly ok: boolean;

@@ -25,9 +25,11 @@ import {
   RECENT_BLOCKS_MAX,
   STEP_WORK_MAX,
 } from "./interface.ts";
+import { offloadJob, takeFoundSeeds } from "./offload.ts";
 import {
   type Allowance,
   type BlockState,
+  costOf,
   createBlockState,
   isComplete,
   type Job,
@@ -50,21 +52,6 @@ export function createOpenings(options: OpeningsOptions): Openings {
 interface RecentBlock {
   readonly openings: readonly Opening[];
   readonly allowances: Map<ValidatorIndex, Allowance>;
-}
-
-/** What a job costs in group multiplications, roughly. */
-function costOf(job: Job): number {
-  const { threshold } = job.state.block.key;
-  switch (job.type) {
-    case "combine":
-      return threshold + 4;
-    case "check":
-      return job.claim.opening.type === "seed" ? 3 : 5 * threshold + 4;
-    case "verify":
-      return 2 * job.batch.shares.length + 4;
-    case "prove":
-      return 3 * job.request.positions.length + 3;
-  }
 }
 
 class BoundedOpenings implements Openings {
@@ -255,6 +242,12 @@ class BoundedOpenings implements Openings {
     return this.#run();
   }
 
+  takeSeeds({ blockHash, found }: Parameters<Openings["takeSeeds"]>[0]): readonly OpeningEffect[] {
+    const state = this.#held.get(blockHash);
+    if (state !== undefined) takeFoundSeeds(this.#shared, state, found);
+    return this.#run();
+  }
+
   /** Runs jobs until none is left or the step's work limit is reached, then sends the results. */
   #run(): readonly OpeningEffect[] {
     const { jobs } = this.#shared;
@@ -263,7 +256,7 @@ class BoundedOpenings implements Openings {
     do {
       for (; next < jobs.length && work < STEP_WORK_MAX; next++) {
         const job = jobs[next] as Job;
-        if (job.state.isDropped) continue;
+        if (job.state.isDropped || offloadJob(this.#shared, job)) continue;
         work += costOf(job);
         this.#do(job);
       }
@@ -295,6 +288,8 @@ class BoundedOpenings implements Openings {
     state.found = [];
     found.sort((left, right) => left.position - right.position);
     for (const message of seedsMessages(state.block.blockHash, found)) this.#broadcast(message);
+    if (state.tasks.length > 0)
+      this.#shared.effects.push({ type: "findSeeds", blockHash: state.block.blockHash, tasks: state.tasks.splice(0) });
   }
 
   adopt({ blockHash, openings }: Parameters<Openings["adopt"]>[0]): { readonly ok: boolean; readonly effects: readonly OpeningEffect[] } {

@@ -3,7 +3,7 @@
 
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedOpening, PositionedShare, ProofBatch, ProofRequest } from "../../../types/sealing/opening_message.ts";
-import type { Opening, OpenResult, SealingSuite, Share } from "../../../types/sealing/sealing.ts";
+import type { Opening, OpenResult, PositionedSeedTask, SealingSuite, SeedTask, Share } from "../../../types/sealing/sealing.ts";
 import type { HeldBlock, OpeningConfig, OpeningEffect, SealedItem } from "./interface.ts";
 
 export interface HeldShare {
@@ -33,6 +33,10 @@ export interface PositionState {
   readonly suspects: Set<ValidatorIndex>;
   /** A validator was caught whose share caused, or may have caused, the failed combination. */
   isExplained: boolean;
+  /** SP15: its jobs run here, because the block is small or the driver has had its try. */
+  isLocal: boolean;
+  /** SP15: what the driver is working on, and the jobs that wait for the result. */
+  offloaded: { readonly source: SeedTask["source"]; readonly jobs: Job[] } | undefined;
 }
 
 /** Proofs that were asked for over one list of positions. */
@@ -75,6 +79,8 @@ export interface BlockState {
   wrong: number[];
   unsealable: number[];
   found: PositionedOpening[];
+  /** SP15: tasks of this step for the driver. */
+  readonly tasks: PositionedSeedTask[];
   /** Our own proofs by `keyOfPositions`, and how many positions each peer made us prove. */
   readonly proofs: Map<string, ProofBatch>;
   readonly provenFor: Map<ValidatorIndex, number>;
@@ -88,6 +94,21 @@ export type Job =
   | { readonly type: "check"; readonly state: BlockState; readonly from: ValidatorIndex; readonly claim: PositionedOpening }
   | { readonly type: "verify"; readonly state: BlockState; readonly from: ValidatorIndex; readonly batch: ProofBatch }
   | { readonly type: "prove"; readonly state: BlockState; readonly from: ValidatorIndex; readonly request: ProofRequest };
+
+/** What a job costs in group multiplications, roughly. */
+export function costOf(job: Job): number {
+  const { threshold } = job.state.block.key;
+  switch (job.type) {
+    case "combine":
+      return threshold + 4;
+    case "check":
+      return job.claim.opening.type === "seed" ? 3 : 5 * threshold + 4;
+    case "verify":
+      return 2 * job.batch.shares.length + 4;
+    case "prove":
+      return 3 * job.request.positions.length + 3;
+  }
+}
 
 /** State shared by all parts of the opening machine. */
 export interface Shared {
@@ -103,10 +124,24 @@ export interface Shared {
 }
 
 export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
+  const isLocal = block.items.length < shared.config.offloadMin;
   const positions = block.items.map((item, position): PositionState => {
     const opener = ((block.view + position) % shared.validatorCount) as ValidatorIndex;
-    const flags = { isQueued: false, isDisputed: false, isUnsealable: false, isExplained: false };
-    return { position, item, opener, opening: undefined, result: undefined, shares: new Map(), suspects: new Set(), ...flags };
+    return {
+      position,
+      item,
+      opener,
+      opening: undefined,
+      result: undefined,
+      shares: new Map(),
+      suspects: new Set(),
+      isQueued: false,
+      isDisputed: false,
+      isUnsealable: false,
+      isExplained: false,
+      isLocal,
+      offloaded: undefined,
+    };
   });
   return {
     block,
@@ -129,6 +164,7 @@ export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
     wrong: [],
     unsealable: [],
     found: [],
+    tasks: [],
     proofs: new Map(),
     provenFor: new Map(),
     allowances: new Map(),

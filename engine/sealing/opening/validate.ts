@@ -1,7 +1,7 @@
 /** Validates openings, whether from peers or from block sync, without trusting the source. A seed is self-verifying; a failure needs a
  *  threshold of proven shares from different validators. */
 
-import type { Opening, OpenResult, ProvenShare, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { Opening, OpenResult, ProvenShare, SealingKey, SealingSuite, SeedTask } from "../../../types/sealing/sealing.ts";
 import type { SealedItem } from "./interface.ts";
 
 interface Subject {
@@ -18,6 +18,12 @@ export type FailureVerdict =
 
 export function isSeedRight({ suite, key, item, seed }: Subject & { readonly seed: Uint8Array }): boolean {
   return suite.isSeedOf({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed });
+}
+
+/** SP15: the right seed, or undefined if the task's source does not give it. Drivers run this on other threads. */
+export function findSeed(suite: SealingSuite, { publicKey, label, sealed, source }: SeedTask): Uint8Array | undefined {
+  const seed = source.type === "seed" ? source.seed : suite.combine({ shares: source.shares, label, sealed });
+  return seed !== undefined && suite.isSeedOf({ publicKey, label, sealed, seed }) ? seed : undefined;
 }
 
 export function validateFailure({ suite, key, item, shares }: Subject & { readonly shares: readonly ProvenShare[] }): FailureVerdict {

@@ -46,8 +46,7 @@ export function runCombine(shared: Shared, state: BlockState, position: Position
   const { key } = state.block;
   const seed = shared.suite.combine({ shares, label: item.label, sealed: item.sealed });
   if (seed !== undefined && isSeedRight({ suite: shared.suite, key, item, seed })) {
-    for (const { validator } of shares) shared.distrusted.delete(validator);
-    announce(shared, state, position, { type: "seed", seed });
+    acceptCombination(shared, state, position, { shares, seed });
   } else if (position.isDisputed) {
     // All of them are proven: `chooseShares` takes no others in a dispute.
     position.isUnsealable = true;
@@ -56,6 +55,17 @@ export function runCombine(shared: Shared, state: BlockState, position: Position
   } else {
     suspect(state, position, shares);
   }
+}
+
+/** `shares` have combined to the right seed. */
+export function acceptCombination(
+  shared: Shared,
+  state: BlockState,
+  position: PositionState,
+  { shares, seed }: { readonly shares: readonly Share[]; readonly seed: Uint8Array },
+): void {
+  for (const { validator } of shares) shared.distrusted.delete(validator);
+  announce(shared, state, position, { type: "seed", seed });
 }
 
 function suspect(state: BlockState, position: PositionState, shares: readonly Share[]): void {

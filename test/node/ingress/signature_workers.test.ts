@@ -2,6 +2,7 @@
 
 import t, { type Test } from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { createSeedFinder } from "../../../node/ingress/seed_finder.ts";
 import {
   type CheckVerdict,
   hasCheckSizes,
@@ -22,8 +23,10 @@ import {
 } from "../../../node/ingress/signature_workers.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
+import { ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../../types/sealing/envelope.ts";
+import type { SeedTask } from "../../../types/sealing/sealing.ts";
 import { SplitCheck } from "../../../types/transactions/split_check.ts";
 
 const seed = new Uint8Array(32).fill(7);
@@ -127,6 +130,36 @@ t.test("createSignatureWorkers: many batches at once, each caller gets its own v
       result,
       batches[batch]?.map((_, index) => index !== batch % 3),
     );
+});
+
+t.test("SP15: seed tasks between other checks, a thread returns exactly the right seeds; without a thread, none", async (t) => {
+  // All shares are equal, as under a constant polynomial. 86 is the threshold of the largest set.
+  const { publicKey, label, sealed } = sealedPart(5);
+  const [right, share] = [new Uint8Array(32).fill(5), suite.shareOf(suite.deriveSecretKey(seed), sealed)];
+  const sharesOf = (length: number) => Array.from({ length }, (_, index) => ({ validator: ValidatorIndex.of(127 - index), share }));
+  const sources: SeedTask["source"][] = [
+    { type: "seed", seed: right },
+    { type: "seed", seed: share },
+    { type: "shares", shares: sharesOf(3) },
+    { type: "shares", shares: [...sharesOf(2), { validator: ValidatorIndex.of(0), share: publicKey }] },
+    { type: "shares", shares: sharesOf(86) },
+  ];
+  const tasks = sources.map((source, position) => ({ position, publicKey, label, sealed, source }));
+  const seedsFrom = (workers: Pick<SignatureWorkers, "verify">) =>
+    new Promise((resolve) => createSeedFinder(workers, resolve)({ type: "findSeeds", blockHash: ZERO_HASH, tasks }));
+  const inputOf = (seeds: readonly (Uint8Array | undefined)[]) => {
+    return { type: "seedsFound", blockHash: ZERO_HASH, found: tasks.map(({ position }) => ({ position, seed: seeds[position] })) };
+  };
+  const { workers, events } = start(t, { count: 1 });
+  await warm(workers, events);
+  const [found, others] = await Promise.all([
+    seedsFrom(workers),
+    verdicts(workers, [signed(1), ...tasks.slice(0, 3), forged(2), sealedPart(1)]),
+  ]);
+  t.strictSame(found, inputOf([right, undefined, right, undefined, right]));
+  t.same(others, [true, true, false, true, false, true]);
+  t.strictSame(await seedsFrom(start(t, { count: 0 }).workers), inputOf([]), "no thread");
+  t.strictSame(await seedsFrom({ verify: () => false }), inputOf([]), "a full queue");
 });
 
 t.test("V6: few signatures while the threads are idle, no thread is started; one more, and one is", async (t) => {

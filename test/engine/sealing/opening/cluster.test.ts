@@ -26,7 +26,7 @@ function runSeed(tested: Tested, given: { readonly size: number; readonly seed: 
     keys: given.keys,
     seed: given.seed,
     lanes,
-    config: { fewSealed, openMs: 100 },
+    config: { fewSealed, offloadMin: given.seed % 2 === 0 ? 0 : given.laneMax, openMs: 100 },
     byzantineValidators,
     dropRate: [0, 0.1, 0.4][prng.below(3)] as number,
     calmMs: 400,
@@ -70,7 +70,7 @@ for (const misbehaviour of EVIDENT) {
     const lanes = [Array.from({ length: 12 }, (): Sealed => "honest")];
     // The lowest index is chosen to combine wherever it sent a share.
     const byzantineValidators = new Map([[0, misbehaviour]]);
-    const config = { fewSealed: 0, openMs: 100 };
+    const config = { fewSealed: 0, offloadMin: Number.POSITIVE_INFINITY, openMs: 100 };
     const result = runCluster({
       tested: fast,
       keys: keys.get(4) as Keys,
@@ -88,7 +88,7 @@ for (const misbehaviour of EVIDENT) {
 
 t.test("fall-back: one validator dead and one that withholds its shares, of seven, everything opens", async (t) => {
   const lanes = [Array.from({ length: 14 }, (): Sealed => "honest"), ["honest", "wrongHidden", "honest"] satisfies Sealed[]];
-  const config = { fewSealed: 0, openMs: 100 };
+  const config = { fewSealed: 0, offloadMin: Number.POSITIVE_INFINITY, openMs: 100 };
   const given = { tested: fast, keys: keys.get(7) as Keys, seed: 2, lanes, config, dropRate: 0, calmMs: 0 };
   const result = runCluster({ ...given, byzantineValidators: new Map<number, Misbehaviour>([[3, "withholdShares"]]), dead: [5] });
   t.same(result.faults, []);

@@ -4,6 +4,7 @@
 
 import type { HeldBlock, OpeningConfig, OpeningEffect, Openings } from "../../../../engine/sealing/opening/interface.ts";
 import { createOpenings } from "../../../../engine/sealing/opening/openings.ts";
+import { findSeed } from "../../../../engine/sealing/opening/validate.ts";
 import type { ValidatorIndex } from "../../../../types/ids.ts";
 import { decodeSealingMessage, encodeSealingMessage, type OpeningMessage } from "../../../../types/sealing/opening_message.ts";
 import type { Tested } from "../../../crypto/sealing/support.ts";
@@ -105,6 +106,7 @@ export function runCluster(options: ClusterOptions): ClusterResult {
           effect.message,
         );
       if (effect.type === "proceed") at(nowMs, () => perform(self, (nodes[self] as Openings).proceed()));
+      if (effect.type === "findSeeds") findSeedsLater(self, effect);
       if (effect.type === "penalize" && !byzantineValidators.has(self)) {
         if (byzantineValidators.has(effect.validator)) blamed.add(effect.validator);
         else faults.push(`${self} blames honest ${effect.validator} for ${effect.offence}`);
@@ -114,6 +116,13 @@ export function runCluster(options: ClusterOptions): ClusterResult {
     if (due === undefined || due === timers[self]) return;
     timers[self] = due;
     at(due, () => perform(self, (nodes[self] as Openings).timer(nowMs)));
+  }
+
+  /** SP15: workers respond late and out of order, and are sometimes full. */
+  function findSeedsLater(self: number, { blockHash, tasks }: Extract<OpeningEffect, { type: "findSeeds" }>): void {
+    const isFull = prng.below(5) === 0;
+    const found = tasks.map((task) => ({ position: task.position, seed: isFull ? undefined : findSeed(tested.suite, task) }));
+    at(nowMs + prng.below(60), () => perform(self, (nodes[self] as Openings).takeSeeds({ blockHash, found })));
   }
 
   const worldOf = (self: number, own: Prng): ByzantineWorld => ({ tested, keys, self, blocks, prng: own });

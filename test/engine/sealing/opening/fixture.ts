@@ -9,7 +9,7 @@ import type { KeyId, OpenResult, SealingKey, SealingSuite } from "../../../../ty
 import { fast, freshKey, type Lie, type Tested } from "../../../crypto/sealing/support.ts";
 import { createPrng, type Prng } from "../../../support/prng.ts";
 
-export const CONFIG: OpeningConfig = { fewSealed: 0, openMs: 100 };
+export const CONFIG: OpeningConfig = { fewSealed: 0, offloadMin: Number.POSITIVE_INFINITY, openMs: 100 };
 export const blockHashOf = (number: number): BlockHash => number.toString(16).padStart(64, "0") as BlockHash;
 export const index = ValidatorIndex.of;
 
@@ -199,6 +199,8 @@ export function brief(effects: readonly OpeningEffect[]): string[] {
         return `*<${describe(effect.message)}`;
       case "penalize":
         return `${effect.offence}:${effect.validator}`;
+      case "findSeeds":
+        return `find ${effect.tasks.map(({ position, source }) => `${position} by ${source.type}`).join()}`;
       case "storeShares":
       case "opened":
       case "proceed":
