@@ -30,7 +30,7 @@ export const ADMISSION_LIMITS: AdmissionLimits = {
 };
 
 /** W6. The minimum is low enough for a slow machine whose code is still cold. */
-export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 250 };
+export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 100 };
 
 export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, droppedMax: 8_192, waitersMax: 1_024 };
 

@@ -106,8 +106,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     // Transactions that left the pool unreported must not keep admission closed.
     const own = Math.min(all, entering + clients.work);
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
-    // W6: a faulty validator can fill our pool with sealed transactions that nobody else lists, and that are never ordered.
-    if (lane === "sealed") return Math.min(all, own / part) / rate.perMs;
+    // W6: the pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered.
+    if (lane === "sealed") return own / part / rate.perMs;
     const isBusy = now - lastQueueMs < limits.rateWindowMs;
     return Math.max(all, isBusy ? own / part : own) / rate.perMs;
   }
@@ -168,7 +168,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
 
   return {
     admissionRequest() {
-      const isIdle = waitMsNow() < IDLE_PART * waitMsMax;
+      // W6: one request of sealed transactions can be seconds of work.
+      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && lane === "open";
       return {
         enter(submission) {
           const refusal = isIdle ? undefined : validate(submission);

@@ -1,8 +1,8 @@
 /** A chain in which nothing but work takes time, for tests of the door: every validator has one, clients offer more than fits and come again when
  *  they were told to, and blocks take what is in the pool when a view begins. Time is simulated. */
 
-import { type AdmissionControl, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
-import { ADMISSION_LIMITS } from "../../../node/limits.ts";
+import { type AdmissionControl, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";
+import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 
@@ -18,11 +18,17 @@ export interface ModelOptions {
   readonly durationMs: number;
   /** Nothing becomes final in between. */
   readonly standstill?: { readonly fromMs: number; readonly toMs: number };
+  /** The load is sealed transactions. The first client of each validator begins with one request of `firstRequest`. */
+  readonly sealed?: { readonly firstRequest: number };
+  /** Views take three times as long until then. */
+  readonly coldMs?: number;
 }
 
 export interface ModelResult {
   readonly finalPerSecond: number;
   readonly medianMs: number;
+  /** Of those admitted in the first EARLY_MS. */
+  readonly earlyMedianMs: number;
   readonly refused: number;
   /** Of each validator's clients, how many became final. */
   readonly shares: readonly number[];
@@ -38,11 +44,12 @@ const BYTES = 230;
 /** Of each validator. */
 const CLIENTS = 50;
 const TICK_MS = 5;
+const EARLY_MS = 3_000;
 /** A block is final two views after it was proposed. */
 const VIEWS_TO_FINAL = 2;
 
 export function runModel(options: ModelOptions): ModelResult {
-  const { validators, viewMs, transactionMs, spreadMs, offeredPerSecond, durationMs, standstill } = options;
+  const { validators, viewMs, transactionMs, spreadMs, offeredPerSecond, durationMs, standstill, sealed, coldMs = 0 } = options;
   let now = 0;
   let seed = 1;
   /** Equal in every run. */
@@ -57,11 +64,12 @@ export function runModel(options: ModelOptions): ModelResult {
   const underWay: (readonly Waiting[])[] = [];
   const proposed = new Set<Waiting>();
   const latencies: number[] = [];
+  const earlyLatencies: number[] = [];
   const shares = Array.from({ length: validators }, () => 0);
   const doors = pools.map((pool) =>
     createAdmissionControl({
-      lane: "open",
-      limits: ADMISSION_LIMITS,
+      lane: sealed === undefined ? "open" : "sealed",
+      limits: sealed === undefined ? ADMISSION_LIMITS : SEALED_ADMISSION_LIMITS,
       waiting: () => ({ count: pool.size, bytes: pool.size * BYTES }),
       validatorCount: validators,
       deltaMs: () => Math.max(100, lastViewMs),
@@ -81,7 +89,11 @@ export function runModel(options: ModelOptions): ModelResult {
     const admissionControl = doors[by] as AdmissionControl;
     const admissionRequest = admissionControl.admissionRequest();
     while (client.due >= 1) {
-      const submission = { client: `${by} ${number % 500}`, work: 1 + BYTES / 256, offer: 1 };
+      const submission = {
+        client: `${by} ${number % 500}`,
+        work: workOf(sealed === undefined ? "open" : "sealed", { count: 1, bytes: BYTES }),
+        offer: 1,
+      };
       const refusal = admissionRequest.enter(submission);
       if (refusal !== undefined) {
         refused++;
@@ -101,19 +113,29 @@ export function runModel(options: ModelOptions): ModelResult {
     for (const pool of pools) for (const each of final) pool.delete(each);
     for (const { by, atMs } of final) {
       latencies.push(now - atMs);
+      if (atMs < EARLY_MS) earlyLatencies.push(now - atMs);
       shares[by] = (shares[by] as number) + 1;
     }
-    const header = { transactionCount: final.length, sealedCount: 0, bodyBytes: final.length * BYTES };
+    const header = {
+      transactionCount: final.length,
+      sealedCount: sealed === undefined ? 0 : final.length,
+      bodyBytes: final.length * BYTES,
+    };
     if (underWay.length > 0 || final.length > 0)
       for (const admissionControl of doors) admissionControl.noteFinal([{ header, receipts: final }]);
     const leader = pools[number % validators] as Set<Waiting>;
     const block = [...leader].filter((each) => !proposed.has(each));
     for (const each of block) proposed.add(each);
     underWay.push(block);
-    lastViewMs = viewMs + transactionMs * block.length;
+    lastViewMs = (now < coldMs ? 3 : 1) * (viewMs + transactionMs * block.length);
     viewEndsMs = now + lastViewMs;
   }
 
+  for (const [index, client] of clients.entries()) {
+    if (sealed === undefined || index % CLIENTS > 0 || client.perSecond === 0) continue;
+    client.due = sealed.firstRequest;
+    offer(client);
+  }
   for (; now < durationMs; now += TICK_MS) {
     for (let next = spreading[0]; next !== undefined && next.atMs <= now; next = spreading[0]) {
       spreading.shift();
@@ -128,11 +150,13 @@ export function runModel(options: ModelOptions): ModelResult {
     const isStill = standstill !== undefined && now >= standstill.fromMs && now < standstill.toMs;
     if (!isStill && now >= viewEndsMs) endView();
   }
-  latencies.sort((left, right) => left - right);
   return {
     finalPerSecond: (latencies.length * 1_000) / durationMs,
-    medianMs: latencies[latencies.length >> 1] ?? 0,
+    medianMs: medianOf(latencies),
+    earlyMedianMs: medianOf(earlyLatencies),
     refused,
     shares,
   };
 }
+
+const medianOf = (values: readonly number[]): number => values.toSorted((left, right) => left - right)[values.length >> 1] ?? 0;

@@ -1,4 +1,4 @@
-/** The two doors of a validator, on a clock that stands still. */
+/** Admission control for both lanes of a validator on a clock that stands still, and for sealed transactions in a model of a chain. */
 
 import t from "tap";
 import { type AdmissionControlOptions, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
@@ -6,6 +6,7 @@ import { joinAdmissionControls } from "../../../node/ingress/lane_admission.ts";
 import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";
+import { runModel } from "./admission_model.ts";
 
 const VALIDATORS = 4;
 /** Sealed transactions that are ahead for exactly the bound, before anything was measured. */
@@ -56,7 +57,7 @@ function bench() {
 
 t.test("W6: a full sealed lane refuses sealed transactions only, unless they pay a higher fee class", async (t) => {
   const { admissionControl, enter, fill } = bench();
-  t.equal(fill(), FULL);
+  t.equal(fill(), FULL / VALIDATORS);
   t.equal(enter("sealed"), "busy");
   t.equal(enter("open"), undefined);
   t.equal(admissionControl.refusal, undefined);
@@ -67,7 +68,13 @@ t.test("W6: a full open lane keeps no sealed transaction out", async (t) => {
   const { state, enter, fill } = bench();
   state.open = 100_000;
   t.equal(enter("open"), "busy");
-  t.equal(fill(), FULL);
+  t.equal(fill(), FULL / VALIDATORS);
+});
+
+t.test("W6: on an idle chain, one request of sealed transactions gets no more than our share", async (t) => {
+  const request = bench().admissionControl.admissionRequest();
+  const refusals = Array.from({ length: FULL }, () => request.enter({ client: "a", work: 1, offer: 1, isSealed: true }));
+  t.equal(refusals.filter((refusal) => refusal === undefined).length, FULL / VALIDATORS);
 });
 
 t.test("W6: what peers have put into the pool leaves our clients their part, and it grows with what they get through", async (t) => {
@@ -86,4 +93,32 @@ t.test("W6: what was dropped makes room, and a chain that opens more lets in mor
   t.equal(fill(), 1);
   finish(10);
   t.ok(fill() > 10 * FULL);
+});
+
+/** 500 sealed transactions a second are offered, beginning with a large request at each validator that has clients. */
+const OVERLOAD = { validators: VALIDATORS, offeredPerSecond: [125, 125, 125, 125], durationMs: 10_000, sealed: { firstRequest: 120 } };
+const CHAINS = [
+  { title: "room for 330 a second", chain: { viewMs: 30, transactionMs: 3, spreadMs: 100 }, finalPerSecondMin: 230 },
+  { title: "room for 125 a second", chain: { viewMs: 80, transactionMs: 8, spreadMs: 200 }, finalPerSecondMin: 70 },
+  { title: "a cold start", chain: { viewMs: 60, transactionMs: 4, spreadMs: 200, coldMs: 1_500 }, finalPerSecondMin: 120 },
+  { title: "validators far apart", chain: { viewMs: 180, transactionMs: 0.5, spreadMs: 100 }, finalPerSecondMin: 350 },
+  {
+    title: "all clients at one validator",
+    chain: { viewMs: 30, transactionMs: 3, spreadMs: 100, offeredPerSecond: [500, 0, 0, 0] },
+    finalPerSecondMin: 170,
+  },
+];
+
+for (const { title, chain, finalPerSecondMin } of CHAINS) {
+  t.test(`W6: too many sealed transactions for a chain with ${title}, the median is below a second from the start`, async (t) => {
+    const { finalPerSecond, medianMs, earlyMedianMs } = runModel({ ...OVERLOAD, ...chain });
+    t.ok(finalPerSecond >= finalPerSecondMin, `${finalPerSecond} final a second`);
+    t.ok(medianMs < 1_000, `median ${medianMs} ms`);
+    t.ok(earlyMedianMs < 1_000, `median of the first seconds ${earlyMedianMs} ms`);
+  });
+}
+
+t.test("W6: a chain with few sealed transactions refuses none", async (t) => {
+  const chain = { viewMs: 30, transactionMs: 3, spreadMs: 20, offeredPerSecond: [10, 10, 10, 10], sealed: { firstRequest: 1 } };
+  t.match(runModel({ ...OVERLOAD, ...chain }), { refused: 0 });
 });
