@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { moduleFile } from "./module_file.ts";
 import { CACHE, OWN_RUNTIME, PROJECT_ROOT } from "./paths.ts";
 
@@ -16,6 +16,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/testnet.ts",
   "scripts/programs/launcher.ts",
   "scripts/programs/host.ts",
+  "node/ingress/signature_worker.ts",
 ] as const;
 
 export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
@@ -89,6 +90,13 @@ export const entryNameOf = (program: string): string => program.replace(/\.ts$/,
 export function findPrebuilt(program: string, directory: string | undefined): string | undefined {
   const file = directory === undefined ? undefined : join(directory, `${entryNameOf(program)}.mjs`);
   return file !== undefined && existsSync(file) ? file : undefined;
+}
+
+/** A worker thread's file in the prebuild from which this process runs. Undefined if it runs from the sources. */
+export function prebuiltWorker(program: PrebuiltProgram): URL | undefined {
+  // The bundler rewrites a module's own URL to that of its source, but leaves this call alone.
+  const file = findPrebuilt(program, fileURLToPath(import.meta.resolve("./")));
+  return file === undefined ? undefined : pathToFileURL(file);
 }
 
 /** Runs a program from the prebuild, or else by `fromSources`. */

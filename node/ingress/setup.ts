@@ -8,6 +8,7 @@ import type { Application, ParsedTransaction } from "../../types/application.ts"
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
+import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
@@ -34,7 +35,7 @@ export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity
     count: config.signatureWorkers ?? defaultSignatureWorkers(),
     verifyEd25519,
     checkSeal: identity.sealing?.suite.check,
-    workerFile: SIGNATURE_WORKER_FILE,
+    workerFile: prebuiltWorker("node/ingress/signature_worker.ts") ?? SIGNATURE_WORKER_FILE,
     onEvent: ({ code, detail }) => (code === "died" ? log.warn(detail) : log.debug(detail)),
   });
 }
