@@ -55,8 +55,13 @@ export function spendingOf(transaction: ParsedTransaction, terms: CostTerms): bi
 export function spendingOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
   const view = new DataView(bytes.buffer, bytes.byteOffset + start, end - start);
   let spending = 0n;
-  for (let at = OPERATIONS_AT; at < end - start; at += OPERATION_BYTES) spending += spentAt(view, at, terms);
-  return spending;
+  // Transfers below 2^32 are added up without BigInt. The sum of a transaction's is exact.
+  let small = 0;
+  for (let at = OPERATIONS_AT; at < end - start; at += OPERATION_BYTES) {
+    if (isSmallTransfer(view, at, terms.parameters.feeAsset)) small += view.getUint32(at + AMOUNT_IN_OPERATION, true);
+    else spending += spentAt(view, at, terms);
+  }
+  return spending + BigInt(small);
 }
 
 /** MK12: whether the transaction calls a module that has paid out in the fee asset. Anybody can open and credit its account. */
@@ -72,6 +77,12 @@ export function openHidesSpending(bytes: Uint8Array, start: number, end: number,
     const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;
     return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
   });
+}
+
+function isSmallTransfer(view: DataView, at: number, asset: number): boolean {
+  if (view.getUint8(at) !== OPERATION_KINDS.transfer || view.getUint32(at + ASSET_IN_OPERATION, true) !== asset) return false;
+  const amountAt = at + AMOUNT_IN_OPERATION;
+  return (view.getInt32(amountAt + 4) | view.getInt32(amountAt + 8) | view.getInt32(amountAt + 12)) === 0;
 }
 
 function callsModule(bytes: Uint8Array, id: number): boolean {
