@@ -58,6 +58,8 @@ export interface SelectRequest {
 export interface Pool {
   get(hash: TransactionHash): ParsedTransaction | undefined;
   has(hash: TransactionHash): boolean;
+  /** Does anything of this sender wait here? */
+  hasSender(sender: string): boolean;
   /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
   conflicts(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   /** Removes what was ordered or dropped; unknown hashes are ignored. */
@@ -248,6 +250,10 @@ class BoundedPool implements OpenPool {
     }
     this.remove(dropped.map(({ transaction }) => transaction.hash));
     return dropped;
+  }
+
+  hasSender(sender: string): boolean {
+    return this.#senders.has(sender);
   }
 
   noncesOf(sender: string): readonly number[] {

@@ -161,6 +161,10 @@ class SealedPoolOverOpen implements SealedPool {
     return this.#pool.promisedBy(sender);
   }
 
+  hasSender(sender: string): boolean {
+    return this.#pool.hasSender(sender);
+  }
+
   noncesOf(sender: string): readonly number[] {
     return this.#pool.noncesOf(sender);
   }

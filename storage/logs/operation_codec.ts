@@ -7,16 +7,16 @@
  *  Written by hand because a block may carry 16,384 receipts and this is on the path of every final block. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
-import type { Receipts, TransactionReceipt } from "../../types/application.ts";
+import type { Receipts } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { HASH_BYTES } from "../../types/codec.ts";
-import { hashesOf } from "../../types/collections/hash_column.ts";
+import { HashColumn, hashesOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, BUNDLE_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
 import { type Opening, type ProvenShare, SEALING_SIZES } from "../../types/sealing/sealing.ts";
-import { type Outcome, outcomesOf } from "../../types/transactions/receipt_column.ts";
+import { type Outcome, outcomesOf, ReceiptColumn } from "../../types/transactions/receipt_column.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 
 export function encodeOperation(entry: OperationEntry): Uint8Array {
@@ -40,8 +40,8 @@ export function decodeOperation(payload: Uint8Array): OperationEntry | undefined
   const height = Height.of(reader.u64());
   const blockHash = reader.hash<BlockHash>();
   const stateRoot = reader.hash<StateRoot>();
-  const receipts = readReceipts(reader);
-  const bundleReceipts = readReceipts(reader);
+  const receipts = readReceipts(reader, payload.length);
+  const bundleReceipts = readReceipts(reader, payload.length).slice();
   const openings: Opening[] = [];
   for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) {
     const opening = readOpening(reader);
@@ -94,16 +94,31 @@ function writeOutcome(writer: ByteWriter, { code: result, operationCodes }: Outc
   for (let index = 0; index < operationCodes.length; index++) writer.u16(code(operationCodes[index] as number));
 }
 
-function readReceipts(reader: ByteReader): readonly TransactionReceipt[] {
-  const receipts: TransactionReceipt[] = [];
-  for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) {
-    const hash = reader.hash<TransactionHash>();
-    const receiptCode = reader.u16();
-    const operationCodes: number[] = [];
-    for (let codes = reader.u16(); codes > 0 && !reader.isBroken; codes--) operationCodes.push(reader.u16());
-    receipts.push({ hash, code: receiptCode, operationCodes });
+/** SP7: a long list stays columns, since most readers want one receipt of it or only its length. */
+function readReceipts(reader: ByteReader, payloadBytes: number): Receipts {
+  const count = reader.u32();
+  // A count that the payload cannot hold breaks the reader before the column is full.
+  const hashes = new Uint8Array(Math.min(HASH_BYTES * count, payloadBytes));
+  const outcomes: Outcome[] = [];
+  let last: { readonly outcome: Outcome; readonly codes: Uint8Array } | undefined;
+  while (outcomes.length < count) {
+    const hash = reader.bytes(HASH_BYTES);
+    const result = reader.u16();
+    const codes = reader.bytes(2 * reader.u16());
+    if (reader.isBroken) return [];
+    if (last?.outcome.code !== result || !bytesEqual(last.codes, codes))
+      last = { outcome: { code: result, operationCodes: codesOf(codes) }, codes };
+    hashes.set(hash, HASH_BYTES * outcomes.length);
+    outcomes.push(last.outcome);
   }
-  return receipts;
+  const receipts = new ReceiptColumn(new HashColumn(hashes), outcomes);
+  return count < COLUMN_RECEIPTS_MIN ? receipts.slice() : receipts;
+}
+
+function codesOf(bytes: Uint8Array): readonly number[] {
+  const codes: number[] = [];
+  for (let at = 0; at < bytes.length; at += 2) codes.push((bytes[at] as number) | ((bytes[at + 1] as number) << 8));
+  return codes;
 }
 
 function skipReceipts(reader: ByteReader, count: number): void {
@@ -148,6 +163,7 @@ function readOpening(reader: ByteReader): Opening | undefined {
 
 const OPERATION_VERSION = 3;
 const COPIED_CODES_MIN = 4;
+const COLUMN_RECEIPTS_MIN = 16;
 const OPENING_TYPES = { seed: 1, failed: 2 } as const;
 /** The size of the fields before the receipts. */
 const HEAD_BYTES = 1 + 8 + 32 + 32;

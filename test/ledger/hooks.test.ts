@@ -120,3 +120,14 @@ t.test("L29: query: an application without fees, bidders or candidates gives emp
     t.equal(application.query("bidder", ALICE), undefined);
   }
 });
+
+t.test("L29: spending adds up transfers of every size in the fee asset, and no others", async (t) => {
+  const amounts = [1n, 2n ** 32n - 1n, 2n ** 32n - 1n, 2n ** 32n, 2n ** 64n + 1n, 2n ** 96n + 2n, 2n ** 128n - 1n];
+  const operations = [
+    ...amounts.map((amount) => transfer(BOB, amount)),
+    transfer(BOB, 7n, { asset: 9 }),
+    operation("void", { amount: 5n }),
+  ];
+  const sum = amounts.reduce((total, amount) => total + amount);
+  t.equal(world.ledger.query("spending", world.parse(world.payload(ALICE, operations))), sum);
+});

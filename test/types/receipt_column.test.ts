@@ -12,10 +12,12 @@ import { ReceiptColumn } from "../../types/transactions/receipt_column.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";
 
+const COUNT_AT = 1 + 8 + 32 + 32;
 const OUTCOMES = [
   { code: 0, operationCodes: [0] },
   { code: 0, operationCodes: new Array(64).fill(0) },
   { code: 110, operationCodes: [0, 7, 0, 0, 31] },
+  { code: 110, operationCodes: [0, 7, 0, 0, 300] },
   { code: 103, operationCodes: [] },
 ];
 
@@ -35,6 +37,9 @@ t.test("SP7: runs of shared outcomes give the receipts, log entry, history pairs
     deepStrictEqual(column.slice(), objects);
     deepStrictEqual(encodeOperation(entry), encodeOperation({ ...entry, receipts: objects }));
     deepStrictEqual(decodeOperation(encodeOperation(entry)).receipts.slice(), objects);
+    const bytes = encodeOperation(entry);
+    deepStrictEqual(decodeOperation(bytes.subarray(0, bytes.length >> 1)), undefined);
+    deepStrictEqual(decodeOperation(bytes.fill(0xff, COUNT_AT, COUNT_AT + 4)), undefined);
     deepStrictEqual(receiptPairs(column), receiptPairs(objects));
     deepStrictEqual(countsOf(column), countsOf(objects));
   });

@@ -116,13 +116,15 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
     this.#held.push(batch);
   }
 
-  /** What is held and may concern an account or the open pool: all but the waiting rows without a sender. */
-  accountable(): readonly ParsedTransaction[] {
+  /** What is held and may concern an account or the open pool: all but the waiting rows without a sender, or with one that
+   *  `isConcerned` rules out. */
+  accountable(isConcerned?: (sender: string) => boolean): readonly ParsedTransaction[] {
     const { rows } = this.#batches;
     const found: ParsedTransaction[] = [];
+    const isWanted = (sender: string): boolean => sender !== "" && (isConcerned?.(sender) ?? true);
     for (let position = 0; position < this.length; position++) {
       const row = this.#rows[position] as Row;
-      if (row === NO_ROW ? this.#objects[position] !== undefined : rows.senderOf(row) !== "" || !rows.isWaiting(row))
+      if (row === NO_ROW ? this.#objects[position] !== undefined : !rows.isWaiting(row) || isWanted(rows.senderOf(row)))
         found.push(this.itemAt(position));
     }
     return found;
@@ -184,5 +186,5 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
 export const objectsOf = (transactions: BlockTransactions): readonly ParsedTransaction[] =>
   transactions instanceof Contents ? transactions.objects : transactions.slice();
 
-export const accountableOf = (transactions: BlockTransactions): readonly ParsedTransaction[] =>
-  transactions instanceof Contents ? transactions.accountable() : transactions.slice();
+export const accountableOf = (transactions: BlockTransactions, isConcerned: (sender: string) => boolean): readonly ParsedTransaction[] =>
+  transactions instanceof Contents ? transactions.accountable(isConcerned) : transactions.slice();

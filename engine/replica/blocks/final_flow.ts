@@ -179,7 +179,10 @@ function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   noteBuilt(context, executed);
   const { sealing, application } = context;
   sealing?.lanes.execute(next.blockHash);
-  const transactions = [...accountableOf(next.transactions), ...applied.bundleTransactions];
+  // SP7: a row that waits is in no pool (M2), so it matters only if something else of its sender does.
+  const isAnyListed = sealing !== undefined && sealing.listed.count > 0;
+  const isPooled = (sender: string): boolean => isAnyListed || context.pool.hasSender(sender) || sealing?.pool.hasSender(sender) === true;
+  const transactions = [...accountableOf(next.transactions, isPooled), ...applied.bundleTransactions];
   for (const ordered of [next.transactions, applied.bundleTransactions]) context.batches.remove(hashesOf(ordered));
   context.blocks.bodies.get(next.blockHash)?.transactions.noteExecuted();
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
