@@ -259,6 +259,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     wantsGossip: () => !stateSync.isFarBehind,
     busyShare: () => base.busy.at(performance.now()),
     onBid: (bid) => built.noteBid(bid, performance.now()),
+    onProposal: (proposal) => builder?.agent.onProposal(proposal),
   });
   arrivals.deliverTo(handlers);
   return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync };
@@ -310,7 +311,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       builder?.agent.onFinal(blocks);
       base.checkUpgrade(blocks.at(-1)?.header.height ?? 0, shutdown.end);
     },
-    onProposed: (bid) => built.noteProposed(bid, performance.now()),
+    onProposed: (block) => built.noteProposed(block, performance.now()),
     onBuildable: (opportunity) => builder?.agent.onBuildable(opportunity),
     onDiverged: (message) =>
       shutdown.end(

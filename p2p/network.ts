@@ -216,6 +216,7 @@ class LibP2pNetwork implements Network {
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
     if (needsV2(message.type) && peer.link?.isOutboundV2 !== true) return;
     peer.link?.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
+    if (message.type === "bid") this.#turnEnd.now(); // V9.
   }
 
   readonly publishTransactions: Network["publishTransactions"] = (transactions, hashes) => this.#batcher.push(transactions, hashes);

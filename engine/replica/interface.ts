@@ -9,7 +9,7 @@ import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
-import type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
+import type { BuildingMaterial, BundleGroup, Opportunity, SelfBuildReason } from "../../types/blocks/building.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type {
@@ -262,6 +262,8 @@ export interface ReplicaStatus {
   readonly poolBytes: number;
   /** Votes, commit votes and timeouts that consensus keeps (R10). */
   readonly votesHeld: number;
+  /** The blocks that we proposed without a bid since the start, by reason. */
+  readonly selfBuilt: Readonly<Record<SelfBuildReason, number>>;
   readonly isCatchingUp: boolean;
   /** E25: pages of headers that have led down from the checkpoint. Catching up may be busy with them for long before any block is executed. */
   readonly checkpointPages: number;
@@ -344,6 +346,8 @@ export interface Replica {
   /** Would a sealed transaction or a key generation message be refused whatever its signature and seal are? Cheap; asked before they are
    *  checked. Undefined for open transactions. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
+  /** T6: the block that may be built on a proposal that is not stepped yet. `current`: what the builder bids for now. */
+  opportunityAfter(proposal: Proposal, current: Opportunity | undefined): Opportunity | undefined;
   /** The transactions available to `builder` for an announced opportunity; undefined when the parent is gone. Called outside of `step`. */
   materialFor(builder: AccountId, opportunity: Opportunity): BuildingMaterial | undefined;
   /** The key that seals now, with the height from which on headers name it. */

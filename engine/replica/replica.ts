@@ -11,8 +11,9 @@ import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
-import { acceptBid, isBundleWaiting, materialFor, notifyBuildable } from "./builders/bid_flow.ts";
+import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
+import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
 import type { Context } from "./context.ts";
 import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
@@ -104,6 +105,7 @@ class Machine implements Replica {
   };
   readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
   readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
+  readonly opportunityAfter: Replica["opportunityAfter"] = (proposal, current) => opportunityAfter(this.#context, proposal, current);
   readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
 
   #drain(): void {

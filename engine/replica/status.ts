@@ -37,6 +37,7 @@ export function statusOf(context: Context): ReplicaStatus {
     poolTransactions: context.batches.total.count,
     poolBytes: context.batches.total.bytes,
     votesHeld: status.votesHeld,
+    selfBuilt: { ...context.builders.selfBuilt },
     isCatchingUp,
     checkpointPages: context.blocks.checkpoint.pages,
     hasDiverged: context.blocks.hasDiverged,

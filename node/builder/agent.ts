@@ -2,22 +2,25 @@
  *  bounded rate when the pending transactions change. `engine/builder/` decides what to pack and how much to bid; this file decides
  *  when.
  *
- *  Only the latest opportunity is considered, and at once. Further bids for it are at least `rebidMs` apart, and at least `REST_FACTOR`
- *  times the duration of the last one, so that the node has CPU time to follow the chain. The agent stays within the bandwidth that a
- *  leader allows a builder: it waits instead, and bids later with what is pending then. It makes no bid for a leader that it cannot
- *  reach, because the bid would count as offered. It never blocks, and never changes the replica's state. */
+ *  Only the latest opportunity is considered, before the node reads or steps anything else (T6). Further bids for it are at least
+ *  `rebidMs` apart, and at least `REST_FACTOR` times the duration of the last one, so that the node has CPU time to follow the chain. The
+ *  agent stays within the bandwidth that a leader allows a builder: it waits instead, and bids later with what is pending then. It makes
+ *  no bid for a leader that it cannot reach, because the bid would count as offered. It never blocks, and never changes the replica's
+ *  state. */
 
 import type { BlockBuilder, ConsiderRequest } from "../../engine/builder/interface.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
+import { supersedes } from "../../engine/builder/opportunity.ts";
 import type { FinalizedBlock, Opportunity, Replica } from "../../engine/replica/interface.ts";
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
 import type { Bid, OfferedBid } from "../../types/blocks/bid.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { AccountId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 
 export interface BuilderAgentOptions {
   readonly account: AccountId;
   readonly builder: Pick<BlockBuilder, "consider" | "resend" | "onFinal">;
-  readonly replica: Pick<Replica, "materialFor" | "sealingKey">;
+  readonly replica: Pick<Replica, "materialFor" | "opportunityAfter" | "sealingKey">;
   readonly simulate: ConsiderRequest["simulate"];
   readonly send: (leader: ValidatorIndex, offered: OfferedBid) => void;
   /** Whether this leader accepts our bids now. It never does without a link. */
@@ -37,6 +40,8 @@ export interface LastBid {
 }
 
 export interface BuilderAgent {
+  /** T6: call when a proposal is read, before the replica gets it. */
+  onProposal(proposal: Proposal): void;
   onBuildable(opportunity: Opportunity): void;
   onFinal(blocks: readonly FinalizedBlock[]): void;
   /** Call when a transaction or bundle arrives, or a validator's link comes up: the current block may be worth more now. */
@@ -55,6 +60,7 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
   const { account, builder, replica, elapsedMs } = options;
   let current: Opportunity | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
+  let isDue = false;
   let restUntilMs = 0;
   let lastBid: LastBid | undefined;
   let isStopped = false;
@@ -90,28 +96,43 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
     restUntilMs = endMs + Math.max(options.rebidMs, REST_FACTOR * (endMs - startMs));
   }
 
-  return {
-    onBuildable(opportunity) {
-      if (isStopped) return;
-      current = opportunity;
-      // An existing bid can go to a new leader before the block is packed again.
-      const { leader } = opportunity;
-      const isOpen = options.acceptsBids(leader) && budgets.waitMs(leader) === 0;
-      const standing = isOpen ? builder.resend({ opportunity, keyId: replica.sealingKey?.key.keyId }) : undefined;
-      if (standing !== undefined) send(opportunity, standing);
+  function onArrival(): void {
+    if (current !== undefined) schedule(Math.max(options.rebidMs, restUntilMs - elapsedMs()));
+  }
+
+  function onBuildable(opportunity: Opportunity): void {
+    if (isStopped) return;
+    // We have bid ahead of the replica, which may since have pooled transactions that came before the proposal.
+    if (!supersedes(opportunity, current)) return onArrival();
+    current = opportunity;
+    // An existing bid can go to a new leader before the block is packed again.
+    const { leader } = opportunity;
+    const isOpen = options.acceptsBids(leader) && budgets.waitMs(leader) === 0;
+    const standing = isOpen ? builder.resend({ opportunity, keyId: replica.sealingKey?.key.keyId }) : undefined;
+    if (standing !== undefined) send(opportunity, standing);
+    if (isDue) return;
+    isDue = true;
+    queueMicrotask(() => {
+      isDue = false;
       clearTimeout(timer);
       timer = undefined;
-      schedule(0);
+      consider();
+    });
+  }
+
+  return {
+    onProposal(proposal) {
+      const opportunity = replica.opportunityAfter(proposal, current);
+      if (opportunity !== undefined) onBuildable(opportunity);
     },
+    onBuildable,
     onFinal(blocks) {
       for (const block of blocks) {
         builder.onFinal(block);
         if (current !== undefined && current.height <= block.header.height) current = undefined;
       }
     },
-    onArrival() {
-      if (current !== undefined) schedule(Math.max(options.rebidMs, restUntilMs - elapsedMs()));
-    },
+    onArrival,
     stop() {
       isStopped = true;
       clearTimeout(timer);

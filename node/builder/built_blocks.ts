@@ -1,5 +1,5 @@
-/** Builder statistics since startup: who built the final blocks, what builders paid, how many bids arrived, and how long the winning bids
- *  waited. Memory is bounded: totals, the last block, and the arrival times of recent bids. */
+/** Builder statistics since startup: who built the final blocks, what builders paid, how many bids arrived, how long the winning bids
+ *  waited, and by how much bids missed our proposals. Memory is bounded: totals, the last block, and the arrival times of recent bids. */
 
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
@@ -15,9 +15,9 @@ export interface LastBlock {
 }
 
 export interface BuiltBlocks {
-  noteBid(bid: NamedBid, nowMs: number): void;
-  /** Call when this node proposes a block with this bid. */
-  noteProposed(bid: NamedBid, nowMs: number): void;
+  noteBid(bid: NamedBid & Position, nowMs: number): void;
+  /** Call when this node proposes a block. */
+  noteProposed(block: { readonly header: Position; readonly bid?: NamedBid | undefined }, nowMs: number): void;
   noteFinal(blocks: readonly FinalizedBlock[]): void;
   readonly totals: BuiltBlockTotals;
 }
@@ -30,8 +30,11 @@ export interface BuiltBlockTotals {
   readonly last: LastBlock | undefined;
   /** The time from a bid's arrival to our proposal with it. */
   readonly bidToProposal: HistogramSnapshot;
+  /** The time from our proposal without a bid to the next bid for that block. */
+  readonly proposalToBid: HistogramSnapshot;
 }
 
+type Position = Pick<Bid, "height" | "parentHash">;
 type NamedBid = Pick<Bid, "builder" | "sequence">;
 
 /** The number of arrival times kept. Bids for blocks that we did not propose are evicted by newer ones. */
@@ -40,17 +43,29 @@ const ARRIVALS_MAX = 256;
 const nameOf = ({ builder, sequence }: NamedBid): string => `${builder}/${sequence}`;
 
 export function createBuiltBlocks(): BuiltBlocks {
-  let totals: Omit<BuiltBlockTotals, "bidToProposal"> = { byBuilders: 0, bySelf: 0, bidsReceived: 0, paid: 0n, last: undefined };
+  let totals: Omit<BuiltBlockTotals, "bidToProposal" | "proposalToBid"> = {
+    byBuilders: 0,
+    bySelf: 0,
+    bidsReceived: 0,
+    paid: 0n,
+    last: undefined,
+  };
   const arrivals = createBoundedMap<string, number>(ARRIVALS_MAX);
-  const bidToProposal = createHistogram();
+  const [bidToProposal, proposalToBid] = [createHistogram(), createHistogram()];
+  /** Our last proposal without a bid, until a bid for it arrives. */
+  let missed: (Position & { readonly atMs: number }) | undefined;
 
   return {
     noteBid(bid, nowMs) {
       totals = { ...totals, bidsReceived: totals.bidsReceived + 1 };
       if (!arrivals.has(nameOf(bid))) arrivals.set(nameOf(bid), nowMs);
+      if (missed?.height !== bid.height || missed.parentHash !== bid.parentHash) return;
+      proposalToBid.record(nowMs - missed.atMs);
+      missed = undefined;
     },
-    noteProposed(bid, nowMs) {
-      const arrivedMs = arrivals.get(nameOf(bid));
+    noteProposed({ header: { height, parentHash }, bid }, nowMs) {
+      missed = bid === undefined ? { height, parentHash, atMs: nowMs } : undefined;
+      const arrivedMs = bid === undefined ? undefined : arrivals.get(nameOf(bid));
       if (arrivedMs !== undefined) bidToProposal.record(nowMs - arrivedMs);
     },
     noteFinal(blocks) {
@@ -66,7 +81,7 @@ export function createBuiltBlocks(): BuiltBlocks {
       }
     },
     get totals() {
-      return { ...totals, bidToProposal: bidToProposal.snapshot() };
+      return { ...totals, bidToProposal: bidToProposal.snapshot(), proposalToBid: proposalToBid.snapshot() };
     },
   };
 }

@@ -12,7 +12,7 @@ import type { Network } from "../../p2p/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
-import type { Bid } from "../../types/blocks/bid.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { Message } from "../../types/message.ts";
@@ -52,8 +52,8 @@ export interface EffectsOptions {
   /** E8: called after the signer has entered the new epoch. */
   readonly onEpoch: (epoch: EpochBegan) => void;
   readonly onFinalized: (blocks: readonly FinalizedBlock[]) => void;
-  /** We propose a block that a builder built. */
-  readonly onProposed: (bid: Bid) => void;
+  /** We propose a block. */
+  readonly onProposed: (block: Pick<Proposal, "header" | "bid">) => void;
   /** Called when a block may be built. Only a builder acts on it. */
   readonly onBuildable: (opportunity: Opportunity) => void;
   readonly onDiverged: (message: string) => void;
@@ -99,7 +99,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
       case "signProposal": {
         assert(signer !== undefined, "an observer never proposes");
         const { justification, ...rest } = effect;
-        if (effect.bid !== undefined) options.onProposed(effect.bid);
+        options.onProposed(effect);
         const proposal = signer.signProposal({ ...rest, ...justification });
         broadcast({ type: "proposal", proposal });
         return { type: "signedProposal", proposal };

@@ -1,4 +1,4 @@
-/** The replica's input queue: one list in order of arrival, bounded for inputs from peers.
+/** The replica's input queue: one list in order of arrival, bounded for inputs from peers. Only bids overtake other inputs.
  *
  *  Our own inputs (start, timers, signed votes and proposals, client transactions) and the results of our requests (responses, failures,
  *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, or its newer request or response in
@@ -145,7 +145,10 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
       first = [...inputs.map((input) => ({ input, ticket: undefined })), ...first];
     },
     takeAll() {
-      const taken = [...first, ...waiting];
+      // A timer or a vote may make the leader propose, and a bid behind it would come too late (T6).
+      const taken = [...first];
+      for (const queued of waiting) if (queued.input.type === "bid") taken.push(queued);
+      for (const queued of waiting) if (queued.input.type !== "bid") taken.push(queued);
       first = [];
       for (const collection of [waiting, shares, newest]) collection.clear();
       peerInputs = 0;

@@ -5,6 +5,7 @@ import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DuplicateNode } from "../../p2p/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { Sender } from "../../types/sender.ts";
@@ -29,6 +30,8 @@ export function createNetworkHandlers(parts: {
   readonly onLinksChanged: () => void;
   readonly onDuplicateNode: (duplicate: DuplicateNode) => void;
   readonly onBid: (bid: Bid) => void;
+  /** T6: a builder learns of a proposal before it is queued. */
+  readonly onProposal: (proposal: Proposal) => void;
   readonly wantsGossip: () => boolean;
   readonly busyShare: () => number;
 }): ArrivalHandlers {
@@ -42,6 +45,7 @@ export function createNetworkHandlers(parts: {
   function onMessage(from: Sender, message: Message): void {
     switch (message.type) {
       case "proposal":
+        parts.onProposal(message.proposal);
         return submit({ type: "proposal", from, proposal: message.proposal });
       case "vote":
         return submit({ type: "vote", from, vote: message.vote });

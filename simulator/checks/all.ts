@@ -9,6 +9,7 @@ import { createAttributionChecker, type Offence } from "./attribution.ts";
 import { createBidsChecker } from "./bids.ts";
 import { createBoundariesChecker } from "./boundaries.ts";
 import { createBoundsChecker } from "./bounds.ts";
+import { createBuiltShareChecker, hasTimeForBids } from "./built_share.ts";
 import { createByEpochChecker } from "./by_epoch.ts";
 import { createCalmChecker, isCalm } from "./calm.ts";
 import { createCertificateSignersChecker } from "./certificate_signers.ts";
@@ -82,6 +83,7 @@ export function createCheckers({
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
     ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
+    ...(hasTimeForBids(scenario) ? [createBuiltShareChecker()] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),
     createDeltaStepsChecker(cluster),
     createPoolChecker(cluster, scenario),

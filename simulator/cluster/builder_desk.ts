@@ -4,6 +4,7 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
+import { supersedes } from "../../engine/builder/opportunity.ts";
 import type { ParsedTransaction, Simulation } from "../../types/application.ts";
 import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -12,7 +13,7 @@ import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { type Act, byzantineDrafts } from "../byzantine/builder_drafts.ts";
 import { composeBid, type Draft } from "../byzantine/compose_bid.ts";
 import type { BuilderPlan } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { Fact, WireMessage } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import { createShippedBuilder, type MadeBid, type SearcherGroup, type ShippedBuilder } from "./shipped_builder.ts";
@@ -149,15 +150,27 @@ export function createBuilderDesk(parts: {
     );
   }
 
+  function onBuildable(opportunity: Opportunity): void {
+    if (!supersedes(opportunity, current)) return schedule(REBID_MS);
+    const [min, max] = plan.buildMs;
+    const delayMs = min + timing.real() * (max - min);
+    if (isByzantine) return later(delayMs, () => build(opportunity));
+    current = opportunity;
+    offer(opportunity, shipped?.resend(opportunity, nodeOf()?.replica?.sealingKey?.key.keyId));
+    // A rebid that is scheduled for the last block must not delay the first bid for this one.
+    later(delayMs, consider);
+  }
+
+  function onDelivered(message: WireMessage): void {
+    const node = nodeOf();
+    if (message.type === "transactions" && current !== undefined) schedule(REBID_MS);
+    if (message.type !== "proposal" || isByzantine || node?.state !== "up") return;
+    const opportunity = node.replica?.opportunityAfter(message.proposal, current);
+    if (opportunity !== undefined) onBuildable(opportunity);
+  }
+
   return {
-    onBuildable(opportunity) {
-      const [min, max] = plan.buildMs;
-      const delayMs = min + timing.real() * (max - min);
-      if (isByzantine) return later(delayMs, () => build(opportunity));
-      current = opportunity;
-      offer(opportunity, shipped?.resend(opportunity, nodeOf()?.replica?.sealingKey?.key.keyId));
-      schedule(delayMs);
-    },
+    onBuildable,
     submit(group) {
       const cluster = parts.cluster();
       if (nodeOf()?.state !== "up") return;
@@ -169,7 +182,7 @@ export function createBuilderDesk(parts: {
     },
     observe(fact) {
       if ("validator" in fact && fact.validator === index) onOwn(fact);
-      else if (fact.type === "delivered" && fact.to === index && fact.kind === "transactions" && current !== undefined) schedule(REBID_MS);
+      else if (fact.type === "delivered" && fact.to === index) onDelivered(fact.message);
     },
   };
 }

@@ -3,6 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const BIDS = "engine/replica/builders/bid_flow.ts";
+const OPPORTUNITIES = "engine/replica/builders/opportunities.ts";
 const RULES = "engine/builder/bid_rules.ts";
 const BUNDLE = "engine/replica/builders/bundle.ts";
 const APPLY = "engine/replica/blocks/apply_block.ts";
@@ -63,7 +64,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     replace: "&& promiseOf(bid) <= builder.bond",
     what: "Several blocks that are not executed may promise one bond.",
     needs: "Bids near the whole bond, block after block.",
-    also: [{ file: BIDS, find: "? builder.bond - promised : 0n", replace: "? builder.bond : 0n" }],
+    also: [{ file: OPPORTUNITIES, find: "? builder.bond - promised : 0n", replace: "? builder.bond : 0n" }],
     scenario: "builders_promised_twice",
   },
   {
@@ -176,11 +177,33 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     rule: "B9",
     class: "builders",
     file: "engine/replica/builders/build_flow.ts",
-    find: "  const open = built?.tail ?? ",
-    replace: "  if (built === undefined && context.builders.auction.count > 0) return;\n  const open = built?.tail ?? ",
+    find: "  const open = built.tail ?? ",
+    replace: "  if (built.bid === undefined && context.builders.auction.count > 0) return;\n  const open = built.tail ?? ",
     what: "A leader that holds bids and can use none of them proposes nothing.",
     needs: "A bid that nobody can use.",
     scenario: "builders_useless_bids",
+  },
+  {
+    name: "bid-waits-for-replica",
+    rule: "T6",
+    class: "builders",
+    file: OPPORTUNITIES,
+    find: "below.length >= UNPROCESSED_BLOCKS_MAX",
+    replace: "below.length >= 0",
+    what: "A builder bids only after its replica has validated and stored the parent.",
+    needs: "Leaders that hardly wait, and a builder that is slower than they are.",
+    scenario: "builders_slow_disk",
+  },
+  {
+    name: "replaced-bid-forgotten",
+    rule: "B11",
+    class: "builders",
+    file: BIDS,
+    find: " ?? builders.replaced.best(request)",
+    replace: "",
+    what: "A bid whose tail the leader lacks takes away the usable one before it.",
+    needs: "Transactions that reach the builder before the leader.",
+    scenario: "builders_lagging_leaders",
   },
   {
     name: "bundle-not-remembered",

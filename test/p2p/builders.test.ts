@@ -101,6 +101,7 @@ t.test("createNetwork: a registered builder, linked with all; it gets what a ful
     "votes are for validators",
   );
   builder.network.send(ValidatorIndex.of(1), bidMessage(1));
+  t.equal(builder.network.peers.find(({ validator }) => validator === 1)?.queuedBytes, 0, "V9: a bid leaves at once");
   await until("the bid", () => hasBid(second, 1));
   t.same(second.messages.find(({ message }) => message.type === "bid")?.from, { type: "relay", peer: builder.network.self });
   t.notOk(hasBid(first, 1) || hasBid(third, 1), "a bid for one reaches no other");

@@ -1,10 +1,11 @@
 /** Whole runs with builders: what they build, that they cost nobody a view, and that blocks keep coming at the pace of a chain that has none. */
 
 import t from "tap";
+import { createBuiltShareChecker, hasTimeForBids } from "../../simulator/checks/built_share.ts";
 import { type ScenarioBuilder, scenario } from "../../simulator/scenario/build.ts";
 import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
-import { runScenario } from "../support/simulator.ts";
+import { readCorpus, runScenario } from "../support/simulator.ts";
 
 const VALIDATORS = 4;
 /** Validators are 0 to 3; the first builder is node 4. */
@@ -47,6 +48,21 @@ t.test("SIM6: builders: two honest ones build most blocks once they are register
   t.equal(verdict, undefined);
   t.equal(lostViews, 0);
   for (const point of ["blockBuilt", "bundleFinal", "groupIncluded", "tailFromBuilder"]) t.ok((coverage.get(point) ?? 0) > 0, point);
+});
+
+t.test("createBuiltShareChecker: counts proposals from the first bid on, in the scenarios that are written for it", async (t) => {
+  const verdictOf = (built: number, own: number): string | undefined => {
+    const proposals = (count: number, bid?: object) => Array.from({ length: count }, () => ({ type: "signedProposal", proposal: { bid } }));
+    const facts = [...proposals(9), { type: "bidMade" }, ...proposals(built, {}), ...proposals(own), { type: "phase", phase: "core" }];
+    const checker = createBuiltShareChecker();
+    return facts.map((fact) => checker.observe(fact as Fact)).at(-1)?.detail;
+  };
+  t.same([verdictOf(18, 2), verdictOf(0, 19)], [undefined, undefined]);
+  t.match(verdictOf(17, 3), /built 17 of 20/);
+  t.same(
+    readCorpus().flatMap(({ name, scenario }) => (hasTimeForBids(scenario) ? name : [])),
+    ["builders_lagging_leaders", "builders_slow_disk"],
+  );
 });
 
 t.test("builders: none, dead, paused or cut off, no view is lost and blocks come at the same pace", async (t) => {

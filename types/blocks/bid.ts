@@ -2,7 +2,7 @@
  *
  *  A bid commits to the whole block except the sealed lane: the encrypted bundle and the open tail. The signature covers all of it, and
  *  the bundle's label binds the bundle to this bid, so no proposer can move it into another. Types and encodings only: nothing here
- *  hashes, seals or verifies. The rules B1 to B10 are in `engine/builder/SPEC.md`. */
+ *  hashes, seals or verifies. The rules B1 to B11 are in `engine/builder/SPEC.md`. */
 
 import { assert } from "../assert.ts";
 import { concatBytes } from "../bytes.ts";

@@ -1,10 +1,11 @@
 /** What the replica reports to a builder: which block may be built next, what it can be built from, and what became of a bundle. Types
- *  only; the rules B1 to B10 are in `engine/builder/SPEC.md`. */
+ *  only; the rules B1 to B11 are in `engine/builder/SPEC.md`. */
 
 import type { GroupResult, ParsedTransaction } from "../application.ts";
 import type { AccountId, BidHash, BlockHash, Height, TransactionHash, ValidatorIndex, View } from "../ids.ts";
 import type { ProtocolRules } from "../protocol_rules.ts";
 import type { SealingKey } from "../sealing/sealing.ts";
+import type { Proposal } from "./block.ts";
 
 /** A block that a builder may bid for. A node that follows the chain can ask for it, and is notified as soon as the parent's body is
  *  validated or its view is over. */
@@ -14,7 +15,20 @@ export interface Opportunity {
   /** The view in which the block would be proposed, and its expected leader. */
   readonly view: View;
   readonly leader: ValidatorIndex;
+  /** T6: the parent and those of its ancestors that the replica may not have processed yet, the parent first. Absent in the replica's own
+   *  notices. */
+  readonly unprocessed?: readonly UnprocessedBlock[];
 }
+
+/** A proposal that its view's leader has signed. Nothing else about it is verified. */
+export interface UnprocessedBlock {
+  readonly blockHash: BlockHash;
+  readonly proposal: Proposal;
+}
+
+/** Why a proposer built its block itself. `noBid`: it had no bid for this parent. `tailMissing`: it lacked a transaction of the best bid.
+ *  `unusable`: the best bid broke another condition of B9. `empty`: the block could carry nothing. */
+export type SelfBuildReason = "noBid" | "tailMissing" | "unusable" | "empty";
 
 /** What a builder needs to know of an opportunity. */
 export interface BuildingMaterial {

@@ -1,28 +1,18 @@
-/** Bids in the replica: receiving them as leader, choosing one, validating those in others' blocks, and informing a builder that runs
- *  this replica. The rules B1 to B10 are in `engine/builder/SPEC.md`. Checks that need state use the state that the header names, so that
- *  all voters agree. A bid never delays a proposal: one that is not present and valid when we build is ignored. */
+/** Bids in the replica: receiving them as leader, choosing one, and validating those in others' blocks. The rules B1 to B11 are in
+ *  `engine/builder/SPEC.md`. Checks that need state use the state that the header names, so that all voters agree. A bid never delays a
+ *  proposal: one that is not present and valid when we build is ignored. */
 
-import { rulesOfChild } from "../../../consensus/proposal_check.ts";
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
-import { type Bid, hasBundle, NO_BID, type OfferedBid, promiseOf } from "../../../types/blocks/bid.ts";
+import { type Bid, hasBundle, type OfferedBid, promiseOf } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
-import type { BuildingMaterial, Opportunity } from "../../../types/blocks/building.ts";
+import type { SelfBuildReason } from "../../../types/blocks/building.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
-import {
-  type AccountId,
-  type BidHash,
-  type BlockHash,
-  Height,
-  type TransactionHash,
-  type ValidatorIndex,
-  View,
-} from "../../../types/ids.ts";
-import { TAIL_BYTES_MAX, TAIL_TRANSACTIONS_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
-import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
+import { type BlockHash, Height, type TransactionHash, type ValidatorIndex, View } from "../../../types/ids.ts";
+import { TAIL_TRANSACTIONS_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Sender } from "../../../types/sender.ts";
-import type { IsParentHeld } from "../../builder/auction.ts";
+import type { BestRequest, IsParentHeld } from "../../builder/auction.ts";
 import { faultOfBid, faultOfTail, isOfRules, sealCheckOf, signatureCheckOf } from "../../builder/bid_rules.ts";
 import { areMessagesFew, type Body } from "../blocks/bodies.ts";
 import { findHeld } from "../blocks/held.ts";
@@ -32,8 +22,9 @@ import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { answersFor } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
-import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
+import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import type { Builders } from "./builders.ts";
+import { rulesAbove } from "./opportunities.ts";
 
 /** Bids are accepted for this many views ahead of ours. */
 const BID_VIEWS_AHEAD = 2;
@@ -57,12 +48,28 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
   const isTailNamed = tailHashes.length === bid.tailCount && bodyRootOf(tailHashes) === bid.tailRoot;
   if (!isTailNamed) return penalizePeer(context, from.peer, "invalidBid");
   const bundle = validateBundle(context, builders, bid, keyIdAt(context.sealing, context.blocks.execution.final.height));
-  if (bundle === "valid") auction.offer(offered, isParentHeld);
-  else if (bundle === "invalid") penalizePeer(context, from.peer, "invalidBid");
+  if (bundle === "invalid") return penalizePeer(context, from.peer, "invalidBid");
+  if (bundle !== "valid") return;
+  keepReplaced(context, offered, isParentHeld);
+  auction.offer(offered, isParentHeld);
+}
+
+/** B11: a new bid names the newest transactions, which may reach us only after our proposal. So the builder's first bid is kept
+ *  when it is replaced, and gives way to a later one whose tail we hold. A bid of 0 cancels them all. */
+function keepReplaced(context: Context, offered: OfferedBid, isParentHeld: IsParentHeld): void {
+  const { auction, replaced } = context.builders;
+  const { builder, height, parentHash, value } = offered.bid;
+  const isHeld = (hash: TransactionHash): boolean => context.batches.has(hash) || findHeld(context, hash) !== undefined;
+  const own: BestRequest = { height, parentHash, view: context.consensus.view, isUsable: ({ bid }) => bid.builder === builder };
+  replaced.advance(tipOf(context));
+  const last = value === 0n ? offered : auction.best(own);
+  if (last === undefined) return;
+  if (value === 0n || replaced.best(own) === undefined || last.tailHashes.every(isHeld)) replaced.offer(last, isParentHeld);
 }
 
 /** Called after a final block was executed. What builders paid for our own blocks sets their credit with us (B9). */
 export function noteBuilt({ builders, epochContext }: Context, { header, built }: Pick<FinalizedBlock, "header" | "built">): void {
+  builders.replaced.advance(header);
   if (built === undefined || header.proposer !== epochContext.self) return;
   builders.credit.note({ builder: built.builder, height: header.height, paid: built.value });
 }
@@ -119,6 +126,11 @@ function validateBundle({ sealing }: Context, { domain }: Builders, bid: Bid, ke
   return sealing.suite.check({ ...check, publicKey: live.key.publicKey }) ? "valid" : "invalid";
 }
 
+/** The bid to build with and its tail, or why the best bid was not used. */
+export type BidChoice =
+  | { readonly bid: Bid; readonly tail: readonly ParsedTransaction[]; readonly reason?: undefined }
+  | { readonly bid?: undefined; readonly tail?: undefined; readonly reason: SelfBuildReason };
+
 /** B9: chooses the bid to build with, and its tail. It makes every check that voters will make, and also that the tail pays for its block
  *  space, which only the proposer can check. */
 export function chooseBid(
@@ -126,27 +138,30 @@ export function chooseBid(
   block: Pick<BlockHeader, "height" | "view" | "parentHash" | "executedHeight" | "keyId" | "rules"> & {
     readonly isPaid: (tail: readonly ParsedTransaction[]) => boolean;
   },
-): { readonly bid: Bid; readonly tail: readonly ParsedTransaction[] } | undefined {
+): BidChoice {
   const { builders, config } = context;
-  if (!context.application.takesBids || !config.takesBids) return undefined;
+  if (!context.application.takesBids || !config.takesBids) return { reason: "noBid" };
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = answersFor(context, carried).map(({ hash }) => hash);
   const needed = [...answers, ...countingMessages(context).filter((hash) => !carried.has(hash))];
   const hasNeeded = ({ tailHashes }: OfferedBid): boolean => needed.every((hash) => columnOf(tailHashes).indexOf(hash) >= 0);
   let tail: readonly ParsedTransaction[] | undefined;
+  let reason: SelfBuildReason | undefined;
   const budget = { lookUpsLeft: LOOK_UPS_MAX };
-  const best = builders.auction.best({
+  const request: BestRequest = {
     ...block,
     isUsable: (offered) => {
       const { bid } = offered;
-      if (!isOfRules(bid, block.rules) || !isCovered(builders, bid, block) || !isBundleInTime(bid, block) || !hasNeeded(offered))
-        return false;
-      tail = tailOf(context, offered, { ...block, carried, budget });
+      const isFit = isOfRules(bid, block.rules) && isCovered(builders, bid, block) && isBundleInTime(bid, block) && hasNeeded(offered);
+      const found = isFit ? tailOf(context, offered, { ...block, carried, budget }) : undefined;
+      reason ??= found === "missing" ? "tailMissing" : "unusable";
+      tail = found === "missing" ? undefined : found;
       return tail !== undefined && block.isPaid(tail);
     },
-  });
-  return best === undefined || tail === undefined ? undefined : { bid: best.bid, tail };
+  };
+  const best = builders.auction.best(request) ?? builders.replaced.best(request);
+  return best === undefined || tail === undefined ? { reason: reason ?? "noBid" } : { bid: best.bid, tail };
 }
 
 /** True if a bid has a bundle that we can order now, which is work that no pool shows; tails are in the pool already. Only the current
@@ -175,7 +190,7 @@ function tailOf(
   context: Context,
   { bid, tailHashes }: OfferedBid,
   block: Pick<BlockHeader, "height" | "executedHeight"> & { readonly carried: Carried; readonly budget: { lookUpsLeft: number } },
-): readonly ParsedTransaction[] | undefined {
+): readonly ParsedTransaction[] | "missing" | undefined {
   const tail: ParsedTransaction[] = [];
   const seen = new Set<TransactionHash>();
   for (let position = 0; position < tailHashes.length; position++) {
@@ -184,8 +199,10 @@ function tailOf(
     if (block.budget.lookUpsLeft <= 0 || seen.has(hash)) return undefined;
     block.budget.lookUpsLeft--;
     seen.add(hash);
-    const transaction = block.carried.has(hash) || context.blocks.recentlyFinal.has(hash) ? undefined : findHeld(context, hash);
-    if (transaction === undefined || transaction.expiryHeight < block.height) return undefined;
+    if (block.carried.has(hash) || context.blocks.recentlyFinal.has(hash)) return undefined;
+    const transaction = findHeld(context, hash);
+    if (transaction === undefined) return "missing";
+    if (transaction.expiryHeight < block.height) return undefined;
     tail.push(transaction);
   }
   if (isAnyTooEarly(context.application, tail, block)) return undefined;
@@ -229,78 +246,4 @@ export function validateBid(context: Context, body: Body): Verdict {
   // What we built ourselves is made of a bid that was verified when it came.
   if (body.from.type === "self") return "valid";
   return isBidSigned(builders, bid) && validateBundle(context, builders, bid, header.keyId) === "valid" ? "valid" : "invalid";
-}
-
-/** Notifies a builder that runs this replica of each block that it may build on, once. */
-export function notifyBuildable(
-  context: Context,
-  at: { readonly parentHash: BlockHash; readonly parentHeight: Height; readonly view: View },
-): void {
-  const { builders } = context;
-  if (!context.isObserver || !context.application.takesBids) return;
-  const { parentHash, view } = at;
-  if (builders.notified?.parentHash === parentHash && builders.notified.view === view) return;
-  builders.notified = { parentHash, view };
-  const opportunity = { height: Height.next(at.parentHeight), parentHash, view, leader: context.consensus.leaderOf(view) };
-  context.outbox.effects.push({ type: "buildable", opportunity });
-}
-
-export function materialFor(context: Context, account: AccountId, opportunity: Opportunity): BuildingMaterial | undefined {
-  const { builders, sealing } = context;
-  const { final } = context.blocks.execution;
-  const { height, parentHash } = opportunity;
-  // Final bodies are kept only for a while, so catch-up may have made the opportunity obsolete.
-  const isHeld = parentHash === final.blockHash || (height > final.height && context.blocks.bodies.get(parentHash) !== undefined);
-  if (!isHeld) return undefined;
-  const executedHeight = final.height;
-  const { builder } = builders.history.at(account, executedHeight);
-  const promised = builders.history.promised(account, { parentHash, executedHeight });
-  if (builder === undefined || promised === undefined) return undefined;
-  const covered = builder.isActiveAt(height) ? builder.bond - promised : 0n;
-  const keyId = keyIdAt(sealing, executedHeight);
-  const isOpenSoon = height - executedHeight <= UNOPENED_BLOCKS_MAX && keyId !== NO_KEY && !isLanePaused(sealing, executedHeight);
-  const carried = context.blocks.work.carriedBy(parentHash, final.blockHash);
-  return {
-    executedHeight,
-    rules: rulesAbove(context, parentHash),
-    spendable: covered > 0n ? covered : 0n,
-    feeRecipient: builder.feeRecipient,
-    ancestorBids: ancestorBidsOf(context, parentHash),
-    key: isOpenSoon ? sealing?.keygen.live?.key : undefined,
-    transactions: context.pool.select({
-      bytesMax: TAIL_BYTES_MAX,
-      countMax: TAIL_TRANSACTIONS_MAX,
-      height,
-      isExcluded: (hash) => carried.has(hash),
-    }),
-  };
-}
-
-/** R15: the protocol rules of a child of this block, as far as they are known. */
-function rulesAbove(
-  {
-    config,
-    blocks: {
-      bodies,
-      execution: { final },
-      finalHeader,
-    },
-  }: Context,
-  parentHash: BlockHash,
-): ProtocolRules {
-  const parent = parentHash === final.blockHash ? finalHeader : bodies.get(parentHash)?.proposal.header;
-  // Nobody is a builder at genesis.
-  return parent === undefined ? LATEST_RULES : rulesOfChild(parent, config.consensus.newRulesFromHeight);
-}
-
-/** Bids of the blocks between the executed head and the parent, the parent's first. */
-function ancestorBidsOf(context: Context, parentHash: BlockHash): readonly BidHash[] {
-  const bids: BidHash[] = [];
-  for (let hash = parentHash; hash !== context.blocks.execution.final.blockHash; ) {
-    const header = context.blocks.bodies.get(hash)?.proposal.header;
-    if (header === undefined) return bids;
-    if (header.bidHash !== NO_BID) bids.push(header.bidHash);
-    hash = header.parentHash;
-  }
-  return bids;
 }

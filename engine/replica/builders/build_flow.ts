@@ -28,7 +28,7 @@ import { answersFor } from "../epochs/readiness_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
-import { chooseBid } from "./bid_flow.ts";
+import { type BidChoice, chooseBid } from "./bid_flow.ts";
 import { createSolvency, type Solvency } from "./promises.ts";
 
 type BuildEffect = Extract<ConsensusEffect, { type: "build" }>;
@@ -66,9 +66,10 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
     isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
-  const built = isEmpty ? undefined : chooseBid(context, { ...effect, ...executed, isPaid });
-  const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, { ...effect, ...executed }, lane.transactions));
-  const bid = built?.bid;
+  const built: BidChoice = isEmpty ? { reason: "empty" } : chooseBid(context, { ...effect, ...executed, isPaid });
+  if (built.reason !== undefined) context.builders.selfBuilt[built.reason]++;
+  const open = built.tail ?? (isEmpty ? [] : selectTransactions(context, { ...effect, ...executed }, lane.transactions));
+  const { bid } = built;
   const transactions = Contents.of([...lane.transactions, ...open], context.batches);
   const transactionHashes = transactions.hashes;
   const header: BlockHeader = {

@@ -1,5 +1,6 @@
 /** The replica's state for bids and builders. */
 
+import type { SelfBuildReason } from "../../../types/blocks/building.ts";
 import { type BlockHash, Height, type View } from "../../../types/ids.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
@@ -11,10 +12,14 @@ export interface Builders {
   readonly history: BuilderHistory;
   readonly credit: BuilderCredit;
   readonly auction: Auction;
+  /** B11: one replaced bid of each builder, for when no current bid is usable. */
+  readonly replaced: Auction;
   readonly domain: SigningDomain;
   readonly verifyEd25519: VerifyEd25519;
   /** The last parent block and view that were announced for building. */
   notified: { readonly parentHash: BlockHash; readonly view: View } | undefined;
+  /** The blocks that we proposed without a bid since the start, by reason. */
+  readonly selfBuilt: Record<SelfBuildReason, number>;
 }
 
 export function createBuilders(
@@ -29,5 +34,8 @@ export function createBuilders(
   const base = first === undefined ? head : { height: Height.previous(first.header.height), blockHash: first.header.parentHash };
   const history = createBuilderHistory({ builderOf, base, executed: recentlyExecuted });
   const credit = createBuilderCredit();
-  return { history, credit, auction: createAuction(AUCTION_LIMITS, credit.worthOf), domain, verifyEd25519, notified: undefined };
+  const auction = createAuction(AUCTION_LIMITS, credit.worthOf);
+  const replaced = createAuction(AUCTION_LIMITS, credit.worthOf);
+  const selfBuilt = { noBid: 0, tailMissing: 0, unusable: 0, empty: 0 };
+  return { history, credit, auction, replaced, domain, verifyEd25519, notified: undefined, selfBuilt };
 }

@@ -12,7 +12,7 @@ function indexOfLink({ epochs, epochContext }: Context, link: ValidatorIndex): V
   return validatorIndex < 0 ? undefined : (validatorIndex as ValidatorIndex);
 }
 
-function linkOfIndex({ epochs, epochContext }: Context, validatorIndex: ValidatorIndex): ValidatorIndex | undefined {
+export function linkOfIndex({ epochs, epochContext }: Context, validatorIndex: ValidatorIndex): ValidatorIndex | undefined {
   const key = epochContext.validators.set.validators[validatorIndex]?.ed25519PublicKey;
   return key === undefined ? undefined : epochs?.links.numberOf(key);
 }

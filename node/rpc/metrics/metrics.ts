@@ -5,7 +5,8 @@ import { collectDefaultMetrics, Registry } from "prom-client";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
-import { metricKindsOf, type Reading } from "./metric_kinds.ts";
+import type { HistogramSnapshot } from "../readers/histogram.ts";
+import { type MetricKinds, metricKindsOf, type Reading } from "./metric_kinds.ts";
 import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
 
@@ -28,10 +29,24 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   histogram("finality", "Time from arrival to finality of open transactions.", () => core.finality);
   histogram("sealed_finality", "Time from arrival to finality of sealed transactions.", () => core.sealedFinality);
   histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
+  addBidMetrics(kinds, core);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
   return register;
+}
+
+function addBidMetrics({ counter, histogram }: MetricKinds, core: NodeCore): void {
+  const { builtBlocks } = core;
+  if (builtBlocks === undefined) return;
+  counter(
+    "proposals_without_bid",
+    "Our proposals that no builder built, by reason: noBid, tailMissing, unusable or empty.",
+    () => Object.entries(core.replica.selfBuilt).map(([reason, count]) => [{ reason }, count]),
+    ["reason"],
+  );
+  const lateness = (): HistogramSnapshot => (core.builtBlocks ?? builtBlocks).proposalToBid;
+  histogram("late_bid", "Time from our proposal without a bid to the next bid for that block.", lateness);
 }
 
 function readingsOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => number | undefined])[] {

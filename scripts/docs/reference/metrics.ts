@@ -13,7 +13,7 @@ const PROCESS = `The \`process_\` and \`nodejs_\` metrics are the defaults of [p
 const SECTIONS: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["Ledger and markets", /ledger_|markets/],
   ["Storage", /store_|disk_|snapshot|oldest_/],
-  ["Builders", /paid|blocks_by_|bids_/],
+  ["Builders", /paid|blocks_by_|bids?_/],
   ["Encrypted mempool", /sealed_|unopened_|opening_/],
   ["Network", /peer|queue|round_trip/],
   ["Consensus and transactions", /./],

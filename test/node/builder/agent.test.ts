@@ -10,7 +10,7 @@ import { BUILDER_AGENT_LIMITS } from "../../../node/limits.ts";
 import { createLanePositions } from "../../../node/rpc/readers/lane_positions.ts";
 import { NETWORK_LIMITS } from "../../../p2p/limits.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";
-import type { Block } from "../../../types/blocks/block.ts";
+import type { Block, Proposal } from "../../../types/blocks/block.ts";
 import { type AccountId, type BlockHash, Height, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../../types/limits.ts";
 
@@ -56,6 +56,7 @@ function fixture(change: Partial<BuilderAgentOptions> = {}) {
     },
     replica: {
       materialFor: () => (state.hasMaterial ? ({ spendable: 1n } as ConsiderRequest["material"]) : undefined),
+      opportunityAfter: ({ header }) => ({ ...opportunity(header.height + 1), unprocessed: [] }),
       sealingKey: undefined,
     },
     simulate: () => [],
@@ -94,6 +95,24 @@ t.test("createBuilderAgent: an opportunity, one bid to its leader, with fresh ra
   t.match(agent.lastBid, { leader: 2, bid: { sequence: 1 } });
   agent.stop();
 });
+
+t.test(
+  "T6: createBuilderAgent: a proposal is bid on before any timer or input, and the replica's later notices only cause a rebid",
+  async (t) => {
+    const { agent, asked } = fixture();
+    const heights = () => asked.map((request) => request.opportunity.height);
+    agent.onProposal({ header: { height: 5 } } as Proposal);
+    await Promise.resolve();
+    t.same(heights(), [6]);
+    agent.onBuildable(opportunity(5));
+    agent.onBuildable(opportunity(6));
+    await Promise.resolve();
+    t.same(heights(), [6]);
+    await until("a second bid", () => asked.length > 1);
+    t.same(heights(), [6, 6]);
+    agent.stop();
+  },
+);
 
 t.test("createBuilderAgent: only the latest opportunity is considered, and none whose parent is gone", async (t) => {
   const { agent, state, asked } = fixture();
@@ -229,14 +248,29 @@ t.test("createBuilderAgent: stopped, nothing is considered any more", async (t) 
 t.test("createBuiltBlocks: totals by who built, what was paid, the last block, and how long used bids had waited", async (t) => {
   const built = createBuiltBlocks();
   t.match(built.totals, { byBuilders: 0, bySelf: 0, bidsReceived: 0, paid: 0n, last: undefined, bidToProposal: { count: 0 } });
-  const bid = { builder: ACCOUNT, sequence: 1 };
+  const header = opportunity(5);
+  const bid = { ...header, builder: ACCOUNT, sequence: 1 };
   built.noteBid(bid, 100);
-  built.noteProposed(bid, 104);
-  built.noteProposed({ ...bid, sequence: 2 }, 105);
+  built.noteProposed({ header, bid }, 104);
+  built.noteProposed({ header, bid: { ...bid, sequence: 2 } }, 105);
   const payment = { builder: ACCOUNT, value: 7n, proposer: ACCOUNT, failed: false };
   built.noteFinal([{ ...finalAt(1), built: payment }, finalAt(2), { ...finalAt(3), built: payment }]);
   t.match(built.totals, { byBuilders: 2, bySelf: 1, bidsReceived: 1, paid: 14n, last: { height: 3, builder: ACCOUNT, paid: 7n } });
   t.equal(built.totals.bidToProposal.count, 1, "one that never came counts for nothing");
+});
+
+t.test("createBuiltBlocks: the first bid for a block that we proposed without one counts as late", async (t) => {
+  const built = createBuiltBlocks();
+  const header = opportunity(5);
+  const bid = { ...header, builder: ACCOUNT, sequence: 1 };
+  built.noteProposed({ header }, 100);
+  built.noteBid({ ...bid, height: Height.of(6) }, 101);
+  built.noteBid({ ...bid, parentHash: "ab".repeat(32) as BlockHash }, 102);
+  built.noteBid(bid, 107);
+  built.noteBid(bid, 109);
+  built.noteProposed({ header, bid }, 110);
+  built.noteBid(bid, 111);
+  t.match(built.totals.proposalToBid, { count: 1, sumMs: 7 });
 });
 
 t.test("createLanePositions: sealed lane, open lane and bundle are told apart; a block is read once", async (t) => {

@@ -95,6 +95,11 @@ function filled(limits: { peerInputsMax: number; peerBytesMax: number }, inputs:
   return { dropped: queue.droppedCount, left: queue.takeAll().map(({ input }) => input) };
 }
 
+t.test("T6: createInputQueue: bids are stepped before what could make the leader propose, and all else in order", async (t) => {
+  const inputs = [timer, vote(2), bid(1), certificate(3), bid(2)];
+  t.same(filled({ peerInputsMax: 100, peerBytesMax: 100 }, inputs).left, [bid(1), bid(2), timer, vote(2), certificate(3)]);
+});
+
 t.test("createInputQueue: too many inputs, transactions give way, then certificates, and votes last", async (t) => {
   const inputs = [certificate(1), vote(2), transactions(5, "peer"), certificate(3), vote(4)];
   const leftOf = (peerInputsMax: number) => filled({ peerInputsMax, peerBytesMax: 100 }, inputs).left;
@@ -171,10 +176,10 @@ t.test("createInputQueue: messages of the sealed lane, give way after transactio
 
 t.test("createInputQueue: bids, leave before anything else and count in bytes", async (t) => {
   const inputs = [vote(1), bid(1), bid(2), vote(2), certificate(3)];
-  t.same(filled({ peerInputsMax: 4, peerBytesMax: 1_000 }, inputs).left, [inputs[0], inputs[2], inputs[3], inputs[4]]);
+  t.same(filled({ peerInputsMax: 4, peerBytesMax: 1_000 }, inputs).left, [inputs[2], inputs[0], inputs[3], inputs[4]]);
   t.same(filled({ peerInputsMax: 3, peerBytesMax: 1_000 }, inputs).left, [inputs[0], inputs[3], inputs[4]]);
   const large = [vote(1), bid(1, 600), vote(2), bid(2, 600)];
-  t.same(filled({ peerInputsMax: 9, peerBytesMax: 1_000 }, large).left, [large[0], large[2], large[3]]);
+  t.same(filled({ peerInputsMax: 9, peerBytesMax: 1_000 }, large).left, [large[3], large[0], large[2]]);
 });
 
 t.test("createInputQueue: own inputs, timers and clients' transactions, are never dropped or counted", async (t) => {

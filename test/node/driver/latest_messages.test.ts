@@ -29,6 +29,7 @@ t.test("onValidatorLink: a link that comes up is reported, one that goes down is
     onLinksChanged: () => undefined,
     onDuplicateNode: () => undefined,
     onBid: () => t.fail("no bid here"),
+    onProposal: () => t.fail("no proposal here"),
     wantsGossip: () => true,
     busyShare: () => 0,
   });

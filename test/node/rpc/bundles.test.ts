@@ -34,7 +34,7 @@ import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.
 import { createFakeNode } from "../../client/fake_node.ts";
 import { describeCode } from "../../support/codes.ts";
 import { findError } from "./described.ts";
-import { appOf, BUSY, call, EXPIRED, HASH, hex, isFailure, judges } from "./fake_core.ts";
+import { appOf, BUSY, call, EXPIRED, fakeCore, HASH, hex, isFailure, judges } from "./fake_core.ts";
 
 const ACCOUNT = hex("0b") as AccountId;
 const [ALICE, STRANGER] = [1, 2].map((byte) => accountFromSeed(new Uint8Array(32).fill(byte))) as [Account, Account];
@@ -261,7 +261,14 @@ t.test("GET /v1/status: builders, null on a chain without; links, bids and the l
   };
   const peers = [true, false].map((isLinked) => ({ ...peer, isLinked })) as never;
   const last = { height: at, builder: ACCOUNT, paid: 7n };
-  const builtBlocks = { byBuilders: 3, bySelf: 4, bidsReceived: 5, paid: 21n, last, bidToProposal: createHistogram().snapshot() };
+  const late = createHistogram();
+  late.record(250);
+  const waits = { bidToProposal: createHistogram().snapshot(), proposalToBid: late.snapshot() };
+  const builtBlocks = { byBuilders: 3, bySelf: 4, bidsReceived: 5, paid: 21n, last, ...waits };
+  const replica = { ...fakeCore().replica, selfBuilt: { noBid: 3, tailMissing: 1, unusable: 0, empty: 0 } };
+  const metrics = await (await appOf({ builtBlocks, replica }).request("/metrics")).text();
+  t.match(metrics, 'sealstone_proposals_without_bid_total{reason="tailMissing"} 1\n');
+  t.match(metrics, "sealstone_late_bid_seconds_sum 0.25\n");
   t.match((await call(appOf({ builtBlocks, peers }), "/v1/status")).body, {
     builders: {
       links: 1,

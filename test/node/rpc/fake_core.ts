@@ -137,6 +137,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       poolTransactions: 0,
       poolBytes: 0,
       votesHeld: 0,
+      selfBuilt: { noBid: 0, tailMissing: 0, unusable: 0, empty: 0 },
       isCatchingUp: false,
       hasDiverged: false,
       hasStoppedSigning: false,

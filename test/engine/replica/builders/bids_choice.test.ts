@@ -200,7 +200,7 @@ function lookUpsFor(
   const builder = { bond: 1_000n, feeRecipient: userOf(0), endpoint: undefined, isActiveAt: () => true };
   const history = { at: () => ({ isKnown: true, builder }), promised: () => 0n };
   const context = {
-    builders: { auction, history } as unknown as Builders,
+    builders: { auction, replaced: createAuction(), history } as unknown as Builders,
     config: { takesBids: true },
     epochs: more.epochs,
     pool: { get },
@@ -226,7 +226,7 @@ function lookUpsFor(
     keyId: "" as KeyId,
     isPaid: () => true,
   };
-  return { value: chooseBid(context, block)?.bid.value, lookUps };
+  return { value: chooseBid(context, block).bid?.value, lookUps };
 }
 
 t.test("B9, bounded: so many transactions of tails are looked for in all; what ends a look early costs the others nothing", async (t) => {
@@ -283,7 +283,7 @@ function leaderAtFive() {
   const penalties: unknown[] = [];
   const builder = { bond: 1_000n, feeRecipient: userOf(0), endpoint: undefined, isActiveAt: () => true };
   const context = {
-    builders: { auction, domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
+    builders: { auction, replaced: createAuction(), domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
     epochContext: { self: 0 },
     config: { takesBids: true },
     application: { takesBids: true, query: createQuery(() => ({ bidder: () => builder })) },
