@@ -54,8 +54,10 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certifie
   if (status.status !== "final" || stored?.operation === undefined)
     return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);
-  const receipt = receiptAt(stored.operation, status.index);
-  const orders = executionOrdersOf(stored.block, stored.operation, core.genesis);
+  // The receipt is found in the orders by identity, and a column makes a new object for each read.
+  const operation = { ...stored.operation, receipts: stored.operation.receipts.slice() };
+  const receipt = receiptAt(operation, status.index);
+  const orders = executionOrdersOf(stored.block, operation, core.genesis);
   if (receipt === undefined || orders[0]?.includes(receipt) !== true)
     return failureResponse(notFound("the ledger does not execute messages of the protocol", "its block proves that it is final"));
   const { historySiblings: stateSiblings, height } = certified.frozen;
