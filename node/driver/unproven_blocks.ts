@@ -2,7 +2,7 @@
  *  them. Whoever needs a stored block or a certificate has the check made at once, and waits for it. */
 
 import type { ExecutedBlock } from "../../engine/replica/interface.ts";
-import { hashesOf } from "../../types/collections/hash_column.ts";
+import { type HashColumn, type HashWords, hashesOf } from "../../types/collections/hash_column.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 
 /** What readers of the store need. */
@@ -22,11 +22,13 @@ export interface UnprovenBlocks extends Proofs {
   noteExecuted(block: ExecutedBlock): void;
   /** Call with blocks that were stored, ascending. Returns those of them that `noteExecuted` did not get. */
   noteStored<Block extends ExecutedBlock>(blocks: readonly Block[]): readonly Block[];
+  hasAt(hashes: HashWords, position: number): boolean;
   locate(hash: TransactionHash): { readonly block: ExecutedBlock; readonly index: number } | undefined;
 }
 
 interface Unproven {
   readonly block: ExecutedBlock;
+  readonly hashes: HashColumn;
   wait?: PromiseWithResolvers<void> & { readonly deadline: ReturnType<typeof setTimeout> };
 }
 
@@ -59,7 +61,7 @@ export function createUnprovenBlocks({ pauseMs, waitMsMax }: { readonly pauseMs:
       return last?.wait?.promise;
     },
     noteExecuted(block) {
-      unproven = [...unproven, { block }];
+      unproven = [...unproven, { block, hashes: hashesOf(block.receipts) }];
     },
     noteStored(blocks) {
       const executedHeight = unproven.at(-1)?.block.header.height;
@@ -69,9 +71,10 @@ export function createUnprovenBlocks({ pauseMs, waitMsMax }: { readonly pauseMs:
       unproven = unproven.filter(({ block }) => block.header.height > storedHeight);
       return blocks.filter(({ header }) => header.height > executedHeight);
     },
+    hasAt: (hashes, position) => unproven.some((each) => each.hashes.hasAt(hashes, position)),
     locate(hash) {
-      for (const { block } of unproven) {
-        const index = hashesOf(block.receipts).indexOf(hash);
+      for (const { block, hashes } of unproven) {
+        const index = hashes.indexOf(hash);
         if (index >= 0) return { block, index };
       }
       return undefined;

@@ -104,11 +104,12 @@ export function createNodeClientBatches(parts: {
   readonly admissionControl: AdmissionControl;
   readonly submit: (input: ReplicaInput) => void;
 }): ClientBatches {
-  const { replica, store, application } = parts.machine;
+  const { replica, store, unproven, application } = parts.machine;
   return createClientBatches({
     plain: plainReaderOf(application.application),
     isKnown: (hashes, position) =>
       replica.isPendingAt(hashes, position) ||
+      unproven.hasAt(hashes, position) ||
       (store.mayBeLate(hashes, position) && store.locate(hashes.at(position) as TransactionHash, { isLate: true }) !== undefined),
     admissionControl: parts.admissionControl,
     submit: parts.submit,

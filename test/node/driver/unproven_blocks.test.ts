@@ -7,6 +7,7 @@ import { createUnprovenBlocks } from "../../../node/driver/unproven_blocks.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { createNodeCore } from "../../../node/rpc/node_core.ts";
 import { NO_BID } from "../../../types/blocks/bid.ts";
+import { columnOf } from "../../../types/collections/hash_column.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 import { fakeCore } from "../rpc/fake_core.ts";
 
@@ -50,6 +51,8 @@ t.test("SP14: a transaction of an unproven block has its result", async (t) => {
   const final = { status: "final", height: 7, index: 1, place, blockHash: hashNamed("block 7"), code: 1, operationCodes: [1] };
   t.strictSame(core.transaction(hashNamed("b7")), final);
   t.equal(core.transaction(hashNamed("b8")).status, "unknown");
+  const sentAgain = columnOf([hashNamed("b7"), hashNamed("b8")]);
+  t.same([unproven.hasAt(sentAgain, 0), unproven.hasAt(sentAgain, 1)], [true, false]);
 });
 
 t.test("SP14: requests for blocks and certificates ask for the check once, and wait for the store", async (t) => {
