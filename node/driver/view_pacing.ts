@@ -25,7 +25,8 @@ const BACKLOG_TIME_PARTS = 10;
 const BACKLOG_MIN = 128;
 /** The weight of the latest view in the moving average of view costs. */
 const COST_PART = 1 / 8;
-/** A view waits only if this many transactions arrived since the previous proposal. With fewer, views keep up with the load. */
+/** A view waits only if this many transactions arrived since the previous proposal, or this many batches between the two before. With
+ *  fewer, views keep up with the load. The second count keeps the waits even: a busy node reads votes before the transactions behind them. */
 const ARRIVALS_MIN = 2;
 
 /** `fixedMs` is the operator's override. `delayMsMax` is the longest delay that the followers' timers allow. */
@@ -51,6 +52,8 @@ export function createViewPacing({
   /** The transactions in those two proposals. */
   let proposed = 0;
   let carried = 0;
+  /** Batches since the latest proposal, between the two latest, and the latter as of our last vote. A client's request is one batch. */
+  const batches = { since: 0, between: 0, gathered: 0 };
 
   function spend(nowMs: number): void {
     costMs = costMs === undefined ? busyMs : costMs + COST_PART * (busyMs - costMs);
@@ -68,21 +71,26 @@ export function createViewPacing({
       if (fixedMs !== undefined) return;
       if (input.type === "proposal" || input.type === "signedProposal") {
         sinceProposal = 0;
+        batches.between = batches.since;
+        batches.since = 0;
         proposed = input.proposal.header.transactionCount;
       }
       if (input.type === "transactions" || input.type === "batch") {
         sinceProposal += input.transactions.length;
         arrivals += input.transactions.length;
+        batches.since += 1;
       }
       // We vote once for each block that is proposed in time, our own included.
       if (input.type === "signedVote" && input.vote.ballot.kind === "vote" && input.vote.ballot.view !== lastView) {
         lastView = input.vote.ballot.view;
         arrivals = sinceProposal;
         carried = proposed;
+        batches.gathered = batches.between;
         spend(nowMs);
       }
       const parts = arrivals > Math.max(carried, BACKLOG_MIN) ? BACKLOG_TIME_PARTS : TIME_PARTS;
-      delayMs = arrivals < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - parts * creditMs - nowMs));
+      delayMs =
+        Math.max(arrivals, batches.gathered) < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - parts * creditMs - nowMs));
     },
     noteBusy(ms) {
       busyMs += ms;

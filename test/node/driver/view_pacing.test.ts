@@ -92,11 +92,11 @@ t.test("V1: one vote sent again is one view; what an operator fixed stays", asyn
 t.test("V1: views that keep up with transactions, none waits however much it costs", async (t) => {
   const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
   pacing.noteBusy(30);
-  const delays = [arrivalOf(9), PROPOSAL, arrivalOf(1), voteIn(1), arrivalOf(1), PROPOSAL].map((input) => {
+  const delays = [arrivalOf(9), PROPOSAL, arrivalOf(1), voteIn(1), PROPOSAL].map((input) => {
     pacing.note(input, 1_000);
     return pacing.delayMs;
   });
-  t.strictSame(delays, [0, 0, 0, 0, 0, 0], "the first one has credit");
+  t.strictSame(delays, [0, 0, 0, 0, 0], "the first one has credit");
   pacing.noteBusy(30);
   pacing.note(voteIn(2), 1_000);
   pacing.note(arrivalOf(1), 1_000);
@@ -137,4 +137,17 @@ t.test("SP13: while more waits than the last block carried, views get a tenth of
   t.equal(delayOf({ carried: 500, arrivals: 500 }), 15, "a third while blocks keep up");
   t.equal(delayOf({ carried: 10, arrivals: 128 }), 15, "a few transactions are no backlog");
   t.equal(delayOf({ carried: 500, arrivals: 501, costMs: 20 }), 100, "the followers' timers still bound the wait");
+});
+
+t.test("V1: after a block that gathered two batches the next view waits, but not after one client's request", async (t) => {
+  const delayAfter = (counts: readonly number[]): number => {
+    const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
+    for (const view of [1, 2]) {
+      pacing.noteBusy(10);
+      for (const input of [...counts.map(arrivalOf), PROPOSAL, voteIn(view)]) pacing.note(input, 1_000);
+    }
+    return pacing.delayMs;
+  };
+  t.equal(delayAfter([1, 1]), 30);
+  t.equal(delayAfter([20]), 0);
 });
