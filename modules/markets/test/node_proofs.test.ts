@@ -6,8 +6,10 @@ import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import { ALICE, BOB, CAROL, operation } from "../../../test/ledger/ledger_world.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
+import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
+import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
 import { cancel, DAVE } from "./market_world.ts";
 import { place, TradedNode } from "./traded_node.ts";
@@ -44,7 +46,8 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
   const stored = {
     ...rest,
     block: { ...block, header: { ...block.header, sealedCount: 1 } },
-    operation: entry && { ...entry, receipts, bundleReceipts },
+    // SP7: the store has columns, whose receipts are new objects on every read.
+    operation: entry && { ...entry, receipts: new ReceiptColumn(hashesOf(receipts), receipts), bundleReceipts },
   };
   node.run({});
   for (const [index, lane] of (["sealed", "open", "bundle"] as const).entries()) {
