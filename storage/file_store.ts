@@ -208,9 +208,9 @@ class FileStore implements Store {
     return this.#storedFinality(height)?.entry;
   }
 
-  blockAt(height: Height): Block | undefined {
+  blockAt(height: Height, use = { isForIndex: false }): Block | undefined {
     const stored = this.#storedFinality(height);
-    return stored === undefined ? undefined : this.#parts.blocks.read(stored.entry.blockHash, stored.block);
+    return stored === undefined ? undefined : this.#parts.blocks.read(stored.entry.blockHash, stored.block, use.isForIndex);
   }
 
   blockByHash(blockHash: BlockHash): Block | undefined {

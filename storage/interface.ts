@@ -130,8 +130,9 @@ export interface Store {
    *  error. */
   readonly oldestHeight: Height;
   finality(height: Height): FinalityEntry | undefined;
-  /** The final block of a height. */
-  blockAt(height: Height): Block | undefined;
+  /** The final block of a height. `isForIndex`: it is read once and shown to nobody, so it is not cached, and its checksum is not tested
+   *  if this process wrote it (I8). */
+  blockAt(height: Height, use?: { readonly isForIndex: boolean }): Block | undefined;
   /** A final block, or one above the final head. */
   blockByHash(blockHash: BlockHash): Block | undefined;
   /** Height of a final block. */

@@ -4,7 +4,7 @@
 
 import { assert } from "../../types/assert.ts";
 import { type Block, blockCodec } from "../../types/blocks/block.ts";
-import { encodeBlockParts } from "../../types/blocks/block_parts.ts";
+import { decodeBlockInPlace, encodeBlockParts } from "../../types/blocks/block_parts.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import { type BoundedCache, createBoundedCache } from "../../types/collections/bounded_map.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -14,7 +14,7 @@ import type { StoreLimits } from "../limits.ts";
 import type { JournaledBlock } from "./journal.ts";
 import { PrunableLog } from "./prunable_log.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
-import type { FrameLocation, SegmentedLog } from "./segmented_log.ts";
+import type { FrameLocation, LogPosition, SegmentedLog } from "./segmented_log.ts";
 
 export interface SavedBlocks {
   readonly locations: readonly FrameLocation[];
@@ -26,9 +26,12 @@ export interface SavedBlocks {
 export class BlockStore extends PrunableLog {
   readonly #cache: BoundedCache<BlockHash, Block>;
   readonly #journaledBytesMax: number;
+  /** This process has written everything from here on. */
+  readonly #openedEnd: LogPosition;
 
   constructor(log: SegmentedLog, limits: StoreLimits) {
     super(log);
+    this.#openedEnd = log.end;
     this.#journaledBytesMax = limits.journaledBlockBytesMax;
     this.#cache = createBoundedCache(limits);
   }
@@ -66,17 +69,25 @@ export class BlockStore extends PrunableLog {
     return blocks.reduce((sum, { location }) => sum + location.length, headers);
   }
 
-  /** Throws StoreError "corrupt" if the location does not hold this block. */
-  read(blockHash: BlockHash, location: FrameLocation): Block {
+  /** Throws StoreError "corrupt" if the location does not hold this block. `isForIndex` is as in `Store.blockAt` (I8). */
+  read(blockHash: BlockHash, location: FrameLocation, isForIndex = false): Block {
     const cached = this.#cache.get(blockHash);
     if (cached !== undefined) return cached;
-    const payload = this.log.read(location);
+    const { segment, length } = this.#openedEnd;
+    const isOwn = location.segment > segment || (location.segment === segment && location.offset >= length);
+    const payload = isForIndex && isOwn ? this.log.readUnchecked(location) : this.log.read(location);
     const reader = new ByteReader(payload);
     if (reader.hash<BlockHash>() !== blockHash) throw corruptError(`The block store holds another block in the place of ${blockHash}.`);
-    const decoded = blockCodec.decode(payload.subarray(32));
-    if (!decoded.ok && decoded.reason === "unknownVersion") throw versionError(`Block ${blockHash}`);
-    if (!decoded.ok) throw corruptError(`Block ${blockHash} passes its checksum and cannot be decoded (${decoded.reason}).`);
-    this.#cache.set(blockHash, decoded.value, payload.length);
-    return decoded.value;
+    const block = decodeBlockInPlace(payload.subarray(32)) ?? decodeOrThrow(blockHash, payload.subarray(32));
+    if (!isForIndex) this.#cache.set(blockHash, block, payload.length);
+    return block;
   }
+}
+
+/** The codec names the reason. */
+function decodeOrThrow(blockHash: BlockHash, encoded: Uint8Array): Block {
+  const decoded = blockCodec.decode(encoded);
+  if (!decoded.ok && decoded.reason === "unknownVersion") throw versionError(`Block ${blockHash}`);
+  if (!decoded.ok) throw corruptError(`Block ${blockHash} passes its checksum and cannot be decoded (${decoded.reason}).`);
+  return decoded.value;
 }

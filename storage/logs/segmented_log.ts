@@ -6,7 +6,7 @@ import { assert } from "../../types/assert.ts";
 import { type BoundedMap, createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { corruptError, unreadableError, versionError } from "../errors.ts";
 import { nameOf, type OpenFile } from "../files/files.ts";
-import { CHECKSUM_BYTES, checksumIn, decodeFrame, frameHeader } from "./frame.ts";
+import { CHECKSUM_BYTES, checksumIn, decodeFrame, FRAME_HEADER_BYTES, frameHeader } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
 import { SEGMENT_HEADER_BYTES, segmentName, segmentsAmong } from "./segment_header.ts";
 import {
@@ -163,6 +163,11 @@ export class SegmentedLog {
       throw this.#unreadable(location.segment, `the record at byte ${location.offset} is damaged`);
     }
     return frame.payload;
+  }
+
+  /** The payload, without a test of its checksum. */
+  readUnchecked({ segment, offset, length }: FrameLocation): Uint8Array {
+    return (segment === this.#segment ? this.#file : this.#reader(segment)).read(offset + FRAME_HEADER_BYTES, length - FRAME_HEADER_BYTES);
   }
 
   /** Yields all frames from `from` on, in order, for rebuilding derived data. `from` must be a frame boundary. */

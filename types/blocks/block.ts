@@ -189,7 +189,7 @@ export const BLOCK_BYTES_MAX =
   BID_BYTES_MAX +
   BLOCK_BODY_BYTES_MAX;
 
-const blockCodecOf = (version: number, form: HeaderForm): Codec<Block> =>
+const blockCodecOf = (version: number, form: HeaderForm, countOf: (header: BlockHeader) => number): Codec<Block> =>
   defineCodec({
     name: "Block",
     version,
@@ -207,7 +207,7 @@ const blockCodecOf = (version: number, form: HeaderForm): Codec<Block> =>
       const header = form.fromSsz(value.header);
       const justification = justificationFromSsz(value);
       if (header === undefined || justification === undefined) return undefined;
-      if (value.transactions.length !== header.transactionCount) return undefined;
+      if (value.transactions.length !== countOf(header)) return undefined;
       const rest = listsAndBidFromSsz(value, header);
       return rest === undefined
         ? undefined
@@ -215,8 +215,13 @@ const blockCodecOf = (version: number, form: HeaderForm): Codec<Block> =>
     },
   });
 
-export const blockCodec: Codec<Block> = eitherCodec({
-  earlier: blockCodecOf(3, PLAIN_HEADERS),
-  later: blockCodecOf(4, ENDED_HEADERS),
-  needsLater: ({ header }) => header.end !== undefined,
-});
+const blockCodecFor = (countOf: (header: BlockHeader) => number): Codec<Block> =>
+  eitherCodec({
+    earlier: blockCodecOf(3, PLAIN_HEADERS, countOf),
+    later: blockCodecOf(4, ENDED_HEADERS, countOf),
+    needsLater: ({ header }) => header.end !== undefined,
+  });
+
+export const blockCodec: Codec<Block> = blockCodecFor(({ transactionCount }) => transactionCount);
+/** For a block whose transactions were taken out of its encoding (block_parts.ts). */
+export const emptiedBlockCodec: Codec<Block> = blockCodecFor(() => 0);
