@@ -135,7 +135,8 @@ export class IndexRange {
     if (entry.height <= run.end.height) return;
     run.add(entry);
     const { indexRunTransactions, indexRunHeights } = this.#limits;
-    if (run.size >= indexRunTransactions || run.heightCount >= indexRunHeights) this.#runs.push(new PendingRun(run.end));
+    // Repeated transactions count, because each takes one of the positions that an entry has bits for.
+    if (run.end.ordinal - run.first >= indexRunTransactions || run.heightCount >= indexRunHeights) this.#runs.push(new PendingRun(run.end));
   }
 
   get #isWorkDue(): boolean {

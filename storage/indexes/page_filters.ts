@@ -1,5 +1,5 @@
 /** I5: Bloom filters that rule out hashes in a run. A chain without senders looks up every new transaction, and reading pages would cost
- *  as much as all its other processing. Each page gets a filter with two hash functions when it is first read. It takes one or two bytes
+ *  as much as all its other processing. Each page gets a filter with four hash functions when it is first read. It takes one or two bytes
  *  per entry, and is freed with its run. */
 
 import { type HashStart, pageCountFor, pageOf, readEntries } from "./run_pages.ts";
@@ -13,6 +13,7 @@ interface Run {
 /** Longer runs would take more than 8 MiB each, and their entries lack bits that are used here. */
 const LEVEL_MAX = 4;
 const FILTER_BITS = 2_048;
+const PROBES = 4;
 /** The first byte says whether the page was read. */
 const FILTER_BYTES = 1 + FILTER_BITS / 8;
 
@@ -28,8 +29,7 @@ export class PageFilters {
     if (bytes[at] === 1) return;
     bytes[at] = 1;
     readEntries(page, run.level, (entry) => {
-      setBit(bytes, 8 * (at + 1) + firstBitOf(entry));
-      setBit(bytes, 8 * (at + 1) + secondBitOf(entry));
+      for (let probe = 0; probe < PROBES; probe++) setBit(bytes, 8 * (at + 1) + bitOf(entry, probe));
     });
   }
 
@@ -38,15 +38,17 @@ export class PageFilters {
     const bytes = this.#byRun.get(run);
     if (bytes === undefined) return false;
     const at = filterAt(bytes, start);
-    return bytes[at] === 1 && !(hasBit(bytes, 8 * (at + 1) + firstBitOf(start)) && hasBit(bytes, 8 * (at + 1) + secondBitOf(start)));
+    if (bytes[at] !== 1) return false;
+    for (let probe = 0; probe < PROBES; probe++) if (!hasBit(bytes, 8 * (at + 1) + bitOf(start, probe))) return true;
+    return false;
   }
 }
 
 const filterAt = (bytes: Uint8Array, start: HashStart): number => FILTER_BYTES * pageOf(start, bytes.length / FILTER_BYTES);
 
 /** The filters use bits 18 to 39 of the hash. Earlier bits select the page, and later ones are replaced by the position. */
-const firstBitOf = ({ high }: HashStart): number => (high >>> 3) % FILTER_BITS;
-const secondBitOf = ({ high, low }: HashStart): number => ((high & 7) << 8) | (low >>> 24);
+const bitOf = ({ high, low }: HashStart, probe: number): number =>
+  ((high >>> 3) + probe * (((high & 7) << 8) | (low >>> 24) | 1)) & (FILTER_BITS - 1);
 
 const hasBit = (bytes: Uint8Array, bit: number): boolean => ((bytes[bit >> 3] as number) & (1 << (bit & 7))) !== 0;
 

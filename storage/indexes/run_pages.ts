@@ -53,9 +53,24 @@ export class EntryWriter {
   }
 
   add({ high, low }: HashStart, position: number): void {
-    this.#words[2 * this.#count] = low - (low % this.#positionUnit) + position;
+    this.#words[2 * this.#count] = (low & ~(this.#positionUnit - 1)) + position;
     this.#words[2 * this.#count + 1] = high;
     this.#count += 1;
+  }
+
+  /** Adds the entries of a page from a lower level, with their positions moved by `offset`. */
+  addPage(page: Uint8Array, { level, offset }: { readonly level: number; readonly offset: number }): void {
+    const source = wordsOf(page);
+    const words = this.#words;
+    const positionMask = positionUnitOf(level) - 1;
+    const hashMask = ~(this.#positionUnit - 1);
+    let at = 2 * this.#count;
+    for (let index = 0; index < source.length; index += 2, at += 2) {
+      const low = source[index] as number;
+      words[at] = (low & hashMask) + (low & positionMask) + offset;
+      words[at + 1] = source[index + 1] as number;
+    }
+    this.#count = at / 2;
   }
 
   /** Sorts the entries and splits them into `pageCount` pages, beginning with page `first` of `total`. */
@@ -98,7 +113,7 @@ export function readEntries(page: Uint8Array, level: number, onEntry: (start: Ha
   const unit = positionUnitOf(level);
   for (let index = 0; index < words.length; index += 2) {
     const low = words[index] as number;
-    const position = low % unit;
+    const position = (low & (unit - 1)) >>> 0;
     onEntry({ high: words[index + 1] as number, low: low - position }, position);
   }
 }

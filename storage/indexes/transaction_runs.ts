@@ -6,17 +6,7 @@ import { Height, type TransactionHash } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { NO_RUNS, type PendingRun, type RunsEnd } from "./pending_run.ts";
-import {
-  EntryWriter,
-  type HashStart,
-  hashStartOf,
-  LEVEL_MAX,
-  pageCountFor,
-  pageOf,
-  positionsIn,
-  RUNS_MERGED,
-  readEntries,
-} from "./run_pages.ts";
+import { EntryWriter, type HashStart, hashStartOf, LEVEL_MAX, pageCountFor, pageOf, positionsIn, RUNS_MERGED } from "./run_pages.ts";
 
 /** `run_pages` hold the pages of a run one after the other, from `page` on. */
 export const RUNS_SCHEMA = `
@@ -25,6 +15,8 @@ export const RUNS_SCHEMA = `
   CREATE TABLE run_starts (ordinal INTEGER PRIMARY KEY, height INTEGER NOT NULL);
   CREATE TABLE runs_end (height INTEGER NOT NULL, ordinal INTEGER NOT NULL);`;
 
+/** One piece of a merge takes so many pages of its shortest run, because a query and a commit cost more than a page. */
+const PIECE_PAGES = 8;
 const NO_ENTRIES = new Uint8Array(0);
 
 interface Run {
@@ -146,13 +138,12 @@ export class TransactionRuns {
     const total = pageCountFor(entries);
     this.#nextPage += total;
     // The merge proceeds by hash prefix, so that each page is read once.
-    const parts = Math.min(...runs.map((run) => pageCountFor(run.entries)));
+    const parts = Math.ceil(Math.min(...runs.map((run) => pageCountFor(run.entries))) / PIECE_PAGES);
     for (let part = 0; part < parts; part++) {
       const pages = runs.flatMap((run) => this.#pagesOf(run, part, parts).map((page) => ({ run, page })));
       const capacity = pages.reduce((sum, { page }) => sum + page.length / 8, 0);
       const writer = new EntryWriter({ level: merged.level, capacity });
-      for (const { run, page } of pages)
-        readEntries(page, run.level, (start, place) => writer.add(start, place + run.first - merged.first));
+      for (const { run, page } of pages) writer.addPage(page, { level: run.level, offset: run.first - merged.first });
       const pageCount = total / parts;
       const first = part * pageCount;
       this.#atOnce(() => this.#insertPages(merged.page + first, writer.toPages({ first, pageCount, total })));

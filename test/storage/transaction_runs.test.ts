@@ -4,10 +4,13 @@ import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { PageFilters } from "../../storage/indexes/page_filters.ts";
 import { PendingRun } from "../../storage/indexes/pending_run.ts";
+import { StoreIndex } from "../../storage/indexes/store_index.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "../../storage/indexes/transaction_runs.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
 import type { BlockHash, StateRoot, TransactionHash } from "../../types/ids.ts";
 import { Height } from "../../types/ids.ts";
 
@@ -125,19 +128,33 @@ t.test("I2: a transaction that was ordered again stays at its first place, in a 
 });
 
 t.test("I1: a process that ends in a merge leaves nothing that is missed or in the way", async (t) => {
-  for (const steps of [1, 2, 3, 4, 5, 9, 17, 19]) {
+  for (const steps of [1, 2, 3, 4, 5, 6, 7, 9]) {
     const { database, runs } = emptyRuns();
-    for (let count = 0; count < 4; count++) writeRun(runs, { heights: 8, each: 300 });
+    for (let count = 0; count < 4; count++) writeRun(runs, { heights: 16, each: 300 });
     for (let step = 0; step < steps; step++) runs.mergeSome();
     const again = new TransactionRuns(database);
     writeRun(again, { heights: 1, each: 300 });
     while (again.isMergeDue) again.mergeSome();
-    for (let height = 1; height <= 33; height++) t.strictSame([...again.find(hashOf(height * 1_000 + 7))], [{ height, index: 7 }]);
+    for (let height = 1; height <= 65; height++) t.strictSame([...again.find(hashOf(height * 1_000 + 7))], [{ height, index: 7 }]);
     const entries = database.prepare(
       "SELECT (SELECT sum(length(entries)) FROM run_pages) / 8 AS pages, (SELECT sum(entries) FROM runs) AS runs",
     );
-    t.same(entries.get(), { pages: 33 * 300, runs: 33 * 300 }, `${steps} steps`);
+    t.same(entries.get(), { pages: 65 * 300, runs: 65 * 300 }, `${steps} steps`);
   }
+});
+
+t.test("I1: blocks that repeat their transactions fill a run's positions, and a transaction behind them is found", async (t) => {
+  const index = new StoreIndex({ files: createRealFiles(), directory: t.testdir(), storeId: new Uint8Array(16), limits: STORE_LIMITS }, []);
+  const repeated = entryOf(
+    1,
+    Array.from({ length: 4_096 }, (_, number) => hashOf(number)),
+  );
+  const entries = [...Array.from({ length: 16 }, (_, at) => ({ ...repeated, height: Height.of(1 + at) })), entryOf(17, [hashOf(5_000)])];
+  for (const entry of entries) index.addOperations([{ entry, location: { segment: 1, offset: entry.height, length: 1 } }]);
+  index.finish();
+  t.strictSame([...index.findTransaction(hashOf(5_000), { isLate: false })], [{ height: 17, index: 0 }]);
+  t.strictSame(firstOf(index.findTransaction(hashOf(7), { isLate: false })), { height: 1, index: 7 });
+  index.close();
 });
 
 /** Filters need all bits to be spread evenly. */
