@@ -84,4 +84,4 @@ export const STORE_LIMITS: StoreLimits = {
 };
 
 /** I4: until a run is complete it is in memory; after a crash it is read from the blocks again. */
-export const HISTORY_LIMITS: HistoryRangesOptions["limits"] = { runPositions: 4_096, runHeights: 1_024, rangeBytes: 64 * 1024 * 1024 };
+export const HISTORY_LIMITS: HistoryRangesOptions["limits"] = { runPositions: 65_536, runHeights: 1_024, rangeBytes: 64 * 1024 * 1024 };

@@ -1,4 +1,5 @@
-/** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them. */
+/** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them.
+ *  I7: it gets a twentieth of the main thread, and a quarter while its lag grows. */
 
 import { messageOf } from "../command/failure.ts";
 
@@ -11,14 +12,31 @@ export interface BackgroundWork {
 /** A step ends with the first piece of work that exceeds this time. It then rests for a multiple of its duration. */
 const STEP_MS = 2;
 const REST_FACTOR = 19;
+/** Work is late once its lag is this many heights above the least that it has had. A backlog that shrinks is no reason to hurry. */
+const LATE_HEIGHTS = 32;
+const LATE_REST_FACTOR = 3;
+/** A busy event loop makes rests longer than planned, so a late step may be longer too. */
+const LATE_STEP_MS_MAX = 20;
 /** Blocks that become final soon after each other are read together. */
 const FOLLOW_MS = 50;
 /** The delay after a failure, such as a full disk or a missing file. */
 const RETRY_MS = 30_000;
 
+/** Returns a function that plans each step, from the lag in heights and the time since the last step ended. */
+export function createPace(): (now: { readonly lag: number; readonly restedMs: number }) => { stepMs: number; restFactor: number } {
+  let leastLag = Number.POSITIVE_INFINITY;
+  return ({ lag, restedMs }) => {
+    leastLag = Math.min(leastLag, lag);
+    if (lag <= leastLag + LATE_HEIGHTS) return { stepMs: STEP_MS, restFactor: REST_FACTOR };
+    return { stepMs: Math.min(Math.max(STEP_MS, restedMs / LATE_REST_FACTOR), LATE_STEP_MS_MAX), restFactor: LATE_REST_FACTOR };
+  };
+}
+
 export function createBackgroundWork(options: {
   /** Does one short piece of work. Returns false when nothing is left. */
   readonly proceed: () => boolean;
+  /** The number of heights that wait. Work without it is never late. */
+  readonly lag?: () => number;
   /** Called once for each distinct reason. The work is retried. */
   readonly onFailure: (reason: string) => void;
 }): BackgroundWork {
@@ -26,14 +44,18 @@ export function createBackgroundWork(options: {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let hasStopped = false;
   let complaint = "";
+  let endedMs = performance.now();
+  const pace = createPace();
 
   function step(): void {
     timer = undefined;
     const startMs = performance.now();
     try {
+      const { stepMs, restFactor } = pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs });
       let isBusy = true;
-      while (isBusy && performance.now() - startMs < STEP_MS) isBusy = proceed();
-      if (isBusy) schedule(REST_FACTOR * (performance.now() - startMs));
+      while (isBusy && performance.now() - startMs < stepMs) isBusy = proceed();
+      endedMs = performance.now();
+      if (isBusy) schedule(restFactor * (endedMs - startMs));
     } catch (error) {
       const reason = messageOf(error);
       if (reason !== complaint) onFailure(reason);

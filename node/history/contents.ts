@@ -7,6 +7,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { CONTENT_AT, contentCountOf } from "../../ledger/transactions/sealed_bytes.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
+import type { AccountSink } from "../../storage/indexes/pending_history.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { type Bid, bundleLabelOf, decodeBundle, hasBundle } from "../../types/blocks/bid.ts";
@@ -44,6 +45,7 @@ export interface ContentsOptions {
 
 const ACCOUNT_AT = 8;
 const ACCOUNT_BYTES = 32;
+const NO_ACCOUNT = ZERO_HASH as string as AccountId;
 
 export function createContents({ chainId, sealing }: ContentsOptions): ReadContents {
   function messageOf(
@@ -94,19 +96,30 @@ function openContent(bytes: Uint8Array | undefined): TransactionContent | undefi
 }
 
 /** The sender first, then each account that its operations name, once. `apis` decode long operations. */
-export function accountsOf({ sender, operations }: TransactionContent, apis?: readonly ModuleApi[]): ReadonlySet<AccountId> {
-  const accounts = new Set([sender]);
+export function accountsOf(content: TransactionContent, apis?: readonly ModuleApi[]): ReadonlySet<AccountId> {
+  const accounts = new Set<AccountId>();
+  const add = (account: AccountId): void => void accounts.add(account);
+  readAccounts(content, apis, { add, addAt: (bytes, offset) => add(accountAt(bytes, offset)) });
+  return accounts;
+}
+
+/** Gives `sink` the accounts of `accountsOf`, with repetitions. Those of ordinary operations are given in place. */
+export function readAccounts({ sender, operations }: TransactionContent, apis: readonly ModuleApi[] | undefined, sink: AccountSink): void {
+  if (sender !== NO_ACCOUNT) sink.add(sender);
   let hasLong = false;
   for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {
     const kind = operations[at] as number;
     if (apis !== undefined && isLongKind(kind)) hasLong = true;
-    else if (hasAccountField(kind)) accounts.add(accountAt(operations, at + ACCOUNT_AT));
+    else if (hasAccountField(kind) && isAccountAt(operations, at + ACCOUNT_AT)) sink.addAt(operations, at + ACCOUNT_AT);
   }
   for (const { fields, accounts: named } of hasLong && operations ? shownOperations(slotsOf(operations), apis) : []) {
-    if (fields.slots !== undefined) for (const account of named) accounts.add(account);
+    if (fields.slots !== undefined) for (const account of named) if (account !== NO_ACCOUNT) sink.add(account);
   }
-  accounts.delete(ZERO_HASH as string as AccountId);
-  return accounts;
+}
+
+function isAccountAt(bytes: Uint8Array, offset: number): boolean {
+  for (let at = offset; at < offset + ACCOUNT_BYTES; at++) if (bytes[at] !== 0) return true;
+  return false;
 }
 
 /** The slots of `TransactionContent.operations`, each decoded when it is asked for. */

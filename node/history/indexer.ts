@@ -1,5 +1,6 @@
 /** Indexes the history of accounts behind execution, in steps of a few milliseconds with long rests between them. Blocks that a crash or
- *  an older release left unindexed are read from the store in the same way, oldest first. */
+ *  an older release left unindexed are read from the store in the same way, oldest first. I7: blocks that are pruned before their turn are
+ *  skipped, since no response can show their transactions. */
 
 import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -9,7 +10,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
-import { accountsOf, type BlockContents, type ReadContents } from "./contents.ts";
+import { type BlockContents, type ReadContents, readAccounts } from "./contents.ts";
 
 export interface HistoryIndexer extends Pick<HistoryRanges, "find" | "bytes"> {
   /** The index is complete up to this height. */
@@ -30,7 +31,7 @@ interface Reading {
 
 export function startHistory(options: {
   readonly directory: string;
-  readonly store: Pick<Store, "finality" | "blockAt" | "operation" | "oldestHeight">;
+  readonly store: Pick<Store, "finalHeight" | "finality" | "blockAt" | "operation" | "oldestHeight">;
   readonly contents: ReadContents;
   /** The declarations that decode long operations, to find the accounts that they name. */
   readonly declarations?: () => readonly ModuleApi[] | undefined;
@@ -40,16 +41,16 @@ export function startHistory(options: {
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
   const history = HistoryRanges.open({ name: "history", directory, blockHashAt, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS });
   let reading: Reading | undefined;
-  let isWriting = false;
 
   /** Begins the next block. Returns false if there is none. */
   function beginNext(): boolean {
     const height = Height.of(Math.max(history.height + 1, store.oldestHeight));
     const operation = store.operation(height);
-    const block = operation && store.blockAt(height);
-    if (operation === undefined || block === undefined) return false;
-    const count = block.transactions.length + operation.bundleReceipts.length;
-    reading = { height, contents: options.contents({ block, operation }), count, next: 0 };
+    if (operation === undefined) return false;
+    const count = operation.receipts.length + operation.bundleReceipts.length;
+    const block = count === 0 ? undefined : store.blockAt(height, { isForIndex: true });
+    if (count > 0 && block === undefined) return false;
+    reading = { height, contents: block === undefined ? () => undefined : options.contents({ block, operation }), count, next: 0 };
     return true;
   }
 
@@ -58,27 +59,27 @@ export function startHistory(options: {
     const apis = options.declarations?.();
     for (; current.next < end; current.next++) {
       const content = current.contents(current.next);
-      if (content !== undefined) history.note({ height: current.height, index: current.next }, accountsOf(content, apis));
+      if (content !== undefined) readAccounts(content, apis, history.begin({ height: current.height, index: current.next }));
     }
     if (end < current.count) return;
     const finality = store.finality(current.height);
-    if (finality !== undefined) history.finish(current.height, finality.blockHash);
     reading = undefined;
+    if (finality !== undefined) history.finish(current.height, finality.blockHash);
   }
 
-  /** Does one piece of work, and returns false when nothing is left. A full run is written before more is read. Merging alternates with
-   *  reading, so that a long merge does not delay new blocks. */
+  /** Does one piece of work, and returns false when nothing is left. A full run is written before more is read. Merges wait until all is
+   *  read or runs are crowded, so that a long one does not delay new blocks. */
   function proceed(): boolean {
     history.removeBelow(store.oldestHeight);
-    isWriting = history.isBehind || (history.isWorkDue && !isWriting);
-    if (isWriting) history.work();
-    else if (reading !== undefined || beginNext()) readSome(reading as Reading);
-    else return history.isWorkDue;
+    if (!history.isBehind && (reading !== undefined || beginNext())) readSome(reading as Reading);
+    else if (history.isWorkDue) history.work();
+    else return false;
     return true;
   }
 
   const work = createBackgroundWork({
     proceed,
+    lag: () => store.finalHeight - Math.max(history.height, store.oldestHeight),
     onFailure: (reason) => log.warn({ height: history.height, reason }, "the history of accounts stands still and is tried again"),
   });
   work.noteMore();
@@ -89,7 +90,7 @@ export function startHistory(options: {
     get bytes() {
       return history.bytes;
     },
-    find: (account, wanted) => history.find(account, wanted),
+    find: (account, wanted) => history.find(account, wanted).filter(({ height }) => height >= store.oldestHeight),
     noteFinal: work.noteMore,
     stop() {
       work.stop();

@@ -2,9 +2,8 @@
  *  own file next to the store, and is built from executed blocks at a pace that the caller sets. It may lag behind, and it may be
  *  deleted.
  *
- *  I4: locations are written in sorted runs, and eight runs are merged into one, a few hundred rows at a time. A single table by account
- *  would cost a random page write per row. Accounts are truncated to 16 bytes. Entries that are not in a run yet are in memory, and are
- *  read from the blocks again after a crash. */
+ *  I4: locations are written in sorted runs of pages, and eight runs are merged into one, a few pages at a time. Accounts are truncated to
+ *  16 bytes. Entries that are not in a run yet are in memory, and are read from the blocks again after a crash. */
 
 import { rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
@@ -12,8 +11,8 @@ import { assert } from "../../types/assert.ts";
 import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
 import { HistoryRuns, RUNS_SCHEMA } from "./history_runs.ts";
-import { PendingHistory } from "./pending_history.ts";
-import { sqliteSettings } from "./sqlite.ts";
+import { type AccountSink, PendingHistory } from "./pending_history.ts";
+import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
 
 export interface AccountHistoryOptions {
   readonly file: string;
@@ -32,12 +31,15 @@ export interface HistoryLimits {
 
 const POSITIONS_MAX = 2 ** 16;
 
-const VERSION = 1;
+const VERSION = 2;
+const OLD_ROWS_VERSION = 1;
 const SETTINGS = sqliteSettings(2_048);
 const SCHEMA = `${SETTINGS};
   CREATE TABLE marks (version INTEGER NOT NULL, height INTEGER NOT NULL, block TEXT NOT NULL);
   INSERT INTO marks VALUES (${VERSION}, 0, '');
   ${RUNS_SCHEMA}`;
+/** I6: the old rows stay, and pages begin above the marked height. */
+const FROM_OLD_ROWS = `BEGIN; ${RUNS_SCHEMA} UPDATE marks SET version = ${VERSION}; COMMIT`;
 
 export class AccountHistory {
   readonly #database: DatabaseSync;
@@ -59,7 +61,7 @@ export class AccountHistory {
     this.#height = height;
   }
 
-  /** A file of another chain or release, or a damaged one, is deleted and recreated. */
+  /** A file of another chain or of a later release, or a damaged one, is deleted and recreated. Throws if the file cannot be used now. */
   static open(options: AccountHistoryOptions): AccountHistory {
     const { file, blockHashAt } = options;
     let database: DatabaseSync | undefined;
@@ -68,11 +70,17 @@ export class AccountHistory {
       database.exec(SETTINGS);
       const marks = database.prepare("SELECT version, height, block FROM marks").get();
       const height = Height.of(Number(marks?.height));
-      if (marks?.version === VERSION && (height === Height.ZERO || blockHashAt(height) === marks.block))
+      const isOurs = height === Height.ZERO || blockHashAt(height) === marks?.block;
+      if (isOurs && marks?.version === OLD_ROWS_VERSION) database.exec(FROM_OLD_ROWS);
+      if (isOurs && (marks?.version === VERSION || marks?.version === OLD_ROWS_VERSION))
         return new AccountHistory(database, height, options);
     } catch (error) {
-      // A new file has no marks. Any other error is handled the same way, since the index can be rebuilt.
-      if (!(error instanceof Error)) throw error;
+      // A new file has no marks, and a damaged one is rebuilt. A full disk must not cause that: after a change of the sealing key, the
+      // blocks no longer say whom an older sealed transaction named.
+      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
+        database?.close();
+        throw error;
+      }
     }
     database?.close();
     for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
@@ -107,10 +115,17 @@ export class AccountHistory {
     return this.#waiting.length > 0 || this.#runs.isMergeDue;
   }
 
-  /** Notes a transaction of the next height and the accounts that it concerns. Call in order. */
-  note(place: TransactionLocation, accounts: Iterable<AccountId>): void {
+  /** Begins a transaction of the next height. The result takes its accounts until the next call. Call in order. */
+  begin(place: TransactionLocation): AccountSink {
     this.#isWithinHeight = true;
-    this.#filling.add(this.#numberOf(place), accounts);
+    this.#filling.begin(this.#numberOf(place));
+    return this.#filling;
+  }
+
+  /** Like `begin`, with all accounts at once. */
+  note(place: TransactionLocation, accounts: Iterable<AccountId>): void {
+    const sink = this.begin(place);
+    for (const account of accounts) sink.add(account);
   }
 
   /** Call when all transactions of the height are noted. */
@@ -138,9 +153,7 @@ export class AccountHistory {
     const below = before === undefined ? Number.MAX_SAFE_INTEGER : this.#numberOf(before);
     const found: number[] = [];
     for (const run of [this.#filling, ...this.#waiting.toReversed()]) {
-      const places = run.positionsOf(account);
-      for (let at = places.length - 1; at >= 0 && found.length < count; at--)
-        if ((places[at] as number) < below) found.push(places[at] as number);
+      for (const place of run.positionsOf(account)) if (place < below && found.length < count) found.push(place);
     }
     if (found.length < count) found.push(...this.#runs.find(account, { below, count: count - found.length }));
     return found.map((place) => ({ height: Height.of(Math.floor(place / this.#positionsMax)), index: place % this.#positionsMax }));

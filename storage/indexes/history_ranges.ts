@@ -8,6 +8,7 @@ import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
 import { createRealFiles } from "../files/real_files.ts";
 import type { TransactionLocation } from "../interface.ts";
 import { AccountHistory, type AccountHistoryOptions, type HistoryLimits } from "./account_history.ts";
+import type { AccountSink } from "./pending_history.ts";
 import { type RangeFile, rangeFileFrom, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
 
 export interface HistoryRangesOptions extends Pick<AccountHistoryOptions, "positionsMax"> {
@@ -58,7 +59,7 @@ export class HistoryRanges {
     return new HistoryRanges(options, ranges.length > 0 ? ranges : [{ ...first, history: openFile(options, first) }]);
   }
 
-  /** The index is complete up to this height, for the blocks that the store has. */
+  /** The index is complete up to this height, for the blocks that the store has (I7). */
   get height(): Height {
     const { history, first } = this.#newest;
     return this.#ranges.length > 1 && history.height === Height.ZERO ? Height.previous(first) : history.height;
@@ -78,6 +79,10 @@ export class HistoryRanges {
     return this.#ranges.some(({ history }) => history.isBehind);
   }
 
+  begin(place: TransactionLocation): AccountSink {
+    return this.#newest.history.begin(place);
+  }
+
   note(place: TransactionLocation, accounts: Iterable<AccountId>): void {
     this.#newest.history.note(place, accounts);
   }
@@ -90,9 +95,10 @@ export class HistoryRanges {
     this.#ranges = [...this.#ranges, { ...next, history: openFile(this.#options, next) }];
   }
 
-  /** Does a short piece of pending writes, oldest first. It may be retried if it throws. */
+  /** Does a short piece of pending writes: first what holds up noting, then the oldest. It may be retried if it throws. */
   work(): void {
-    this.#ranges.find(({ history }) => history.isWorkDue)?.history.work();
+    const range = this.#ranges.find(({ history }) => history.isBehind) ?? this.#ranges.find(({ history }) => history.isWorkDue);
+    range?.history.work();
   }
 
   /** Returns the newest first. `before` limits the result to earlier locations. */

@@ -1,45 +1,61 @@
-/** The runs of an account history (I4) in SQLite: rows of account and location, sorted within each run. Runs are written, merged and
- *  removed in short pieces. After a crash, an unfinished run is removed, and a merge resumes where it was. */
+/** The runs of an account history (I4) in SQLite: one row for each page, found by its first entry. Runs are written, merged and removed a
+ *  few pages at a time. A run counts once it is complete; the pages of any other are removed, and its work starts over.
+ *
+ *  I6: release 0.2.0 kept a row for each location. These rows are still read, and never written. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
+import { fromHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { type HistoryRow, historyKeyOf, type PendingHistory } from "./pending_history.ts";
+import { inTransaction } from "./chain_database.ts";
+import { type HistoryPage, KEY_WORDS, mergePages, placesIn } from "./history_pages.ts";
+import { type PendingHistory, readKey } from "./pending_history.ts";
 
-/** `first` is the run's lowest location. `state` is one of: complete; being merged from the oldest runs of the level below; merged into
- *  another and to be removed. */
+/** `first` is the run's lowest location. `account` and `place` are those of a page's first entry. */
 export const RUNS_SCHEMA = `
-  CREATE TABLE runs (run INTEGER PRIMARY KEY, level INTEGER NOT NULL, first INTEGER NOT NULL, state TEXT NOT NULL);
-  CREATE TABLE places (run INTEGER NOT NULL, account BLOB NOT NULL, place INTEGER NOT NULL, PRIMARY KEY (run, account, place)) WITHOUT ROWID;`;
+  CREATE TABLE page_runs (run INTEGER PRIMARY KEY, level INTEGER NOT NULL, first INTEGER NOT NULL);
+  CREATE TABLE pages (run INTEGER NOT NULL, account BLOB NOT NULL, place INTEGER NOT NULL, entries BLOB NOT NULL);
+  CREATE UNIQUE INDEX pages_in_order ON pages (run, account, place);`;
 
 const RUNS_MERGED = 8;
 const CROWDED_RUNS = 64;
-/** The number of rows in one piece of work. Removing rows is cheaper than writing them. */
-const PIECE_ROWS = 256;
-const REMOVED_ROWS = 2_048;
+/** The number of pages in one piece of work. Removing pages is cheaper than writing them. */
+const PIECE_PAGES = 8;
+const REMOVED_PAGES = 64;
 
 interface Run {
   readonly run: number;
   readonly level: number;
   readonly first: number;
-  readonly state: "complete" | "merging" | "removing";
 }
 
 export class HistoryRuns {
   readonly #database: DatabaseSync;
   readonly #statements: ReturnType<typeof prepareStatements>;
-  /** The newest first. */
-  #runs: readonly Run[];
-  /** The remaining rows of the run that is being written. */
-  #rows: Iterator<HistoryRow> | undefined;
+  readonly #oldRows: OldRows | undefined;
+  /** The complete runs, newest first. */
+  #runs: readonly Run[] = [];
+  /** The levels that have enough runs for a merge, ascending. */
+  #fullLevels: readonly number[] = [];
+  /** Runs that were merged or never completed, and whose pages are to be removed. */
+  readonly #strays: number[];
+  #nextRun: number;
+  #writing: Generator<void> | undefined;
+  /** By the level of their sources. A long merge must not hold up those of newer runs. */
+  readonly #merges = new Map<number, Generator<void>>();
 
   constructor(database: DatabaseSync) {
     this.#database = database;
     this.#statements = prepareStatements(database);
-    this.#runs = this.#readRuns();
+    this.#oldRows = oldRowsOf(database);
+    const rows = database.prepare("SELECT run, level, first FROM page_runs").all();
+    this.#setRuns(rows.map(({ run, level, first }) => ({ run: Number(run), level: Number(level), first: Number(first) })));
+    const withPages = numbersOf(database, "SELECT DISTINCT run FROM pages");
+    this.#strays = withPages.filter((number) => !this.#runs.some(({ run }) => run === number));
+    this.#nextRun = 1 + Math.max(0, ...withPages);
   }
 
   get isMergeDue(): boolean {
-    return this.#runs.some(({ state }) => state !== "complete") || this.#mergeable() !== undefined;
+    return this.#strays.length > 0 || this.#fullLevels.length > 0;
   }
 
   /** True if so many runs wait for a merge that more would slow down every lookup. */
@@ -49,136 +65,139 @@ export class HistoryRuns {
 
   /** Writes a piece of the run. Returns true when the run is complete. */
   writeSome(pending: PendingHistory): boolean {
-    const run = this.#nextRun;
-    const { insertPosition, insertRun, removeFrom, setMarks } = this.#statements;
-    const isNew = this.#rows === undefined;
-    const rows = this.#rows ?? pending.rows();
-    // If this write fails, the run starts over.
-    this.#rows = undefined;
-    const isComplete = this.#atOnce(() => {
-      if (isNew) removeFrom.run(run);
-      for (let written = 0; written < PIECE_ROWS; written++) {
-        const next = rows.next();
-        if (next.done !== true) insertPosition.run(run, ...next.value);
-        else {
-          if (pending.count > 0) insertRun.run(run, 0, pending.first, "complete");
-          setMarks.run(pending.end.height, pending.end.blockHash);
-          return true;
-        }
-      }
-      return false;
-    });
-    if (!isComplete) this.#rows = rows;
-    return isComplete;
+    const { first, end } = pending;
+    const onComplete = () => void this.#statements.setMarks.run(end.height, end.blockHash);
+    const writing = this.#writing ?? this.#write({ level: 0, first }, { pages: pending.pages(), sources: [], onComplete });
+    // If this piece fails, the run starts over.
+    this.#writing = undefined;
+    if (writing.next().done === true) return true;
+    this.#writing = writing;
+    return false;
   }
 
-  /** Must not be called while a run is being written. */
   mergeSome(): void {
-    const merged = this.#runs.find(({ state }) => state === "removing");
-    if (merged === undefined) this.#mergePiece();
-    else this.#atOnce(() => this.#removePiece(merged));
+    const [stray] = this.#strays;
+    if (stray !== undefined) {
+      if (Number(this.#statements.removePages.run(stray).changes) < REMOVED_PAGES) this.#strays.shift();
+      return;
+    }
+    const [level] = this.#fullLevels;
+    if (level === undefined) return;
+    const merge = this.#merges.get(level) ?? this.#merge(level);
+    this.#merges.delete(level);
+    if (merge.next().done !== true) this.#merges.set(level, merge);
   }
 
   /** Descending. */
   find(account: AccountId, { below, count }: { readonly below: number; readonly count: number }): number[] {
-    const key = historyKeyOf(account);
+    const key = readKey(account, new Int32Array(KEY_WORDS));
+    const keyBytes = fromHex(account.slice(0, 8 * KEY_WORDS));
     const found: number[] = [];
-    for (const { run, state } of this.#runs) {
+    for (const { run, first } of this.#runs) {
+      for (let end = below; first < end && found.length < count; ) {
+        const page = this.#statements.pageBefore.get(run, keyBytes, end);
+        const places = page === undefined ? [] : placesIn(page.entries as Uint8Array, key).filter((place) => place < end);
+        found.push(...places.slice(found.length - count).reverse());
+        // The locations of a key continue on the page before only if they begin this one.
+        end = page?.isSameKey === 1 ? Number(page.place) : 0;
+      }
+    }
+    for (const run of this.#oldRows?.runs ?? []) {
       if (found.length >= count) break;
-      if (state !== "complete") continue;
-      for (const { place } of this.#statements.find.all(run, key, below, count - found.length)) found.push(Number(place));
+      for (const { place } of this.#oldRows?.find.all(run, keyBytes, below, count - found.length) ?? []) found.push(Number(place));
     }
     return found;
   }
 
-  #mergePiece(): void {
-    const sources = this.#mergeable();
-    const [newest, oldest] = [sources?.[0], sources?.at(-1)];
-    if (sources === undefined || newest === undefined || oldest === undefined) return;
-    const { insertRun, lastOf, merge, setState } = this.#statements;
-    const level = newest.level + 1;
-    const begun = this.#runs.find(({ state }) => state === "merging");
-    const target = begun?.run ?? this.#nextRun;
-    this.#atOnce(() => {
-      if (begun === undefined) insertRun.run(target, level, oldest.first, "merging");
-      const last = lastOf.get(target);
-      const { changes } = merge.run(target, last?.account ?? NO_KEY, last?.place ?? 0, ...sources.map(({ run }) => run));
-      if (Number(changes) === PIECE_ROWS) return;
-      setState.run("complete", target);
-      for (const { run } of sources) setState.run("removing", run);
-    });
+  /** Merges the oldest runs of a level. */
+  #merge(level: number): Generator<void> {
+    const sources = this.#runs.filter((run) => run.level === level).slice(-RUNS_MERGED);
+    const pages = mergePages(sources.toReversed().map((source) => this.#pagesOf(source)));
+    const onComplete = (): void => {
+      for (const { run } of sources) this.#statements.removeRun.run(run);
+    };
+    return this.#write({ level: level + 1, first: Math.min(...sources.map(({ first }) => first)) }, { pages, sources, onComplete });
   }
 
-  #removePiece({ run }: Run): void {
-    const { removeRest, removeRun, removeUpTo, rowAt } = this.#statements;
-    const last = rowAt.get(run);
-    if (last !== undefined) removeUpTo.run(run, last.account as Uint8Array, last.place as number);
-    else {
-      removeRest.run(run);
-      removeRun.run(run);
-    }
-  }
-
-  /** The runs of the merge in progress, or of the next one that is due, newest first. */
-  #mergeable(): readonly Run[] | undefined {
-    const levels = Map.groupBy(
-      this.#runs.filter(({ state }) => state === "complete"),
-      ({ level }) => level,
-    );
-    const begun = this.#runs.find(({ state }) => state === "merging");
-    const due = begun === undefined ? [...levels.values()].find((runs) => runs.length >= RUNS_MERGED) : levels.get(begun.level - 1);
-    return due?.slice(-RUNS_MERGED);
-  }
-
-  get #nextRun(): number {
-    return 1 + Math.max(0, ...this.#runs.map(({ run }) => run));
-  }
-
-  #readRuns(): readonly Run[] {
-    return this.#statements.runs.all().map(({ run, level, first, state }) => {
-      return { run: Number(run), level: Number(level), first: Number(first), state: state as Run["state"] };
-    });
-  }
-
-  #atOnce<T>(write: () => T): T {
-    this.#database.exec("BEGIN");
+  /** Writes a run, and yields after each piece but the last. `onComplete` is part of the last piece's transaction. */
+  *#write(
+    { level, first }: Omit<Run, "run">,
+    parts: { readonly pages: Generator<HistoryPage>; readonly sources: readonly Run[]; readonly onComplete: () => void },
+  ): Generator<void> {
+    const { insertPage, insertRun } = this.#statements;
+    const run = this.#nextRun++;
+    let pageCount = 0;
     try {
-      const result = write();
-      this.#database.exec("COMMIT");
-      this.#runs = this.#readRuns();
-      return result;
+      for (let isComplete = false; !isComplete; ) {
+        if (pageCount > 0) yield;
+        inTransaction(this.#database, () => {
+          for (let left = PIECE_PAGES; left > 0; left--, pageCount++) {
+            const next = parts.pages.next();
+            isComplete = next.done === true;
+            if (next.done === true) break;
+            insertPage.run(run, next.value.account, next.value.place, next.value.entries);
+          }
+          if (isComplete && pageCount > 0) insertRun.run(run, level, first);
+          if (isComplete) parts.onComplete();
+        });
+      }
     } catch (error) {
-      // On a full disk, SQLite may already have rolled back.
-      if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
+      if (pageCount >= PIECE_PAGES) this.#strays.push(run);
       throw error;
     }
+    if (pageCount > 0) this.#setRuns([{ run, level, first }, ...this.#runs.filter((each) => !parts.sources.includes(each))]);
+    this.#strays.push(...parts.sources.map((source) => source.run));
+  }
+
+  *#pagesOf({ run }: Run): Generator<Uint8Array> {
+    const { pageAfter } = this.#statements;
+    let page = pageAfter.get(run, NO_KEY, 0);
+    for (; page !== undefined; page = pageAfter.get(run, page.account as Uint8Array, page.place as number))
+      yield page.entries as Uint8Array;
+  }
+
+  #setRuns(runs: readonly Run[]): void {
+    this.#runs = runs.toSorted((left, right) => right.first - left.first);
+    const levels = [...Map.groupBy(this.#runs, ({ level }) => level)];
+    this.#fullLevels = levels.flatMap(([level, own]) => (own.length >= RUNS_MERGED ? [level] : [])).sort((left, right) => left - right);
   }
 }
 
-/** Sorts before all other keys. */
-const NO_KEY = new Uint8Array(0);
+/** Sorts before all keys. */
+const NO_KEY = Uint8Array.of(0);
+
+interface OldRows {
+  /** The runs that were complete, newest first. They are older than all pages. */
+  readonly runs: readonly number[];
+  readonly find: StatementSync;
+}
+
+/** Undefined in a file that no older release has written. */
+function oldRowsOf(database: DatabaseSync): OldRows | undefined {
+  if (database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'places'").get() === undefined) return undefined;
+  return {
+    runs: numbersOf(database, "SELECT run FROM runs WHERE state = 'complete' ORDER BY first DESC"),
+    find: database.prepare("SELECT place FROM places WHERE run = ? AND account = ? AND place < ? ORDER BY place DESC LIMIT ?"),
+  };
+}
+
+function numbersOf(database: DatabaseSync, sql: string): number[] {
+  const rows = database.prepare(sql).all();
+  return rows.map(({ run }) => Number(run));
+}
 
 function prepareStatements(database: DatabaseSync) {
   const prepare = (sql: string): StatementSync => database.prepare(sql);
-  const sources = Array.from(
-    { length: RUNS_MERGED },
-    (_, index) => `SELECT account, place FROM places WHERE run = ?${index + 4} AND (account, place) > (?2, ?3)`,
-  );
-  const merged = `${sources.join(" UNION ALL ")} ORDER BY account, place LIMIT ${PIECE_ROWS}`;
   return {
-    runs: prepare("SELECT run, level, first, state FROM runs ORDER BY first DESC"),
-    insertRun: prepare("INSERT INTO runs VALUES (?, ?, ?, ?)"),
-    setState: prepare("UPDATE runs SET state = ? WHERE run = ?"),
-    removeRun: prepare("DELETE FROM runs WHERE run = ?"),
+    insertRun: prepare("INSERT INTO page_runs VALUES (?, ?, ?)"),
+    removeRun: prepare("DELETE FROM page_runs WHERE run = ?"),
     setMarks: prepare("UPDATE marks SET height = ?, block = ?"),
-    // One transaction may name two accounts with the same prefix.
-    insertPosition: prepare("INSERT OR IGNORE INTO places VALUES (?, ?, ?)"),
-    merge: prepare(`INSERT INTO places SELECT ?1, account, place FROM (${merged})`),
-    find: prepare("SELECT place FROM places WHERE run = ? AND account = ? AND place < ? ORDER BY place DESC LIMIT ?"),
-    lastOf: prepare("SELECT account, place FROM places WHERE run = ? ORDER BY account DESC, place DESC LIMIT 1"),
-    rowAt: prepare(`SELECT account, place FROM places WHERE run = ? ORDER BY account, place LIMIT 1 OFFSET ${REMOVED_ROWS}`),
-    removeUpTo: prepare("DELETE FROM places WHERE run = ? AND (account, place) <= (?, ?)"),
-    removeRest: prepare("DELETE FROM places WHERE run = ?"),
-    removeFrom: prepare("DELETE FROM places WHERE run >= ?"),
+    insertPage: prepare("INSERT INTO pages VALUES (?, ?, ?, ?)"),
+    pageBefore: prepare(`SELECT account = ?2 AS isSameKey, place, entries FROM pages
+      WHERE run = ?1 AND (account, place) < (?2, ?3) ORDER BY account DESC, place DESC LIMIT 1`),
+    pageAfter: prepare(
+      "SELECT account, place, entries FROM pages WHERE run = ? AND (account, place) > (?, ?) ORDER BY account, place LIMIT 1",
+    ),
+    removePages: prepare(`DELETE FROM pages WHERE rowid IN (SELECT rowid FROM pages WHERE run = ? LIMIT ${REMOVED_PAGES})`),
   };
 }

@@ -66,6 +66,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
     ["block_finality_max_seconds", "Longest time from proposal to finality, last 100 views.", () => secondsOf(blockTimesMs(core).at(-1))],
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
+    ["history_height", "The highest block that is in the history of accounts, if the node keeps one.", () => core.history?.height],
     ["oldest_height", "The lowest block that this node still has.", () => core.oldestHeight],
     ["view", "The current view; it grows by one for each block or lost leader.", () => now().view],
     ["lost_views", "Views in a row without a block.", () => now().consecutiveTimeouts],

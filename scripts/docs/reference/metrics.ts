@@ -12,7 +12,7 @@ const PROCESS = `The \`process_\` and \`nodejs_\` metrics are the defaults of [p
 /** A metric belongs to the first section whose pattern fits its name. */
 const SECTIONS: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["Ledger and markets", /ledger_|markets/],
-  ["Storage", /store_|disk_|snapshot|oldest_/],
+  ["Storage", /store_|disk_|snapshot|oldest_|history_/],
   ["Builders", /paid|blocks_by_|bids?_/],
   ["Encrypted mempool", /sealed_|unopened_|opening_/],
   ["Network", /peer|queue|round_trip/],

@@ -2,6 +2,7 @@
 
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
+import { createPace } from "../../../node/history/background.ts";
 import { startHistory } from "../../../node/history/indexer.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
@@ -23,8 +24,9 @@ t.test("I4: startHistory: each block fills a run, the next one is read when that
   const indexer = startHistory({
     directory,
     store: {
-      ...{ oldestHeight: Height.of(1), finality: (height) => finalityOf(height), blockAt: (height) => blockOf(height, { count: 32 }) },
-      operation: (height) => (height > HEIGHTS ? undefined : operationOf(height)),
+      ...{ oldestHeight: Height.of(1), finality: (height) => finalityOf(height), blockAt: (height) => blockOf(height) },
+      finalHeight: Height.of(HEIGHTS),
+      operation: (height) => (height > HEIGHTS ? undefined : operationOf(height, 512)),
     },
     contents() {
       const database = new DatabaseSync(`${directory}/history.sqlite`, { readOnly: true });
@@ -55,4 +57,49 @@ t.test("E34: removeBelow: runs of a pruned range that were not written yet, neve
   t.notOk(history.isWorkDue);
   pruned.close();
   history.close();
+});
+
+t.test("I7: startHistory: blocks are pruned ahead of it and behind it, all that are left are found and no other", async (t) => {
+  const store = {
+    oldestHeight: Height.of(1),
+    finalHeight: Height.of(9),
+    finality: (height: Height) => (height < store.oldestHeight ? undefined : finalityOf(height)),
+    blockAt: (height: Height) => blockOf(height),
+    operation: (height: Height) => (height > store.finalHeight ? undefined : { ...operationOf(height, 1), bundleReceipts: [] }),
+  };
+  const indexer = startHistory({
+    directory: t.testdir(),
+    store,
+    contents({ block }) {
+      if (block.header.height === 3) store.oldestHeight = Height.of(7);
+      return () => ({ sender: SENDER, operations: undefined });
+    },
+    log: { warn: () => t.fail("nothing goes wrong") },
+  });
+  while (indexer.height < 9) await new Promise((resolve) => setTimeout(resolve, 10));
+  const heights = indexer.find(SENDER, { before: undefined, count: 100 }).map(({ height }) => height);
+  t.same(heights, [9, 8, 7]);
+  indexer.stop();
+});
+
+/** Simulates a minute of 20 blocks a second, in an event loop whose other turns take `turnMs`. */
+function follow(given: { readonly blockMs: number; readonly backlog: number; readonly turnMs: number }) {
+  const pace = createPace();
+  let [nowMs, restedMs, workedMs, lagMax] = [0, 0, 0, 0];
+  while (nowMs < 60_000) {
+    const lag = given.backlog + nowMs / 50 - workedMs / given.blockMs;
+    const { stepMs, restFactor } = pace({ lag, restedMs });
+    const tookMs = Math.min(stepMs, lag * given.blockMs);
+    restedMs = Math.max(given.turnMs, restFactor * tookMs);
+    workedMs += tookMs;
+    nowMs += tookMs + restedMs;
+    lagMax = Math.max(lagMax, lag);
+  }
+  return { lagMax, share: workedMs / nowMs };
+}
+
+t.test("I7: createPace: work that needs a fifth of the time keeps up, also between long turns; a backlog gets a twentieth", async (t) => {
+  for (const turnMs of [1, 55]) t.ok(follow({ blockMs: 10, backlog: 0, turnMs }).lagMax < 40, `turns of ${turnMs} ms`);
+  t.ok(follow({ blockMs: 1, backlog: 100_000, turnMs: 1 }).share < 0.051);
+  t.ok(follow({ blockMs: 100, backlog: 0, turnMs: 1 }).share < 0.251, "and never more than a quarter");
 });

@@ -91,6 +91,7 @@ t.test("startHistory: a block that cannot be read holds up the history alone, an
     directory: t.testdir(),
     store: {
       ...store,
+      finalHeight: Height.of(3),
       finality: () => stored.finality,
       operation: () => stored.operation,
       blockAt(height) {
