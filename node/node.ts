@@ -185,7 +185,7 @@ function createRecords() {
 }
 
 /** The network, and the parts that need it. */
-interface Traffic {
+interface Traffic extends Pick<ReturnType<typeof createNodeBatchIngress>, "sharedChecks"> {
   readonly network: RenewableNetwork;
   /** Undefined if the node is not a builder. */
   readonly builder: BuilderParts | undefined;
@@ -216,9 +216,9 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     if (input.type === "transactions" || input.type === "batch") builder?.agent.onArrival();
   };
   const admissionControl = createNodeAdmissionControl(machine, network);
-  const ingress = createNodeIngress({ machine, workers, network, tracker, admissionControl, submit });
+  const ingress = createNodeIngress({ config, machine, workers, network, tracker, admissionControl, submit });
   const clientBatches = createNodeClientBatches({ machine, tracker, admissionControl, submit });
-  const { fromBatch, patient } = createNodeBatchIngress({ machine, workers, network, ingress, submit });
+  const { fromBatch, patient, sharedChecks } = createNodeBatchIngress({ config, log, machine, workers, network, ingress, submit });
   const activity = createActivityLog({
     log,
     intervalMs: SUMMARY_INTERVAL_MS,
@@ -246,6 +246,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     submit: take,
     ingress,
     fromBatch,
+    sharedChecks,
     answer,
     activity,
     onLinkUp(validator) {
@@ -262,7 +263,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     onProposal: (proposal) => builder?.agent.onProposal(proposal),
   });
   arrivals.deliverTo(handlers);
-  return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync };
+  return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync, sharedChecks };
 }
 
 function watchForDuplicateNodes({ machine, shutdown, log }: Base, network: Network): DuplicateNodes {
@@ -377,6 +378,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     contents: history.contents,
     history: history.indexer,
     builder: builder?.core,
+    sharedChecks: traffic.sharedChecks,
     stateSync,
   });
   const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;

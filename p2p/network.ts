@@ -15,7 +15,7 @@ import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerAddresses, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { assertLimits } from "./limits.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
-import { isCarried, isNeverRelayed, linkRoleOf, needsV2, readFrame } from "./links/link_roles.ts";
+import { isCarried, isKnownOn, isNeverRelayed, linkRoleOf, readFrame } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
@@ -214,8 +214,8 @@ class LibP2pNetwork implements Network {
   send(validator: ValidatorIndex, message: Message): void {
     const peer = this.#peers.ofValidator(validator);
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
-    if (needsV2(message.type) && peer.link?.isOutboundV2 !== true) return;
-    peer.link?.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
+    if (peer.link === undefined || !isKnownOn(peer.link, message.type)) return;
+    peer.link.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
     if (message.type === "bid") this.#turnEnd.now(); // V9.
   }
 

@@ -22,6 +22,7 @@ import {
 import { FRAME_BYTES_MAX, SIGNERS_BYTES, VALIDATORS_MAX } from "../types/limits.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerStatus } from "../types/sync/sync.ts";
+import { attestationCodec } from "../types/transactions/attestation.ts";
 import { batchCodec, encodeBatch } from "../types/transactions/batch.ts";
 import { heldSignaturesCodec } from "../types/votes/held_signatures.ts";
 import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
@@ -66,6 +67,7 @@ export function topicOf(message: Message): "transactions" | "consensus" | undefi
     case "signaturesRequest":
     case "signatures":
     case "boundary":
+    case "attestation":
     case "bid":
     case "list":
     case "shares":
@@ -139,6 +141,7 @@ const FRAME_BOUNDS: ReadonlyMap<number, number> = new Map([
   [7, 1 + heldSignaturesCodec.bytesMax],
   [8, 1],
   [9, 1 + boundaryCodec.bytesMax],
+  [10, 1 + attestationCodec.bytesMax],
   [CONTROL_STATUS, 1 + linkStatusCodec.bytesMax],
   [CONTROL_PING, 1 + TOKEN_BYTES],
   [CONTROL_PONG, 1 + TOKEN_BYTES],

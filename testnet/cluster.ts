@@ -19,6 +19,7 @@ import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/a
 import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
+import type { SignaturesChoice } from "./signatures_option.ts";
 
 export interface ServingValidator {
   readonly validator: number;
@@ -63,7 +64,7 @@ export interface Cluster {
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
 
-export interface ClusterOptions {
+export interface ClusterOptions extends SignaturesChoice {
   readonly directory: RunDirectory;
   readonly validators: number;
   readonly builders: number;
@@ -164,7 +165,7 @@ export function createCluster(options: ClusterOptions): Cluster {
     const plan = await applicationPlanOf(options);
     if (kept !== undefined) {
       const { openNetworkFiles } = await import("./kept_network.ts");
-      return startOn(await openNetworkFiles(path, kept, options.takesBids));
+      return startOn(await openNetworkFiles(path, kept, options));
     }
     const [{ loadBlsSuite }, { loadSealingSuite }, { writeNetworkFiles }] = await Promise.all([
       import("../node/machine/bls_suite.ts"),
@@ -178,6 +179,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       validators,
       builders: builderCount,
       takesBids,
+      signatures: options.signatures,
       application,
       accounts,
       receipts: options.receipts,

@@ -46,6 +46,8 @@ export interface EmbeddedOptions {
   readonly parameters?: Readonly<Record<string, string | number | bigint | boolean | Uint8Array>> | undefined;
   /** Whether the validators certify the results of transactions, so that clients can prove them. Defaults to true. */
   readonly receipts?: boolean | undefined;
+  /** "shared": just over a third of the validators check each signature. Defaults to "all". */
+  readonly signatures?: "all" | "shared" | undefined;
   /** Receives progress messages during the start. */
   readonly onProgress?: ((text: string) => void) | undefined;
 }

@@ -19,6 +19,7 @@ import { builderFilesOf, type NetworkFiles, namedPortsOf, validatorFilesOf, writ
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchNextNonce } from "./rpc_shapes.ts";
+import type { SignaturesChoice } from "./signatures_option.ts";
 import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
 
 const hex = z.string().regex(/^[0-9a-f]{64}$/, { error: "must be 64 lower-case hex digits" });
@@ -44,7 +45,11 @@ export async function requireKeptApplication(directory: string, { api, versions,
 const REQUEST_DEADLINE_MS = 5_000;
 
 /** Reads all files and gives the configurations free ports (TN18). Throws a CommandFailure that names the faulty file. */
-export async function openNetworkFiles(directory: string, kept: KeptNetwork, takesBids: boolean): Promise<NetworkFiles> {
+export async function openNetworkFiles(
+  directory: string,
+  kept: KeptNetwork,
+  { takesBids, signatures }: SignaturesChoice & { readonly takesBids: boolean },
+): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
   const [genesis, { issuer, accounts }, builders] = await Promise.all([
@@ -58,7 +63,7 @@ export async function openNetworkFiles(directory: string, kept: KeptNetwork, tak
   ]);
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));
   const namedPorts = await namedPortsOf({ genesis, validators });
-  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, namedPorts };
+  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, signatures, namedPorts };
   await writeConfigurations(files);
   return files;
 }

@@ -27,6 +27,7 @@ import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_M
 import { writeRoster } from "./facts/roster.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
+import type { SignaturesChoice } from "./signatures_option.ts";
 import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
 
 export interface ValidatorFiles {
@@ -40,7 +41,7 @@ export interface BuilderFiles extends FundedAccount {
   readonly configPath: string;
 }
 
-export interface NetworkFiles {
+export interface NetworkFiles extends SignaturesChoice {
   readonly directory: string;
   readonly genesis: Genesis;
   readonly accounts: readonly FundedAccount[];
@@ -98,7 +99,7 @@ export interface GivenBuilder {
   readonly bidsUnheld: boolean;
 }
 
-export interface NetworkPlan {
+export interface NetworkPlan extends SignaturesChoice {
   readonly directory: string;
   readonly validators: number;
   readonly builders: number;
@@ -152,7 +153,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
   ]);
   if (plan.chain?.members !== undefined) await writeMembersFiles(directory, plan.chain.members, [...validators, ...builders]);
-  const { takesBids, route, isForOlderNodes = false } = plan;
+  const { takesBids, signatures, route, isForOlderNodes = false } = plan;
   const files = {
     directory,
     genesis,
@@ -163,6 +164,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     validators,
     builders,
     takesBids,
+    signatures,
     route,
     isForOlderNodes,
   };
@@ -173,7 +175,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
 /** Picks free ports and rewrites every configuration. It is called again if a port was taken in the meantime. TN18 A chain with members
  *  records its validators' addresses, so there a node keeps its peer port unless that is taken. */
 export async function writeConfigurations(
-  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "route" | "isForOlderNodes"> & {
+  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> & {
     readonly genesis?: Genesis;
   },
 ): Promise<void> {
@@ -210,7 +212,7 @@ export async function writeConfigurations(
         peers: await Promise.all(peers),
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },
         ...(node < count
-          ? { bids: files.takesBids }
+          ? { bids: files.takesBids, ...(files.signatures && { signatures: files.signatures }) }
           : { builder: { strategy: files.builders[node - count]?.strategy, ...found?.builder, endpoint: { address: "127.0.0.1", port } } }),
       };
       return writeFile(configPath, `${JSON.stringify(config, undefined, 2)}\n`);

@@ -10,8 +10,9 @@ import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } fro
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
+import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
-export interface TestnetOptions {
+export interface TestnetOptions extends SignaturesChoice {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -91,6 +92,7 @@ const TRAFFIC_OPTIONS = {
 
 const RUN_OPTIONS = {
   ...RECEIPTS_OPTIONS,
+  ...SIGNATURES_OPTION,
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
   application: {
     type: "string",
@@ -178,6 +180,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
     modulePlans,
+    ...signaturesOf(values),
     receipts: receiptsOf(values, { application, kept }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",

@@ -166,6 +166,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     validators: options.validators,
     builders: options.builders,
     takesBids: !options.noBids,
+    signatures: options.signatures,
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,

@@ -7,6 +7,7 @@ import { type BoundaryProof, boundaryCodec } from "./blocks/boundary.ts";
 import type { DecodeFailure } from "./codec.ts";
 import { FRAME_BYTES_MAX } from "./limits.ts";
 import { decodeSealingMessage, encodeSealingMessage, isOpeningKind, type SealingMessage } from "./sealing/opening_message.ts";
+import { type Attestation, attestationCodec } from "./transactions/attestation.ts";
 import { transactionBatchCodec } from "./transactions/transaction_list.ts";
 import { type HeldSignatures, heldSignaturesCodec } from "./votes/held_signatures.ts";
 import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./votes/vote.ts";
@@ -23,6 +24,8 @@ export type Message =
   | { readonly type: "signatures"; readonly held: HeldSignatures }
   /** E10: an epoch has ended. */
   | { readonly type: "boundary"; readonly proof: BoundaryProof }
+  /** Between validators only (SP11). */
+  | ({ readonly type: "attestation" } & Attestation)
   /** Between validators only: inclusion lists, shares, seeds, disputes. */
   | SealingMessage;
 
@@ -42,6 +45,7 @@ const FRAME_TYPES = {
   signatures: 7,
   signaturesRequest: 8,
   boundary: 9,
+  attestation: 10,
 } as const;
 
 const NOTHING = new Uint8Array(0);
@@ -71,6 +75,8 @@ export function encodeMessage(message: Message): Uint8Array {
       return framed(FRAME_TYPES.signaturesRequest, NOTHING);
     case "boundary":
       return framed(FRAME_TYPES.boundary, boundaryCodec.encode(message.proof));
+    case "attestation":
+      return framed(FRAME_TYPES.attestation, attestationCodec.encode(message));
     case "list":
     case "shares":
     case "seeds":
@@ -123,6 +129,10 @@ export function decodeMessage(frame: Uint8Array): DecodedMessage {
     case FRAME_TYPES.boundary: {
       const decoded = boundaryCodec.decode(inner);
       return decoded.ok ? { ok: true, message: { type: "boundary", proof: decoded.value } } : decoded;
+    }
+    case FRAME_TYPES.attestation: {
+      const decoded = attestationCodec.decode(inner);
+      return decoded.ok ? { ok: true, message: { type: "attestation", ...decoded.value } } : decoded;
     }
     case FRAME_TYPES.sealing:
       return decodeSealingMessage(inner);

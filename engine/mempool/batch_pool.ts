@@ -148,6 +148,11 @@ export class BatchPool {
     }
   }
 
+  /** Frees all batches of other validators. */
+  evictPeers(): void {
+    for (const [from, author] of this.#authors) if (from !== "self") for (const batch of author.batches) this.#evict(author, batch);
+  }
+
   /** Removes what was ordered; unknown hashes are ignored. */
   remove(hashes: HashColumn): void {
     const { rows } = this;

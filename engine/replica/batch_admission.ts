@@ -12,6 +12,7 @@ import { ALREADY_FINAL, admit } from "./admission.ts";
 import { offerRowsToBodies, offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { armTimer, type Context } from "./context.ts";
+import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
 
 type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
@@ -19,7 +20,8 @@ type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
 const SENDER_BYTES = 32;
 
 export function acceptBatch(context: Context, input: BatchInput): void {
-  const { source, transactions, hashes } = input;
+  const { source, transactions, hashes, attestedIn } = input;
+  if (attestedIn !== undefined && !noteAttested(context, attestedIn)) return;
   const author = authorOf(context, input);
   const left = author === undefined ? transactions.keys() : context.batches.add(author, offerOf(context, input), context.nowMs);
   offerRowsToBodies(context, hashes);
@@ -69,7 +71,7 @@ function offerOf({ plain, application, blocks }: Context, { source, transactions
   };
 }
 
-function admitAlone(context: Context, { source, transactions, hashes }: BatchInput, position: number): Refusal | undefined {
+function admitAlone(context: Context, { source, transactions, hashes, attestedIn }: BatchInput, position: number): Refusal | undefined {
   const { rows } = context.batches;
   if (rows.isWaiting(rows.rowAt(hashes, position))) return POOL_REFUSALS.duplicate;
   if (context.blocks.recentlyFinal.hasAt(hashes, position)) return ALREADY_FINAL;
@@ -77,6 +79,8 @@ function admitAlone(context: Context, { source, transactions, hashes }: BatchInp
   const parsed = context.parse((transactions[position] as Uint8Array).slice());
   if (!parsed.ok) return parsed.refusal;
   offerToBodies(context, [parsed.transaction]);
+  // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
+  if (attestedIn !== undefined) return undefined;
   const refusal = admit(context, parsed.transaction);
   if (refusal === undefined && source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
   return refusal;

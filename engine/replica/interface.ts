@@ -38,6 +38,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
+import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
 import type { OpeningStatus } from "../sealing/opening/interface.ts";
 
@@ -74,8 +75,9 @@ export type ReplicaInput =
   | { readonly type: "bid"; readonly from: Sender; readonly offered: OfferedBid }
   /** Parsed, with signatures already checked on worker threads. */
   | { readonly type: "transactions"; readonly source: TransactionSource; readonly transactions: readonly ParsedTransaction[] }
-  /** SP2: plain transactions whose signatures are valid. The replica copies what it keeps. */
-  | ({ readonly type: "batch"; readonly source: BatchSource } & HashedTransactions)
+  /** SP2: plain transactions whose signatures are valid. The replica copies what it keeps. SP11: with `attestedIn` the driver has not
+   *  checked them, but more than a third of that epoch's weight has attested them. */
+  | ({ readonly type: "batch"; readonly source: BatchSource; readonly attestedIn?: Epoch | undefined } & HashedTransactions)
   /** The driver signed what `signVote` or `signProposal` asked for. */
   | { readonly type: "signedVote"; readonly vote: SignedVote }
   | { readonly type: "signedProposal"; readonly proposal: Proposal }
@@ -322,8 +324,9 @@ export interface Replica {
   /** SP3: the driver no longer reads the blocks of any step so far, so the memory of their transactions may be used again. */
   noteSaved(): void;
   readonly status: ReplicaStatus;
-  /** The message delay Δ that consensus assumes. This and the next field are cheaper than `status`. */
+  /** The message delay Δ that consensus assumes. This and the next fields are cheaper than `status`. */
   readonly deltaMs: number;
+  readonly checkingContext: CheckingContext;
   /** Open transactions that are held and not executed yet. */
   readonly waiting: { readonly count: number; readonly bytes: number };
   /** The same of sealed ones. */

@@ -17,6 +17,7 @@ import { materialFor, notifyBuildable, opportunityAfter } from "./builders/oppor
 import type { Context } from "./context.ts";
 import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
+import { checkingContextOf } from "./epochs/attested.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
 import { effectToLink, inputFromLink } from "./epochs/index_mapping.ts";
 import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
@@ -66,6 +67,10 @@ class Machine implements Replica {
 
   get deltaMs(): number {
     return this.#context.consensus.deltaMs;
+  }
+
+  get checkingContext(): Replica["checkingContext"] {
+    return checkingContextOf(this.#context);
   }
 
   get waiting(): Replica["waiting"] {

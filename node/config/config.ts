@@ -73,6 +73,8 @@ export interface NodeConfig {
   readonly builder: BuilderConfig | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
+  /** SP11: "shared" relies on other validators' attestations for most signatures in their batches. */
+  readonly signatures: "all" | "shared";
 }
 
 export interface BuilderConfig {
@@ -323,6 +325,10 @@ export const configSchema = strict({
   signatureWorkers: integer(0, 64)
     .optional()
     .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
+  signatures: z
+    .enum(["all", "shared"], { error: 'must be "all" or "shared"' })
+    .default("all")
+    .describe("With `shared`, this validator trusts signatures that over a third of the weight has checked, so such a third could forge."),
 });
 
 /** The file's content, as a tool that writes configurations produces it. */

@@ -3,39 +3,20 @@
  *  SP10: its signatures are one job for the workers, and the batch has one verdict.
  *
  *  SP2: plain transactions are read in place. The validity of the others, such as sealed ones, depends on a node's state, so they are
- *  validated one by one, like gossip. */
+ *  validated one by one, like gossip, and never on attestations. */
 
 import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
+import type { SharedChecks, UncheckedBatch } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
-import type { BatchId } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
 
-/** A well-formed batch that waits for its verdict. The replica knows nothing of it, so nothing in it is pending, proposed or voted for.
- *  Its holder ends it with one call of `accept` or `drop`. */
-export interface HeldBatch {
-  /** D5: the same at all receivers. */
-  readonly id: BatchId;
-  readonly author: Sender;
-  readonly hashes: HashColumn;
-  /** The size of its transactions. */
-  readonly bytes: number;
-  /** How many signatures `check` would verify. Those of pending transactions are not among them, nor those that are checked one by one. */
-  readonly signatureCount: number;
-  /** Verifies the signatures as one job, also after `accept`. A forgery lowers the author's score. "busy": the queue of checks is full. */
-  check(done: (verdict: "valid" | "forged" | "busy") => void): void;
-  /** Gives it to the replica. */
-  accept(): void;
-  /** Dropping is safe: a transaction that a block names is fetched by its hash. */
-  drop(): void;
-}
-
 export interface BatchIngressOptions {
-  /** Decides when a batch is good. Without it, every batch is checked at once. */
-  readonly decide?: (batch: HeldBatch) => void;
+  /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
+  readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   readonly isPending: (hashes: HashColumn, position: number) => boolean;
@@ -47,7 +28,8 @@ export interface BatchIngressOptions {
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
 }
 
-/** Calls `done` once, after all transactions are validated, with whether the whole batch is valid. */
+/** Calls `done` once, after all transactions are validated, with whether we have found the whole batch valid. Only then may it be
+ *  passed on, so one that is merely attested is not. */
 export type FromBatch = (sender: Sender, transactions: readonly Uint8Array[], done: (isRight: boolean) => void) => void;
 
 interface Sorted {
@@ -58,8 +40,10 @@ interface Sorted {
 }
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
-  const { plain } = options;
+  const { plain, sharedChecks } = options;
   const fields = createPlainFields();
+  /** With shared checks a pending transaction may be merely attested, and we attest only what we have checked. */
+  const isChecked = sharedChecks === undefined ? options.isPending : () => false;
 
   /** Returns undefined if any transaction is malformed. */
   function sort(transactions: readonly Uint8Array[]): Sorted | undefined {
@@ -71,7 +55,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       if (plain.read(bytes, 0, bytes.length, fields)) {
         const signature = plain.signatureOf(bytes, 0, bytes.length);
         // The replica detects duplicates itself, so the lookup is worthwhile only when it saves a signature check.
-        if (signature !== undefined && !options.isPending(hashes, position)) checks.push(signature);
+        if (signature !== undefined && !isChecked(hashes, position)) checks.push(signature);
       } else if (options.parse(bytes).ok) others.set(position, bytes);
       else return undefined;
     }
@@ -86,11 +70,10 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       return done(false);
     }
     const { open, checks, others, hashes } = sorted;
-    (options.decide ?? checkAtOnce)({
+    const batch: UncheckedBatch = {
       id: batchIdOf(hashes),
       author,
       hashes,
-      bytes: transactions.reduce((sum, { length }) => sum + length, 0),
       signatureCount: checks.length,
       check(onVerdict) {
         if (checks.length === 0) return onVerdict("valid");
@@ -101,16 +84,15 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         });
         if (!isTaken) onVerdict("busy");
       },
-      accept() {
-        if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
-        if (others.length === 0) done(true);
-        else options.fromGossip(author, others, done);
+      accept(attestedIn) {
+        if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open, attestedIn });
+        const conclude = (isRight: boolean): void => done(isRight && attestedIn === undefined);
+        if (others.length === 0) conclude(true);
+        else options.fromGossip(author, others, conclude);
       },
       drop: () => done(false),
-    });
+    };
+    if (sharedChecks === undefined) batch.check((verdict) => (verdict === "valid" ? batch.accept() : batch.drop()));
+    else sharedChecks.take(batch);
   };
-}
-
-function checkAtOnce(batch: HeldBatch): void {
-  batch.check((verdict) => (verdict === "valid" ? batch.accept() : batch.drop()));
 }

@@ -2,6 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
@@ -25,6 +26,7 @@ import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
+import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
@@ -65,6 +67,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
 }
 
 export function createNodeIngress(parts: {
+  readonly config: Pick<NodeConfig, "signatures">;
   readonly machine: Machine;
   readonly workers: SignatureWorkers;
   readonly network: Network;
@@ -88,6 +91,7 @@ export function createNodeIngress(parts: {
     admissionControl,
     submissionOf: (transaction, connection) => submissionOf(application.application, transaction, connection),
     isPending: (hash) => replica.isPending(hash),
+    sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
       mayBeFinal(application.application, transaction) &&
       (unproven.locate(transaction.hash) ?? store.locate(transaction.hash, { isLate: true })) !== undefined,
@@ -122,9 +126,12 @@ export interface NodeBatches {
   readonly fromBatch: TransactionIngress["fromGossip"];
   /** D11: wraps a sync client so that it waits for incoming batches before it requests transactions. */
   readonly patient: (client: SyncClient) => SyncClient;
+  readonly sharedChecks: SharedChecks | undefined;
 }
 
 export function createNodeBatchIngress(parts: {
+  readonly config: NodeConfig;
+  readonly log: Logger;
   readonly machine: Pick<Machine, "replica" | "identity" | "application">;
   readonly workers: SignatureWorkers;
   readonly network: Network;
@@ -132,7 +139,9 @@ export function createNodeBatchIngress(parts: {
   readonly submit: (input: ReplicaInput) => void;
 }): NodeBatches {
   const { machine, workers, network, ingress, submit } = parts;
+  const sharedChecks = startSharedChecks({ ...parts, replica: machine.replica });
   const fromBatch = createBatchIngress({
+    sharedChecks,
     parse: (bytes) => machine.replica.parse(bytes),
     plain: plainReaderOf(machine.application.application),
     isPending: (hashes, position) => machine.replica.isPendingAt(hashes, position),
@@ -150,7 +159,14 @@ export function createNodeBatchIngress(parts: {
   });
   return {
     fromBatch: (sender, transactions) => awaited.note(new Promise((resolve) => fromBatch(sender, transactions, resolve))),
-    patient: (client) => ({ ...client, perform: (effect) => void awaited.perform(effect, client.perform) }),
+    patient: (client) => ({
+      ...client,
+      perform(effect) {
+        if (effect.request.type === "transactions") sharedChecks?.onWanted(effect.request.hashes);
+        void awaited.perform(effect, client.perform);
+      },
+    }),
+    sharedChecks,
   };
 }
 

@@ -46,6 +46,8 @@ export interface TransactionIngressOptions {
   /** Returns undefined if the transaction is exempt from admission control. */
   readonly submissionOf: (transaction: ParsedTransaction, connection: string) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
+  /** SP12: a pending transaction may be merely attested, so it is checked when it comes by gossip or by hash. */
+  readonly sharesChecks?: boolean;
   readonly isFinal: (transaction: ParsedTransaction) => boolean;
   readonly submit: (input: ReplicaInput) => void;
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
@@ -113,6 +115,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   let admissionCount = 0;
   let droppedBatches = 0;
   let isStopped = false;
+  const isPendingChecked = (hash: TransactionHash): boolean =>
+    options.isPending(hash) && (options.sharesChecks !== true || verified.has(hash));
 
   /** Calls `done` with each result, in order. A transaction that is already being checked is not checked again. Those that do not fit are
    *  rejected as busy. */
@@ -153,7 +157,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** Checks signatures, then seals, of candidates not known to be valid. Returns false if the workers' queue is full. */
   function checkNew(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): boolean {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
-    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !options.isPending(transaction.hash));
+    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !isPendingChecked(transaction.hash));
 
     function refuse(position: number, refusal: Refusal): void {
       checked[position] = { ...(checked[position] as Checked), refusal };
@@ -354,7 +358,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const { hash } = transaction;
         // A verified transaction that is not pending was rejected by a full pool, or superseded. If it arrives again, it must reach the
         // replica.
-        return options.isPending(hash) || (verified.has(hash) && options.isFinal(transaction)) ? "known" : options.refusalOf(transaction);
+        return isPendingChecked(hash) || (verified.has(hash) && options.isFinal(transaction)) ? "known" : options.refusalOf(transaction);
       });
     },
     fromRequest(source, encoded) {

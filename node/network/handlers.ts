@@ -1,6 +1,7 @@
 /** Routes network events: consensus, sealing and builder messages go to the replica, transactions to the ingress, and requests to the
  *  sync server. Never throws and never blocks. */
 
+import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DuplicateNode } from "../../p2p/interface.ts";
 import { unreachable } from "../../types/assert.ts";
@@ -22,6 +23,8 @@ export function createNetworkHandlers(parts: {
   readonly ingress: Pick<TransactionIngress, "fromGossip">;
   /** Handles a validator's batch of its own clients' transactions. */
   readonly fromBatch: TransactionIngress["fromGossip"];
+  /** Undefined if this node checks every signature, and so ignores attestations. */
+  readonly sharedChecks: Pick<SharedChecks, "onAttestation"> | undefined;
   readonly answer: (request: SyncRequest) => Promise<SyncResponse>;
   readonly activity: Pick<ActivityLog, "onNetworkEvent" | "onUnreadable">;
   /** A validator's link came up: it gets our latest messages, which it missed. */
@@ -63,6 +66,8 @@ export function createNetworkHandlers(parts: {
         return submit({ type: "signatures", from, held: message.held });
       case "boundary":
         return submit({ type: "boundary", from, proof: message.proof });
+      case "attestation":
+        return parts.sharedChecks?.onAttestation(from, message);
       case "signaturesRequest":
         if (from.type === "validator") submit({ type: "signaturesAsked", by: from.validator });
         return;

@@ -1,5 +1,6 @@
 /** The interface through which the RPC reads the node. Handlers use nothing else, so tests run them against a fake. */
 
+import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { ModulesReader } from "../../ledger/modules/reader.ts";
@@ -109,6 +110,8 @@ export interface NodeCore {
   readonly builtBlocks: BuiltBlockTotals | undefined;
   /** Undefined if this node is not a builder. */
   readonly builder: BuilderCore | undefined;
+  /** SP11: undefined if this node is configured to check every signature. */
+  readonly sharedChecks: Pick<SharedChecks, "isTrusting" | "checked" | "attested" | "attestationCount"> | undefined;
   readonly replica: ReplicaStatus;
   readonly oldestHeight: Height;
   /** E36: URLs of archive nodes, for clients that ask for a pruned height. */

@@ -57,6 +57,7 @@ interface NodeParts {
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
+  readonly sharedChecks: NodeCore["sharedChecks"];
   readonly stateSync: { readonly progress: StateSyncProgress };
 }
 
@@ -112,6 +113,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     contents: parts.contents,
     history: parts.history,
     builder: parts.builder,
+    sharedChecks: parts.sharedChecks,
     declared: ledger?.modules,
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,

@@ -24,7 +24,7 @@ import { createDeadline } from "../requests/stream_io.ts";
 import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, lengthPrefixed, VALIDATOR_PROTOCOLS } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
-import { isCarried, isLowPriority, needsV2 } from "./link_roles.ts";
+import { isCarried, isKnownOn, isLowPriority } from "./link_roles.ts";
 import { createProposalRuns } from "./proposal_runs.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
@@ -106,7 +106,7 @@ export function createLinks(options: LinksOptions): Links {
       const takesRuns = link.isOutboundV3 && identity.validator !== undefined && runs.takesRuns(identity.validator);
       if (short !== undefined && takesRuns) link.queueFrame(message.type, short);
       else if (isLowPriority(linkRole, message)) link.queueAlong(message.type, frame);
-      else if (link.isOutboundV2 || !needsV2(message.type)) link.queueFrame(message.type, frame);
+      else if (isKnownOn(link, message.type)) link.queueFrame(message.type, frame);
     }
   }
 

@@ -8,6 +8,8 @@ export interface Row {
   readonly name: string;
   /** Arguments of the testnet, the same for both sides. */
   readonly args: readonly string[];
+  /** Further arguments of this checkout alone. */
+  readonly ourArgs?: readonly string[];
   /** The first is the one that the row is for. A run that lacks it has failed. */
   readonly figures: readonly RowFigure[];
 }
@@ -40,6 +42,7 @@ export interface ComparedFigure {
 export interface ComparedRow {
   readonly name: string;
   readonly args: readonly string[];
+  readonly ourArgs?: readonly string[];
   /** The pairs that were completed. */
   readonly pairs: number;
   readonly figures: readonly ComparedFigure[];
@@ -72,13 +75,20 @@ const MEMORY: RowFigure = { name: "memory, MB", read: ({ memoryBytes }) => Math.
 
 const rowOf = (name: string, args: string, figures: readonly RowFigure[]): Row => ({ name, args: args.split(" "), figures });
 
+const TRANSFERS = rowOf("transfers", "--load 8000", [
+  { name: "transfers/s", read: ({ txPerSecond }) => txPerSecond, offered: 8_000 },
+  MEDIAN,
+  MEMORY,
+]);
+
 export const ROWS: readonly Row[] = [
   rowOf("payloads", "--load 60000 --application null", [
     { name: "payloads/s", read: ({ txPerSecond }) => txPerSecond, offered: 60_000 },
     MEDIAN,
     MEMORY,
   ]),
-  rowOf("transfers", "--load 8000", [{ name: "transfers/s", read: ({ txPerSecond }) => txPerSecond, offered: 8_000 }, MEDIAN, MEMORY]),
+  TRANSFERS,
+  { ...TRANSFERS, name: "shared", ourArgs: ["--signatures", "shared"] },
   rowOf("operations", "--load 4000 --operations-per-transaction 64", [
     { name: "operations/s", read: ({ operationsPerSecond }) => operationsPerSecond, offered: 4_000 * 64 },
     MEDIAN,
@@ -105,9 +115,10 @@ export async function compareRow(
   row: Row,
   { sides, pairs, say }: { readonly sides: Sides; readonly pairs: number; readonly say: (line: string) => void },
 ): Promise<ComparedRow> {
+  const { ourArgs = [] } = row;
   async function run(side: Side): Promise<TestnetSummary> {
     try {
-      const summary = await side.run(row.args);
+      const summary = await side.run([...row.args, ...(side === sides.ours ? ourArgs : [])]);
       const [first] = row.figures;
       const value = first?.read(summary);
       if (typeof value !== "number") throw new Error(`its summary has no value for "${first?.name}"`);
@@ -128,7 +139,7 @@ export async function compareRow(
     failure = messageOf(error);
   }
   const figures = done.length === 0 ? [] : row.figures.map((figure) => compareFigure(figure, done));
-  return { name: row.name, args: row.args, pairs: done.length, figures, failure };
+  return { name: row.name, args: row.args, ...(row.ourArgs && { ourArgs }), pairs: done.length, figures, failure };
 }
 
 export function describeComparison({ against, seconds, rows }: Comparison): string {
@@ -139,8 +150,9 @@ export function describeComparison({ against, seconds, rows }: Comparison): stri
     "",
     line("", ["this checkout", "the other", "ratio within a pair"]),
   ];
-  for (const { name, args, pairs, figures, failure } of rows) {
-    lines.push(`${name}: testnet ${args.join(" ")}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
+  for (const { name, args, ourArgs, pairs, figures, failure } of rows) {
+    const own = ourArgs === undefined ? "" : `, in this checkout with ${ourArgs.join(" ")}`;
+    lines.push(`${name}: testnet ${args.join(" ")}${own}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
     for (const { name, ours, theirs, ratio, isBoundByLoad } of figures) {
       const note = isBoundByLoad ? "limited by the offered load" : "";
       lines.push(line(name, [...[ours, theirs, ratio].map(describeSpread), note]));

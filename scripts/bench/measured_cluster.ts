@@ -12,11 +12,12 @@ import { type ApplicationName, type NetworkFiles, writeNetworkFiles } from "../.
 import { parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
 import { waitForSealingKey } from "../../testnet/sealed_traffic.ts";
+import type { SignaturesChoice } from "../../testnet/signatures_option.ts";
 import { assert } from "../../types/assert.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import { inDirectory, untilInterrupted } from "./harness.ts";
 
-export interface MeasuredClusterPlan {
+export interface MeasuredClusterPlan extends SignaturesChoice {
   readonly validators: number;
   readonly application: ApplicationName;
   readonly accounts: number;

@@ -8,6 +8,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
 import { type BlockSummary, fetchBlocks } from "../../testnet/rpc_shapes.ts";
 import { createSealedSource, loadGeneratorSealer } from "../../testnet/sealed_source.ts";
+import type { SignaturesChoice } from "../../testnet/signatures_option.ts";
 import { createPayloadSource, createTransferSource, type TransactionSource } from "../../testnet/transactions.ts";
 import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
@@ -18,7 +19,7 @@ import { type MeasuredWindow, processorFiguresOf } from "./processor_figures.ts"
 import type { Figure } from "./report.ts";
 import { readThreadTimes, type ThreadUsage, usageBetween } from "./thread_times.ts";
 
-export interface ProcessorPlan {
+export interface ProcessorPlan extends SignaturesChoice {
   readonly name: string;
   readonly about: string;
   readonly kind: "payloads" | "transfers" | "sealed";
@@ -43,6 +44,7 @@ const TRANSFERS = { kind: "transfers", operations: 1, requests: 32, requestBytes
 export const PROCESSOR_PLANS: readonly ProcessorPlan[] = [
   { name: "cpu-payloads", about: "payloads of 512 bytes", kind: "payloads", operations: 1, requests: 64, requestBytes: 124 * KIB },
   { name: "cpu-transfers", about: "signed transfers", ...TRANSFERS },
+  { name: "cpu-shared", about: "signed transfers with shared signature checks", ...TRANSFERS, signatures: "shared" },
   { name: "cpu-operations", about: "transactions of 64 transfers", ...TRANSFERS, operations: 64, requestBytes: 124 * KIB },
   { name: "cpu-sealed", about: "sealed transfers", kind: "sealed", operations: 1, requests: 24, requestBytes: 12 * KIB },
   { name: "cpu-views", about: "20 transfers per second", ...TRANSFERS, requests: 16, requestBytes: 1, rate: 20 },
@@ -63,7 +65,8 @@ const BLOCKS_DEADLINE_MS = 10_000;
 
 export function measureProcessorTime(plan: ProcessorPlan, run: ProcessorRun): Promise<Figure[]> {
   const application = plan.kind === "payloads" ? "null" : "ledger";
-  return withMeasuredCluster({ validators: run.validators, application, accounts: SENDERS }, async (cluster) => {
+  const { signatures } = plan;
+  return withMeasuredCluster({ validators: run.validators, application, signatures, accounts: SENDERS }, async (cluster) => {
     let loop: ClosedLoop | undefined;
     let heightBefore = 0;
     const source = await sourceOf(plan, cluster, () => Math.max(heightBefore, loop?.height ?? 0));

@@ -23,6 +23,7 @@ import { createForgedVotes } from "./forged_votes.ts";
 import { createFutureViewFlood } from "./future_view_flood.ts";
 import { createInvalidCertificates } from "./invalid_certificates.ts";
 import { createKeygenCheating } from "./keygen_cheating.ts";
+import { createLyingChecker } from "./lying_checker.ts";
 import { createMalformedMessages } from "./malformed_messages.ts";
 import { createMutatedMessages } from "./mutated_messages.ts";
 import { createNearlyTrueAnswers } from "./nearly_true_answers.ts";
@@ -37,6 +38,7 @@ import { createReturnedProposals } from "./returned_proposals.ts";
 import { createRevokedBlock } from "./revoked_block.ts";
 import { createSelectiveSending } from "./selective_sending.ts";
 import { createShareWithholding } from "./share_withholding.ts";
+import { createSilentChecker } from "./silent_checker.ts";
 import { createSilentLeader } from "./silent_leader.ts";
 import { createSkippedCertificate } from "./skipped_certificate.ts";
 import { createSplitBrain } from "./split_brain.ts";
@@ -104,4 +106,6 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   forgedBatches: createForgedBatches,
   toggledClaims: createToggledClaims,
   wrongCommits: createWrongCommits,
+  lyingChecker: createLyingChecker,
+  silentChecker: createSilentChecker,
 };

@@ -29,6 +29,7 @@ import { createTurnsChecker } from "./leaders_turn.ts";
 import { createLeaks } from "./leaked_shares.ts";
 import { createNoCensorshipChecker } from "./no_censorship.ts";
 import { createNoCrashChecker } from "./no_crash.ts";
+import { createNoForgeryChecker } from "./no_forgery.ts";
 import { createNoHonestAccusedChecker } from "./no_honest_accused.ts";
 import { createNoProgressWithoutQuorumChecker } from "./no_progress_without_quorum.ts";
 import { createOneCertificateChecker } from "./one_certificate.ts";
@@ -89,6 +90,7 @@ export function createCheckers({
     createPoolChecker(cluster, scenario),
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
+    ...(scenario.protocol.sharedChecks === undefined || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
   ];
 }
 

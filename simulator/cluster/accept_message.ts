@@ -9,7 +9,7 @@ import type { Requests } from "./requests.ts";
 export interface Reception {
   readonly from: number;
   readonly sender: Exclude<Sender, { readonly type: "self" }>;
-  readonly effects: Pick<Effects, "fromGossip" | "fromFrame">;
+  readonly effects: Pick<Effects, "fromGossip" | "fromFrame" | "sharedChecks">;
   readonly requests: Pick<Requests, "onResponse">;
   readonly serve: (request: Extract<WireMessage, { readonly type: "request" }>) => void;
   readonly input: (input: ReplicaInput) => void;
@@ -31,6 +31,8 @@ export function acceptMessage(message: WireMessage, reception: Reception): void 
       return input({ type: "boundary", from: sender, proof: message.proof });
     case "signaturesRequest":
       return sender.type === "validator" ? input({ type: "signaturesAsked", by: sender.validator }) : undefined;
+    case "attestation":
+      return effects.sharedChecks?.onAttestation(sender, message);
     case "status":
       return input({ type: "peerStatus", peer: sender.peer, status: message.status });
     case "transactions":

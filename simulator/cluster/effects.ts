@@ -1,6 +1,7 @@
 /** Performs the effects of one simulated replica: signing, sending and serving clients. It mirrors node/driver/effects.ts and
  *  node/ingress/transaction_ingress.ts, but signature checks take no time. */
 
+import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import { findSeed } from "../../engine/sealing/opening/validate.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
@@ -24,6 +25,7 @@ import type { WireMessage } from "../trace/facts.ts";
 import type { Host } from "./host.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";
 import type { Requests } from "./requests.ts";
+import { createSharedChecks } from "./shared_checks.ts";
 import { type SigningIdentity, signProposal, signVote } from "./signing.ts";
 
 type PerformedEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "cancelTimer" }>;
@@ -31,6 +33,8 @@ type PerformedEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "can
 export interface Effects {
   /** `feed` receives signed messages, which the replica processes in the same turn. */
   perform(effect: PerformedEffect, feed: (input: ReplicaInput) => void): void;
+  /** Undefined if the validator checks every signature. */
+  readonly sharedChecks: SharedChecks | undefined;
   /** One request of a client. */
   fromClient(transactions: readonly Uint8Array[], client: number): void;
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): void;
@@ -145,8 +149,10 @@ export function createEffects(parts: EffectsParts): Effects {
   const isKnown = (hash: TransactionHash): boolean => replica.isPending(hash) || parts.store.locate(hash) !== undefined;
   const isKnownAt = (hashes: HashColumn, position: number): boolean => isKnown(hashes.at(position) as TransactionHash);
 
+  const sharedChecks = createSharedChecks(parts);
   /** D6: uses the same batch ingress as real nodes. */
   const fromBatch = createBatchIngress({
+    sharedChecks,
     parse: (bytes) => host.transactions.parse(bytes),
     plain: host.transactions.plain,
     isPending: isKnownAt,
@@ -278,6 +284,7 @@ export function createEffects(parts: EffectsParts): Effects {
           return parts.input({ type: "seedsFound", blockHash: effect.blockHash, found });
         }
         case "request":
+          if (effect.request.type === "transactions") sharedChecks?.onWanted(effect.request.hashes);
           return parts.requests.perform(effect);
         case "admitted":
           return onAdmitted(effect.hash, effect.refusal);
@@ -306,6 +313,7 @@ export function createEffects(parts: EffectsParts): Effects {
           return unreachable(effect);
       }
     },
+    sharedChecks,
     fromClient,
     fromGossip(sender, transactions) {
       if (sender.type !== "validator") return offer({ type: "peer", sender }, transactions, isKnown);

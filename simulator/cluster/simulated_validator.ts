@@ -1,16 +1,32 @@
 /** The interface through which the cluster and its faults control one simulated validator. */
 
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { SimulatedDisk } from "./disk.ts";
+import type { Host } from "./host.ts";
 import type { LocalClock } from "./local_clock.ts";
 
 export type ValidatorState = "down" | "up" | "paused" | "refused" | "halted";
+
+export interface ValidatorOptions {
+  readonly index: number;
+  readonly host: Host;
+  readonly config: () => ReplicaConfig;
+  readonly byzantineValidator: (machine: {
+    readonly status: () => Replica["status"];
+    readonly secretShare: () => Uint8Array | undefined;
+  }) => ByzantineMachine | undefined;
+  /** Called on a builder's node for each block that it may bid for. Omitted for a validator. */
+  readonly onBuildable?: (opportunity: Opportunity) => void;
+}
 
 export interface SimulatedValidator {
   readonly index: ValidatorIndex;

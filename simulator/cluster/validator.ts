@@ -3,7 +3,6 @@
  *  stop it between any two of these points. It has no double-sign guard like node/driver/signer.ts: it signs whatever the replica
  *  decides. */
 
-import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { mergeDurable } from "../../node/driver/durable_batch.ts";
@@ -11,7 +10,6 @@ import type { InputQueue, QueuedInput } from "../../node/driver/input_queue.ts";
 import { createLatestMessages } from "../../node/driver/latest_messages.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { Opportunity } from "../../types/blocks/building.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
@@ -26,29 +24,17 @@ import { createKeyUpdates } from "./key_updates.ts";
 import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
-import type { SimulatedValidator, ValidatorState } from "./simulated_validator.ts";
+import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./simulated_validator.ts";
 import { createTimerTickets } from "./timer_tickets.ts";
 import { createWatchedQueue } from "./watched_queue.ts";
 import { kindOf } from "./wire.ts";
 
-export function createSimulatedValidator(options: {
-  readonly index: number;
-  readonly host: Host;
-  readonly config: () => ReplicaConfig;
-  readonly byzantineValidator: (machine: {
-    readonly status: () => Replica["status"];
-    readonly secretShare: () => Uint8Array | undefined;
-  }) => ByzantineMachine | undefined;
-  /** Called on a builder's node for each block that it may bid for. Omitted for a validator. */
-  readonly onBuildable?: (opportunity: Opportunity) => void;
-}): SimulatedValidator {
+export function createSimulatedValidator(options: ValidatorOptions): SimulatedValidator {
   return new Validator(options);
 }
 
 /** Limit on rounds of feeding back signed messages before yielding, as in node/driver/driver.ts. */
 const FEEDBACK_ROUNDS_MAX = 16;
-
-type Options = Parameters<typeof createSimulatedValidator>[0];
 
 class Validator implements SimulatedValidator {
   readonly index: ValidatorIndex;
@@ -61,7 +47,7 @@ class Validator implements SimulatedValidator {
   keygen: Keygen | undefined;
   answer: SimulatedValidator["answer"];
   disk: SimulatedDisk;
-  readonly #options: Options;
+  readonly #options: ValidatorOptions;
   readonly #host: Host;
   readonly #byzantine: ByzantineMachine | undefined;
   readonly #requests: Requests;
@@ -80,7 +66,7 @@ class Validator implements SimulatedValidator {
   readonly #reportKey = createKeyUpdates();
   #syncMs: readonly [number, number];
 
-  constructor(options: Options) {
+  constructor(options: ValidatorOptions) {
     const { host } = options;
     this.#options = options;
     this.isSigning = options.onBuildable === undefined;

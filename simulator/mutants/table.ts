@@ -17,6 +17,7 @@ import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
 import { REPLICA_MUTANTS } from "./table_replica.ts";
 import { RESHARING_MUTANTS } from "./table_resharing.ts";
 import { SEALED_LANE_MUTANTS } from "./table_sealed_lane.ts";
+import { SHARED_CHECK_MUTANTS } from "./table_shared_checks.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
@@ -31,6 +32,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...VIEW_MUTANTS,
   ...VOTE_MUTANTS,
   ...REPLICA_MUTANTS,
+  ...SHARED_CHECK_MUTANTS,
   ...CATCH_UP_MUTANTS,
   ...SNAPSHOT_MUTANTS,
   ...BOUNDARY_MUTANTS,

@@ -178,6 +178,8 @@ function describeMessage(message: WireMessage): string {
     }
     case "boundary":
       return describeBoundary(message.proof);
+    case "attestation":
+      return `an attestation of batch ${shortHash(message.batchId)}`;
     case "signaturesRequest":
       return "a request for its own signatures (double-sign check)";
     case "signatures":

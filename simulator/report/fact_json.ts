@@ -125,6 +125,8 @@ function messageJson(message: WireMessage): Json {
       return { bytes: message.frame.length };
     case "boundary":
       return { epoch: message.proof.closing.epoch, height: message.proof.closing.height };
+    case "attestation":
+      return { epoch: message.epoch, batch: shortHash(message.batchId) };
     case "signaturesRequest":
       return {};
     case "signatures": {

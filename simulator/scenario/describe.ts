@@ -42,6 +42,8 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.joiningLead === undefined ? [] : [["joiningLead", protocol.joiningLead] as const]),
     ...(protocol.checkpointDepth === undefined ? [] : [["checkpointDepth", protocol.checkpointDepth] as const]),
     ...(protocol.proofDelayMs === undefined ? [] : [["proofDelayMs", protocol.proofDelayMs] as const]),
+    ...(protocol.sharedChecks === undefined ? [] : [["sharedChecks", protocol.sharedChecks] as const]),
+    ...(protocol.samplesPerSecond === undefined ? [] : [["samplesPerSecond", protocol.samplesPerSecond] as const]),
     ["application", scenario.application],
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),

@@ -2,6 +2,9 @@
  *  are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
 
 import type { MembersParameters } from "../../types/members/members.ts";
+import type { StrategyName } from "./strategies.ts";
+
+export * from "./strategies.ts";
 
 export const MESSAGE_KINDS = [
   "proposal",
@@ -24,6 +27,7 @@ export const MESSAGE_KINDS = [
   "signaturesRequest",
   "signatures",
   "boundary",
+  "attestation",
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
@@ -95,6 +99,10 @@ export interface Protocol {
   readonly checkpointDepth?: number | undefined;
   /** SP14: commit votes are checked when the chain has paused for this long. If omitted, they are checked before a block is final. */
   readonly proofDelayMs?: number | undefined;
+  /** SP11: this many validators, counted from the first, share signature checks. If omitted, none does. */
+  readonly sharedChecks?: number | undefined;
+  /** SP12: the signatures that each of them samples. Defaults to the rate of real nodes, which samples all that a run sends. */
+  readonly samplesPerSecond?: number | undefined;
 }
 
 export interface MembersPlan {
@@ -331,69 +339,6 @@ export interface MessageName {
   readonly view: number;
   readonly nth: number;
 }
-
-/** Strategies that apply to any chain. */
-export const OPEN_STRATEGIES = [
-  "equivocatingLeader",
-  "doubleVote",
-  "amnesia",
-  "voteWithholding",
-  "silentLeader",
-  "revokedBlock",
-  "staleCertificates",
-  "invalidCertificates",
-  "wrongStateRoot",
-  "otherRules",
-  "selectiveSending",
-  "futureViewFlood",
-  "malformedMessages",
-  "mutatedMessages",
-  "syncLies",
-  "delayedReplay",
-  "forgedVotes",
-  "splitBrain",
-  "poisonedProposal",
-  "skippedCertificate",
-  "uncertifiedParent",
-  "outOfTurn",
-  "earlyTimeout",
-  "relayedForgeries",
-  "nearlyTrueAnswers",
-  "returnedProposals",
-  "byteFlood",
-  "emptyClaims",
-  "withheldCommits",
-] as const;
-
-/** Strategies that need a scenario of their own to matter: seeds do not draw them. */
-export const CHAOS_STRATEGIES = [
-  "poisonedBlocks",
-  "otherBodies",
-  "otherOpenings",
-  "forgedBatches",
-  "toggledClaims",
-  "wrongCommits",
-] as const;
-
-/** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
-export const SEALED_STRATEGIES = [
-  "shareWithholding",
-  "corruptedShares",
-  "wrongSeeds",
-  "falseFailures",
-  "censoringLeader",
-  "censoringLists",
-  "earlyShares",
-  "copiedCiphertexts",
-  "keygenCheating",
-  "absentCheating",
-] as const;
-
-/** Strategies of proposers against builders: they do nothing where a scenario has none. */
-export const PROPOSER_STRATEGIES = ["bidCensoring", "bundleCopying", "swappedTail", "colludingLane", "unbidBundle"] as const;
-
-export const STRATEGIES = [...OPEN_STRATEGIES, ...CHAOS_STRATEGIES, ...SEALED_STRATEGIES, ...PROPOSER_STRATEGIES] as const;
-export type StrategyName = (typeof STRATEGIES)[number];
 
 export interface ByzantineRole {
   readonly validator: number;

@@ -128,6 +128,8 @@ const protocolSchema = strict({
   proofDelayMs: wholeDuration(0, 30_000)
     .optional()
     .describe("Commit votes make a block final unchecked, and are checked after a pause of this length. Default: they are checked first."),
+  sharedChecks: integer(0, 64).optional().describe("This many validators, counted from the first, share signature checks. Default: 0."),
+  samplesPerSecond: integer(0, 1_000_000).optional().describe("The signatures that each of them checks at random. Default: 500."),
 });
 
 const share = integer(0, 1_000_000).optional();

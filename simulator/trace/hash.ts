@@ -249,6 +249,9 @@ function foldMessage(fold: Fold, message: WireMessage): void {
       return foldOnce(fold, message, foldSealingMessage);
     case "bid":
       return foldOnce(fold, message, foldOffered);
+    case "attestation":
+      fold.integer(message.epoch);
+      return fold.hash(message.batchId);
     case "signaturesRequest":
       return;
     case "boundary":

@@ -21,6 +21,7 @@ import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members/mem
 import type { Message } from "../../types/message.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { Attestation } from "../../types/transactions/attestation.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
@@ -123,6 +124,8 @@ export const reports: readonly Report[] = [
   { ...reporter, content: { type: "accusation", evidence: endingEvidence, set: seatedSet } },
   { ...reporter, content: { type: "back", absentMs: 11 } },
 ];
+
+export const attestation: Attestation = { epoch: Epoch.of(1), batchId: "a7".repeat(32) as Attestation["batchId"] };
 
 export const heldOfEpoch: HeldSignatures = { ...samples.heldSignatures, epoch: Epoch.of(1) };
 

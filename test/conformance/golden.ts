@@ -1,7 +1,6 @@
 /** Builds the contents of the golden files from samples.ts. `golden.test.ts` compares them with what is stored;
  *  `regenerate.ts` stores them. Bytes are written as hex, bigints as decimal text, absent values as null. */
 
-import { HashColumn } from "../../types/collections/hash_column.ts";
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import {
@@ -21,6 +20,7 @@ import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
+import { HashColumn } from "../../types/collections/hash_column.ts";
 import {
   firstGenesisCodec,
   laterGenesisCodec,
@@ -60,6 +60,7 @@ import {
 } from "../../types/sealing/opening_message.ts";
 import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
@@ -144,6 +145,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(proofRequestCodec, opening.proofRequests),
   codecCases(proofsMessageCodec, [opening.proofsMessage]),
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
+  codecCases(attestationCodec, [epochs.attestation]),
   codecCases(boundaryCodec, epochs.boundaries),
   codecCases(memberTableCodec, [epochs.memberTable]),
   codecCases(reportCodec, epochs.reports),
@@ -175,6 +177,7 @@ export const GOLDEN_MESSAGES: readonly Message[] = [
   { type: "signaturesRequest" },
   { type: "signatures", held: samples.heldSignatures },
   ...epochs.boundaryMessages,
+  { type: "attestation", ...epochs.attestation },
 ];
 
 /** File name to content. */

@@ -69,29 +69,35 @@ t.test("two processes with one key: one that does not live any more, though its 
   t.same(restarted.rivals, [], "and nobody told it that it is a second one");
 });
 
-t.test("R16: signatures are sent to validators that know the message, and the node is notified of the others", async (t) => {
-  const nodes = await startCluster(2);
-  const [first, second] = nodes as [TestNode, TestNode];
-  t.teardown(() => stopAll(nodes));
-  await until("all linked", () => areLinked(nodes));
-  const reported: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
-  first.network.send(ValidatorIndex.of(1), reported);
-  first.network.broadcast({ type: "signaturesRequest" });
-  await until("both messages", () => second.messages.length === 2);
-  t.same(
-    second.messages.map(({ message }) => message),
-    [reported, { type: "signaturesRequest" }],
-  );
-  t.same([...first.old, ...second.old], []);
+t.test(
+  "R16, SP11: signatures and attestations are sent to validators that know the message, and the node is notified of the others",
+  async (t) => {
+    const nodes = await startCluster(2);
+    const [first, second] = nodes as [TestNode, TestNode];
+    t.teardown(() => stopAll(nodes));
+    await until("all linked", () => areLinked(nodes));
+    const reported: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
+    first.network.send(ValidatorIndex.of(1), reported);
+    first.network.broadcast({ type: "signaturesRequest" });
+    const attestation = { type: "attestation", epoch: 3, batchId: "ab".repeat(32) } as Message;
+    first.network.broadcast(attestation);
+    await until("all messages", () => second.messages.length === 3);
+    t.same(
+      second.messages.map(({ message }) => message),
+      [reported, { type: "signaturesRequest" }, attestation],
+    );
+    t.same([...first.old, ...second.old], []);
 
-  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0) });
-  t.teardown(() => stopAll([node]));
-  await linkSilently(t, node);
-  t.match(node.old, [{ type: "validator", validator: 1 }]);
-  const { queuedBytes: before } = node.network.peers[0] ?? {};
-  node.network.send(ValidatorIndex.of(1), reported);
-  node.network.broadcast({ type: "signaturesRequest" });
-  t.equal(node.network.peers[0]?.queuedBytes, before, "nothing that it would take for malformed");
-  node.network.broadcast(voteMessage(0, 1));
-  t.not(node.network.peers[0]?.queuedBytes, before);
-});
+    const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0) });
+    t.teardown(() => stopAll([node]));
+    await linkSilently(t, node);
+    t.match(node.old, [{ type: "validator", validator: 1 }]);
+    const { queuedBytes: before } = node.network.peers[0] ?? {};
+    node.network.send(ValidatorIndex.of(1), reported);
+    node.network.broadcast({ type: "signaturesRequest" });
+    node.network.broadcast(attestation);
+    t.equal(node.network.peers[0]?.queuedBytes, before, "nothing that it would take for malformed");
+    node.network.broadcast(voteMessage(0, 1));
+    t.not(node.network.peers[0]?.queuedBytes, before);
+  },
+);

@@ -29,7 +29,25 @@ function sidesOf(rates: { readonly ours: number[]; readonly theirs: number[] }) 
 }
 
 t.test("ROWS: the testnet accepts the arguments of every row", async (t) => {
-  for (const { name, args } of ROWS) t.equal(parseOptions(args, "node", []).type, "run", name);
+  for (const { name, args, ourArgs = [] } of ROWS) t.equal(parseOptions([...args, ...ourArgs], "node", []).type, "run", name);
+});
+
+t.test("compareRow: only this checkout shares signature checks in the row shared, and the table says so", async (t) => {
+  const runs: string[] = [];
+  const sideOf = (name: string) => ({
+    name,
+    async run(args: readonly string[]) {
+      runs.push(`${name} ${args.slice(rowNamed("transfers").args.length).join(" ")}`);
+      return { txPerSecond: 1, finalityMs: { p50: 1 }, memoryBytes: [{ last: 1 }] } as unknown as TestnetSummary;
+    },
+  });
+  const row = await compareRow(rowNamed("shared"), {
+    sides: { ours: sideOf("ours"), theirs: sideOf("theirs") },
+    pairs: 1,
+    say: () => undefined,
+  });
+  t.same(runs, ["theirs ", "ours --signatures shared"]);
+  t.match(describeComparison({ against: "other", seconds: 1, rows: [row] }), "in this checkout with --signatures shared");
 });
 
 t.test("compareRow: four pairs, the sides go first in turn and ratios are taken within a pair", async (t) => {

@@ -15,6 +15,7 @@ import {
   plannedGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
+import type { BatchId } from "../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
@@ -38,6 +39,7 @@ import {
 } from "../../types/sealing/opening_message.ts";
 import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
@@ -154,6 +156,7 @@ export const CODECS: readonly WireType[] = [
   wireType(proofRequestCodec, opening.proofRequests),
   wireType(proofsMessageCodec, opening.proofsMessages),
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),
+  wireType(attestationCodec, fc.record({ epoch: arbitraries.epochs, batchId: arbitraries.hashes<BatchId>() }, { noNullPrototype: true })),
   wireType(boundaryCodec, fc.constantFrom(...epochs.boundaries)),
   wireType(memberTableCodec, fc.constant(epochs.memberTable)),
   wireType(reportCodec, fc.constantFrom(...epochs.reports)),

@@ -106,9 +106,23 @@ t.test("testnet: --data with a network that release 35ac78c kept, the same chain
 const missing = (["node", "deno"] as const).find((name) => findRuntime(name) === undefined);
 const skip = missing === undefined ? false : `${missing} is not installed`;
 
-t.test("TN5: testnet: Node and Deno mixed with --kill-one, progress meanwhile, it catches up, all agree", { skip }, async (t) => {
-  const outcome = await runTestnet(["--duration", "6", "--load", "50", "--runtime", "mixed", "--kill-one"]);
+t.test("TN5, SP11: testnet: Node and Deno mixed with --kill-one and shared checks, it catches up, all agree", { skip }, async (t) => {
+  const urls: string[] = [];
+  const statuses: Promise<{ readonly sharedChecks?: { readonly attestationCount: number } } | undefined>[] = [];
+  const args = ["--duration", "6", "--load", "50", "--runtime", "mixed", "--kill-one", "--signatures", "shared"];
+  const outcome = await runTestnet(args, ({ type, rpc }) => {
+    if (type === "ready" && rpc !== undefined) urls.push(rpc);
+    // A validator may be down.
+    for (const url of type === "progress" ? urls : [])
+      statuses.push(
+        fetch(`${url}/v1/status`)
+          .then((response) => response.json() as never)
+          .catch(() => undefined),
+      );
+  });
   checkAgreement(t, outcome);
+  const attested = (await Promise.all(statuses)).findLast((status) => (status?.sharedChecks?.attestationCount ?? 0) > 0);
+  t.match(attested, { sharedChecks: { isTrusting: true } }, "attestations arrive");
   const { killOne, restarted } = outcome.summary;
   t.equal(restarted, 1);
   t.match(killOne, { validator: 3 });

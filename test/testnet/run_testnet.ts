@@ -9,6 +9,7 @@ export interface Event {
   readonly type: string;
   readonly pid?: number;
   readonly address?: string;
+  readonly rpc?: string;
   readonly directory?: string;
 }
 

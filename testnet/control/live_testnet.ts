@@ -28,6 +28,7 @@ import { describeExit, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
+import type { SignaturesChoice } from "../signatures_option.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
@@ -38,7 +39,7 @@ import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions {
+export interface LiveOptions extends LiveModulesOptions, SignaturesChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -312,6 +313,6 @@ function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks =
   return { timing, chain, late, checkoutOf, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
 }
 
-function processOptionsOf({ runtime, application, applicationFile, parameters, control, isDevChain, name }: LiveOptions) {
-  return { runtime, application, applicationFile, parameters, control, devName: isDevChain === true ? name : undefined };
+function processOptionsOf({ runtime, application, applicationFile, parameters, control, signatures, isDevChain, name }: LiveOptions) {
+  return { runtime, application, applicationFile, parameters, control, signatures, devName: isDevChain === true ? name : undefined };
 }

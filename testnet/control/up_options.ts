@@ -8,10 +8,11 @@ import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } fro
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
+import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice {
+export interface HostPlan extends ApplicationChoice, SignaturesChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -54,6 +55,7 @@ export const UP_OPTIONS = {
   },
   ...MODULE_OPTION,
   ...RECEIPTS_OPTIONS,
+  ...SIGNATURES_OPTION,
 } as const;
 
 export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => ({ ...UP_OPTIONS, ...moduleOptionsOf(modules) });
@@ -76,6 +78,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),
+    ...signaturesOf(values),
     modulePlans,
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),

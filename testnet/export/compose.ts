@@ -14,7 +14,7 @@ export const composeFiles: Engine = (parts) => {
     return { path: `${folderOf(host)}/compose.yaml`, text: stringify(composeOf(own, parts), { lineWidth: 0 }) };
   });
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
-  return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts.validators, paths))];
+  return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, paths))];
 };
 
 function composeOf(own: readonly PlacedValidator[], { usesIpv6 }: NetworkParts): unknown {

@@ -12,6 +12,7 @@ import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { publicPartOf } from "../../node/operator/new_genesis.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { SignaturesChoice } from "../signatures_option.ts";
 import { composeFiles } from "./compose.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
@@ -45,7 +46,7 @@ export interface Deployment {
 }
 
 /** Throws CommandFailure. */
-export async function writeDeployment(target: Target, { genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
+export async function writeDeployment(target: Target & SignaturesChoice, { genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
   const directory = resolve(target.directory);
   requireEmpty(directory);
   const validators = placementOf(target);
@@ -59,6 +60,7 @@ export async function writeDeployment(target: Target, { genesisOf, accountFiles 
     passphrases: secrets.map(({ passphrase }) => passphrase),
     source: target.source,
     usesIpv6: target.usesIpv6,
+    signatures: target.signatures,
   });
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });

@@ -54,7 +54,7 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
     historyGb: HISTORY_GB,
   };
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts.validators, settings) } },
+    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts, settings) } },
     {
       ...{ apiVersion: "v1", kind: "Secret", metadata },
       stringData: { "keys.json": parts.keys[validator] ?? "", passphrase: parts.passphrases[validator] ?? "" },

@@ -7,6 +7,7 @@ import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOption
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { ApplicationName } from "../network_files.ts";
+import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { FIRST_PORTS, type Ports } from "./placement.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
@@ -24,7 +25,7 @@ export interface Target<Name = EngineName | "plain"> {
   readonly usesIpv6: boolean;
 }
 
-export interface ExportOptions extends Target<EngineName> {
+export interface ExportOptions extends Target<EngineName>, SignaturesChoice {
   readonly application: ApplicationName;
   readonly json: boolean;
 }
@@ -52,6 +53,7 @@ export const TARGET_OPTIONS = {
 const OPTIONS = {
   ...TARGET_OPTIONS,
   application: { type: "string", value: "ledger|null", about: "the ledger, or an application that only orders bytes (default: ledger)" },
+  ...SIGNATURES_OPTION,
   json: JSON_OPTION,
   help: { type: "boolean", short: "h", about: "show this help" },
 } as const;
@@ -77,7 +79,7 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   const target = targetOf(choiceOf(name, { name: "the engine", allowed: ENGINE_NAMES, fallback: "compose" }), directory, values);
   const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
   if (applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
-  return { type: "export", options: { ...target, application, json: values.json === true } };
+  return { type: "export", options: { ...target, ...signaturesOf(values), application, json: values.json === true } };
 }
 
 /** Throws CommandFailure "usage". */

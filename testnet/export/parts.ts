@@ -2,9 +2,10 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import type { SignaturesChoice } from "../signatures_option.ts";
 import { addressOf, folderOf, type PlacedValidator } from "./placement.ts";
 
-export interface NetworkParts {
+export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
   /** The file's text. */
   readonly genesis: string;
@@ -40,7 +41,7 @@ export interface NodeSettings {
   readonly historyGb?: number;
 }
 
-export function configurationOf(own: PlacedValidator, all: readonly PlacedValidator[], settings: NodeSettings): string {
+export function configurationOf(own: PlacedValidator, { validators: all, signatures }: NetworkParts, settings: NodeSettings): string {
   const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
@@ -50,6 +51,7 @@ export function configurationOf(own: PlacedValidator, all: readonly PlacedValida
     peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
     rpc: { host: rpcHost, port: own.rpcPort },
     history: historyGb,
+    signatures,
   };
   return jsonText(config);
 }

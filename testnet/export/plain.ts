@@ -8,5 +8,5 @@ export const plainFiles: Engine = (parts) =>
     const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: "data" };
     // A network on loopback is not exposed to other machines.
     const reach = isLoopback(placed.host) ? { listen: [addressOf(placed)], rpcHost: placed.host } : { rpcHost: "127.0.0.1" };
-    return configurationOf(placed, parts.validators, { ...paths, ...reach });
+    return configurationOf(placed, parts, { ...paths, ...reach });
   });

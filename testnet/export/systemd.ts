@@ -17,7 +17,7 @@ export const systemdFiles: Engine = (parts) => {
   });
   const files = hostFiles(parts, (placed) => {
     const name = nameOfValidator(placed.validator);
-    return configurationOf(placed, parts.validators, {
+    return configurationOf(placed, parts, {
       genesis: `${SETTINGS}/genesis.json`,
       keyFile: `/run/credentials/${unitOf(name)}/keys.json`,
       dataDirectory: `/var/lib/sealstone/${name}`,

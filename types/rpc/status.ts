@@ -73,6 +73,13 @@ export const buildersStatus = t.object({
   lastBlock: t.nullable(t.object({ height, ...builtBy })),
 });
 
+const sharedChecks = t.object({
+  isTrusting: t.bool.describe("false: it has found a forgery, and checks every signature until its operator resets that"),
+  checked: count.describe("signatures in other validators' batches that it checked"),
+  attested: count.describe("those that it took on attestations"),
+  attestationCount: count.describe("attestations that it received"),
+});
+
 export const statusRoute = defineRoute({
   method: "GET",
   path: "/v1/status",
@@ -109,6 +116,7 @@ export const statusRoute = defineRoute({
       finality: durations,
       sealing: t.nullable(sealingStatus).describe("null: the chain takes no sealed transactions"),
       builders: t.nullable(buildersStatus).describe("null: the chain takes no builders"),
+      sharedChecks: t.optional(sharedChecks).describe("only on a node that shares signature checks"),
       markets: t.nullable(marketsPlan).describe("null: this node knows of no markets, now or later"),
       otherMarkets: t
         .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)

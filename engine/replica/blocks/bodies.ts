@@ -46,6 +46,7 @@ export interface Bodies {
   find(hash: TransactionHash): ParsedTransaction | undefined;
   delete(blockHash: BlockHash): void;
   incomplete(): readonly Body[];
+  blockHashes(): readonly BlockHash[];
   readonly count: number;
 }
 
@@ -124,6 +125,7 @@ export function createBodies(batches: BatchPool): Bodies {
     find: (hash) => held.get(hash),
     delete: remove,
     incomplete: () => [...incomplete],
+    blockHashes: () => [...bodies.keys()],
     get count() {
       return bodies.size;
     },

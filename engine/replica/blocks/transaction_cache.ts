@@ -8,6 +8,7 @@ import type { Contents } from "./contents.ts";
 export interface TransactionCache {
   /** Keeps the transactions of the block that we are about to propose, until it has a body or we build the next one. */
   keepDraft(contents: Contents): void;
+  dropDraft(): void;
   /** Call it when a body was opened for these hashes. */
   noteOpened(hashes: Sequence<TransactionHash>): void;
   /** Consensus may ask for their bodies in the same step. */
@@ -29,6 +30,7 @@ export function createTransactionCache(): TransactionCache {
 
   return {
     keepDraft,
+    dropDraft: () => keepDraft(undefined),
     noteOpened(hashes) {
       if (hashes === draft?.hashes) keepDraft(undefined);
     },

@@ -13,6 +13,7 @@ import { adoptHeaderSync } from "../blocks/header_flow.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, moveTo, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
 import { setSealingEpoch } from "../sealing/sealing.ts";
+import { forgetAttested } from "./attested.ts";
 import type { Epochs } from "./epochs.ts";
 import { membershipOf } from "./epochs.ts";
 
@@ -20,6 +21,7 @@ import { membershipOf } from "./epochs.ts";
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
+  forgetAttested(context);
   const hadStopped = context.consensus.status.hasStoppedSigning;
   moveTo(context, epochs.contextOf(membershipOf(epochs, context.epochContext.domain.chainId), context.epochContext));
   if (hadStopped && !context.consensus.status.hasStoppedSigning) {

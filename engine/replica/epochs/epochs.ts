@@ -51,6 +51,8 @@ export interface Epochs extends EpochOptions {
   readonly answers: Map<TransactionHash, ParsedTransaction>;
   /** E2: Ed25519 public keys of the validators with a working link. */
   linked: ReadonlySet<string>;
+  /** SP11: whether transactions were taken on attestations in this epoch. */
+  hasAttested: boolean;
   /** The epoch has ended in this step: its successor begins when the step has done everything else. */
   ended: BoundaryProof | undefined;
   /** E10: when each peer was last asked for a boundary proof, and last sent one. */
@@ -67,6 +69,7 @@ export function createEpochs(options: EpochOptions, contextOf: Epochs["contextOf
     reports,
     answers: new Map(),
     linked: new Set(),
+    hasAttested: false,
     ended: undefined,
     askedMs: createBoundedMap(PEERS_MAX),
     reportedMs: createBoundedMap(PEERS_MAX),

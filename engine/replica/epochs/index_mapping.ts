@@ -6,7 +6,7 @@ import type { Sender } from "../../../types/sender.ts";
 import type { Context } from "../context.ts";
 import type { ReplicaEffect, ReplicaInput } from "../interface.ts";
 
-function indexOfLink({ epochs, epochContext }: Context, link: ValidatorIndex): ValidatorIndex | undefined {
+export function indexOfLink({ epochs, epochContext }: Context, link: ValidatorIndex): ValidatorIndex | undefined {
   const key = epochs?.links.keyOf(link);
   const validatorIndex = epochContext.validators.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
   return validatorIndex < 0 ? undefined : (validatorIndex as ValidatorIndex);

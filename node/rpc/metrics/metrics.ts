@@ -30,6 +30,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   histogram("sealed_finality", "Time from arrival to finality of sealed transactions.", () => core.sealedFinality);
   histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
   addBidMetrics(kinds, core);
+  addSharedCheckMetrics(kinds, core);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
@@ -106,6 +107,15 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
     ["bids", "Bids that came from builders.", () => core.builtBlocks?.bidsReceived],
     ["builders_paid", "Builders' payments, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
   ];
+}
+
+function addSharedCheckMetrics({ gauge, counter }: MetricKinds, { sharedChecks }: NodeCore): void {
+  if (sharedChecks === undefined) return;
+  const byReason = (): Reading => Object.entries(sharedChecks.checked).map(([reason, count]) => [{ reason }, count]);
+  counter("shared_checked_signatures", "With shared checks: signatures of peers' batches that were checked here.", byReason, ["reason"]);
+  counter("shared_attested_signatures", "With shared checks: signatures that were taken on attestations.", () => sharedChecks.attested);
+  counter("shared_attestations", "With shared checks: attestations that other validators sent.", () => sharedChecks.attestationCount);
+  gauge("shared_forgery_found", "With shared checks: 1 from a forgery until the operator's reset.", () => Number(!sharedChecks.isTrusting));
 }
 
 const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);

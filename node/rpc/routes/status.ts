@@ -38,6 +38,12 @@ export function statusRoutes(core: NodeCore, modules: readonly HostedModule[]): 
 
 type Status = ResponseOf<typeof statusRoute>;
 
+function sharedChecksOf({ sharedChecks }: NodeCore): Status["sharedChecks"] {
+  if (sharedChecks === undefined) return undefined;
+  const { isTrusting, checked, attested, attestationCount } = sharedChecks;
+  return { isTrusting, checked: Object.values(checked).reduce((sum, count) => sum + count, 0), attested, attestationCount };
+}
+
 function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMarkets">): Status {
   const { replica, peers, identity, genesis, epochs } = core;
   const cpu = process.cpuUsage();
@@ -70,6 +76,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     finality: core.finality,
     sealing: sealingStatusOf(core),
     builders: buildersStatusOf(core),
+    sharedChecks: sharedChecksOf(core),
     ...ofModules,
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),

@@ -71,3 +71,20 @@ t.test("poisoned_blocks: validator 0 gets spoilt blocks and is asked for one of 
   t.ok(notes.has("gives 0 blocks under made-up signatures"));
   t.ok(isAsked);
 });
+
+t.test("SP11, SP12: beside lying and silent checkers validators attest, and nothing is violated", async (t) => {
+  for (const [name, act, epochs] of [
+    ["lying_author", /^attests its own batch/, [0]],
+    ["lying_checker", /^attests a batch of 2 unchecked/, [0]],
+    ["silent_checker", /^withholds an attestation/, [0, 1]],
+  ] as const) {
+    let hasActed = false;
+    const attestedIn = new Set<number>();
+    const note = (fact: Fact): void => {
+      if (fact.type === "byzantineAct") hasActed ||= act.test(fact.what);
+      if (fact.type === "sent" && fact.from === 1 && fact.message.type === "attestation") attestedIn.add(fact.message.epoch);
+    };
+    const { violation } = runScenario(readCorpusScenario(name).scenario, { observers: [note] });
+    t.strictSame([violation, hasActed, [...attestedIn]], [undefined, true, epochs], name);
+  }
+});

@@ -62,6 +62,8 @@ const IN_DRILLS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
 const ON_START_ALONE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures"]);
 /** Only where validators change, which has stories of its own. */
 const BETWEEN_EPOCHS = "boundary";
+/** Only where validators share signature checks, which has scenarios of its own. */
+const WITH_SHARED_CHECKS = "attestation";
 
 /** Weighs by counting units with bigint, so that it shares nothing with the budget that draws. */
 t.test(
@@ -112,7 +114,7 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     ["edge", ["before", "after"], ({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.edge : ""))],
     [
       "kind",
-      MESSAGE_KINDS.filter((kind) => !ON_START_ALONE.has(kind) && kind !== BETWEEN_EPOCHS),
+      MESSAGE_KINDS.filter((kind) => !ON_START_ALONE.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS),
       ({ faults }) => faults.flatMap(({ action }) => (action.type === "link" ? action.kinds : [])),
     ],
     ["builders", BUILDER_STRATEGIES, ({ builders }) => (builders ?? []).map(({ strategy }) => strategy)],

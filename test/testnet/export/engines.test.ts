@@ -62,3 +62,8 @@ t.test("systemdFiles: a source that the sandbox would hide is mounted back", asy
     t.same(sandboxOf(source), ["ProtectHome=tmpfs", `BindReadOnlyPaths="${source}"`]);
   for (const source of ["/opt/sealstone", "/homestead"]) t.same(sandboxOf(source), ["ProtectHome=yes"]);
 });
+
+t.test("SP11: validators share signature checks only if the export asks for it", async (t) => {
+  t.equal(kubernetesObjects().config.signatures, "all");
+  t.equal(kubernetesObjects({ signatures: "shared" }).config.signatures, "shared");
+});

@@ -18,6 +18,8 @@ export const protocolPart: ScenarioPart = {
       "joiningLead",
       "checkpointDepth",
       "proofDelayMs",
+      "sharedChecks",
+      "samplesPerSecond",
     ] as const;
     const only = [...changed, ...optional.filter((name) => protocol[name] !== undefined)];
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);

@@ -1,0 +1,14 @@
+/** Withholds its attestations, so the others have to check its share of the signatures themselves (SP12). */
+
+import { unchanged } from "./ballots.ts";
+import type { Strategy } from "./strategy.ts";
+
+export function createSilentChecker(): Strategy {
+  return {
+    onSend(message, { to }, context) {
+      if (message.type !== "attestation" || !context.acts(context.status.view)) return unchanged(message);
+      context.note(context.status.view, `withholds an attestation from ${to}`);
+      return [];
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** The names of the Byzantine strategies, in the groups that seeds draw from. */
+
+/** Strategies that apply to any chain. */
+export const OPEN_STRATEGIES = [
+  "equivocatingLeader",
+  "doubleVote",
+  "amnesia",
+  "voteWithholding",
+  "silentLeader",
+  "revokedBlock",
+  "staleCertificates",
+  "invalidCertificates",
+  "wrongStateRoot",
+  "otherRules",
+  "selectiveSending",
+  "futureViewFlood",
+  "malformedMessages",
+  "mutatedMessages",
+  "syncLies",
+  "delayedReplay",
+  "forgedVotes",
+  "splitBrain",
+  "poisonedProposal",
+  "skippedCertificate",
+  "uncertifiedParent",
+  "outOfTurn",
+  "earlyTimeout",
+  "relayedForgeries",
+  "nearlyTrueAnswers",
+  "returnedProposals",
+  "byteFlood",
+  "emptyClaims",
+  "withheldCommits",
+] as const;
+
+/** Strategies that need a scenario of their own to matter: seeds do not draw them. */
+export const CHAOS_STRATEGIES = [
+  "poisonedBlocks",
+  "otherBodies",
+  "otherOpenings",
+  "forgedBatches",
+  "toggledClaims",
+  "wrongCommits",
+  "lyingChecker",
+  "silentChecker",
+] as const;
+
+/** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
+export const SEALED_STRATEGIES = [
+  "shareWithholding",
+  "corruptedShares",
+  "wrongSeeds",
+  "falseFailures",
+  "censoringLeader",
+  "censoringLists",
+  "earlyShares",
+  "copiedCiphertexts",
+  "keygenCheating",
+  "absentCheating",
+] as const;
+
+/** Strategies of proposers against builders: they do nothing where a scenario has none. */
+export const PROPOSER_STRATEGIES = ["bidCensoring", "bundleCopying", "swappedTail", "colludingLane", "unbidBundle"] as const;
+
+export const STRATEGIES = [...OPEN_STRATEGIES, ...CHAOS_STRATEGIES, ...SEALED_STRATEGIES, ...PROPOSER_STRATEGIES] as const;
+export type StrategyName = (typeof STRATEGIES)[number];
