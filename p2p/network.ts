@@ -147,14 +147,7 @@ class LibP2pNetwork implements Network {
       report: (code, detail, peer) => this.#report(code, detail, peer),
       drop: (peer, detail) => this.#drop(peer, detail),
     });
-    this.#dialer = createDialer({
-      ...shared,
-      ...{ peers: options.peers, nameOf: options.nameOf },
-      randomBytes: options.randomBytes,
-      isLinked: (validator) => this.#peers.ofValidator(validator)?.connection.status === "open",
-      dial: (address, validator) => this.#sessions.dial(multiaddr(address), validator),
-      report: (code, detail) => this.#report(code, detail, undefined),
-    });
+    this.#dialer = this.#createDialer();
     this.#contacts = createContacts({ addresses: options.contacts ?? [], peers: this.#peers, sessions: this.#sessions });
     this.#addresses = createAddressExchange(options, { ...shared, host, sessions: this.#sessions, dialer: this.#dialer, penalize });
   }
@@ -261,6 +254,15 @@ class LibP2pNetwork implements Network {
       peer.link?.close();
     }
     await this.#host.stop();
+  }
+
+  #createDialer(): Dialer {
+    return createDialer({
+      ...this.#options,
+      isLinked: (validator) => this.#peers.ofValidator(validator)?.connection.status === "open",
+      dial: (address, validator) => this.#sessions.dial(multiaddr(address), validator),
+      report: (code, detail) => this.#report(code, detail, undefined),
+    });
   }
 
   #encode(message: Message): Uint8Array {
