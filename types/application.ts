@@ -17,8 +17,11 @@ import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
 import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
+import type { CheckResult, Refusal, SignatureCheck } from "./transactions/checks.ts";
 import type { PlainReader, Span } from "./transactions/plain.ts";
 import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
+
+export type { CheckResult, Refusal, SignatureCheck };
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
 export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, readinessProof: 6, report: 7, handover: 9 } as const;
@@ -59,27 +62,11 @@ export interface OwnShare {
   readonly share: Uint8Array;
 }
 
-/** An Ed25519 check that must pass before a transaction is admitted; done on worker threads. */
-export interface SignatureCheck {
-  readonly publicKey: Uint8Array;
-  readonly message: Uint8Array;
-  readonly signature: Uint8Array;
-}
-
 /** What the sealing suite must check before a sealed transaction is admitted; done on worker threads. `keyId` names the public key. */
 export interface SealCheck {
   readonly keyId: KeyId;
   readonly label: Uint8Array;
   readonly sealed: Uint8Array;
-}
-
-/** A refusal that a user sees: a stable code, whether the same bytes may succeed later, and what to do. */
-export interface Refusal {
-  readonly code: string;
-  readonly canRetry: boolean;
-  readonly advice: string;
-  /** With `canRetry`, if known: the time before which a retry is useless. */
-  readonly retryAfterMs?: number | undefined;
 }
 
 export type ParseResult =
@@ -91,8 +78,6 @@ export type ParseResult =
       readonly seal?: SealCheck | undefined;
     }
   | { readonly ok: false; readonly refusal: Refusal };
-
-export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };
 
 /** SP7: `locate` finds the bytes of a plain transaction without making its object. It returns false for one that is an object already. */
 export type ExecutableTransactions = HashedSequence<ParsedTransaction> & { locate?(position: number, into: Span): boolean };

@@ -1,9 +1,9 @@
 /** SP2, SP7: plain transactions, read where they lie. A transaction is plain if `parse` gives it no optional field. Every method takes one
  *  as `bytes` from `start` up to `end`, and neither copies nor hashes it. */
 
-import type { Application, CheckResult, SignatureCheck } from "../application.ts";
 import { assert } from "../assert.ts";
 import { Height } from "../ids.ts";
+import type { CheckResult, SignatureCheck } from "./checks.ts";
 
 export interface Span {
   bytes: Uint8Array;
@@ -39,7 +39,7 @@ export interface PlainReader {
 }
 
 /** An application without a reader leaves everything to `parse`. */
-export const plainReaderOf = ({ plain }: Pick<Application, "plain">): PlainReader => plain ?? NOTHING_PLAIN;
+export const plainReaderOf = ({ plain }: { readonly plain?: PlainReader | undefined }): PlainReader => plain ?? NOTHING_PLAIN;
 
 function neverRead(): never {
   assert(false, "SP2: only what `read` has accepted is read in place");

@@ -1,3 +1,5 @@
+/** SP9: which heap flags a node gets, and that the operator's own stay in force. */
+
 import process from "node:process";
 import { cachedDataVersionTag } from "node:v8";
 import t from "tap";

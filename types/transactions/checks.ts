@@ -1,0 +1,19 @@
+/** What is checked before a transaction is admitted, and the result. These types are part of the `Application` port. */
+
+/** An Ed25519 check that must pass before a transaction is admitted; done on worker threads. */
+export interface SignatureCheck {
+  readonly publicKey: Uint8Array;
+  readonly message: Uint8Array;
+  readonly signature: Uint8Array;
+}
+
+/** A refusal that a user sees: a stable code, whether the same bytes may succeed later, and what to do. */
+export interface Refusal {
+  readonly code: string;
+  readonly canRetry: boolean;
+  readonly advice: string;
+  /** With `canRetry`, if known: the time before which a retry is useless. */
+  readonly retryAfterMs?: number | undefined;
+}
+
+export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };
