@@ -29,8 +29,9 @@ export const ADMISSION_LIMITS: AdmissionLimits = {
   waitingMax: 65_536,
 };
 
-/** W6. The minimum is low enough for a slow machine whose code is still cold. */
-export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 100 };
+/** W6. Sealed transactions stay in the backlog until they are opened, which takes about a quarter longer than to become final. The
+ *  minimum is low enough for a slow machine whose code is still cold. */
+export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, waitMsMax: 400, workPerSecondMin: 80 };
 
 export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, droppedMax: 8_192, waitersMax: 1_024 };
 

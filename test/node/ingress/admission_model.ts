@@ -83,6 +83,7 @@ export function runModel(options: ModelOptions): ModelResult {
   );
   let viewEndsMs = viewMs;
   let lastViewMs = viewMs;
+  let opening: readonly Waiting[] = [];
 
   function offer(client: (typeof clients)[number]): void {
     const { by } = client;
@@ -109,9 +110,12 @@ export function runModel(options: ModelOptions): ModelResult {
   }
 
   function endView(): void {
-    const [final = []] = underWay.length < VIEWS_TO_FINAL ? [] : underWay.splice(0, 1);
+    const [ordered = []] = underWay.length < VIEWS_TO_FINAL ? [] : underWay.splice(0, 1);
+    // A sealed lane is final when it is ordered, and leaves the pools a view later, when it is opened.
+    const final = sealed === undefined ? ordered : opening;
+    opening = ordered;
     for (const pool of pools) for (const each of final) pool.delete(each);
-    for (const { by, atMs } of final) {
+    for (const { by, atMs } of ordered) {
       latencies.push(now - atMs);
       if (atMs < EARLY_MS) earlyLatencies.push(now - atMs);
       shares[by] = (shares[by] as number) + 1;

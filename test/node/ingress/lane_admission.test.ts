@@ -99,13 +99,13 @@ t.test("W6: what was dropped makes room, and a chain that opens more lets in mor
 const OVERLOAD = { validators: VALIDATORS, offeredPerSecond: [125, 125, 125, 125], durationMs: 10_000, sealed: { firstRequest: 120 } };
 const CHAINS = [
   { title: "room for 330 a second", chain: { viewMs: 30, transactionMs: 3, spreadMs: 100 }, finalPerSecondMin: 230 },
-  { title: "room for 125 a second", chain: { viewMs: 80, transactionMs: 8, spreadMs: 200 }, finalPerSecondMin: 70 },
-  { title: "a cold start", chain: { viewMs: 60, transactionMs: 4, spreadMs: 200, coldMs: 1_500 }, finalPerSecondMin: 120 },
-  { title: "validators far apart", chain: { viewMs: 180, transactionMs: 0.5, spreadMs: 100 }, finalPerSecondMin: 350 },
+  { title: "room for 125 a second", chain: { viewMs: 80, transactionMs: 8, spreadMs: 200 }, finalPerSecondMin: 65 },
+  { title: "a cold start", chain: { viewMs: 60, transactionMs: 4, spreadMs: 200, coldMs: 1_500 }, finalPerSecondMin: 110 },
+  { title: "validators far apart", chain: { viewMs: 180, transactionMs: 0.5, spreadMs: 100 }, finalPerSecondMin: 270 },
   {
     title: "all clients at one validator",
     chain: { viewMs: 30, transactionMs: 3, spreadMs: 100, offeredPerSecond: [500, 0, 0, 0] },
-    finalPerSecondMin: 170,
+    finalPerSecondMin: 200,
   },
 ];
 
