@@ -19,6 +19,8 @@ export interface AdmissionLimits {
   /** The assumed minimum throughput of the chain. */
   readonly workPerSecondMin: number;
   readonly rateWindowMs: number;
+  /** The time of an empty block is estimated from means over about this many blocks. */
+  readonly blocksAveraged: number;
   /** W5: the extra backlog that is admitted while nothing becomes final. */
   readonly standstillMs: number;
   /** The maximum number of client transactions whose senders are tracked. */
@@ -89,7 +91,11 @@ export const workOf = (lane: Lane, { count, bytes }: { readonly count: number; r
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
   const { lane, limits, nowMs } = options;
   const { waitMsMax } = limits;
-  const rate = createWorkRate({ windowMs: limits.rateWindowMs, perSecondMin: limits.workPerSecondMin });
+  const rate = createWorkRate({
+    windowMs: limits.rateWindowMs,
+    perSecondMin: limits.workPerSecondMin,
+    blocksAveraged: limits.blocksAveraged,
+  });
   const clients = createClientQueue(limits.waitingMax);
   /** Work that is admitted and not in the pool yet. */
   let entering = 0;
@@ -137,7 +143,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   }
 
   function busy(waitMs: number): Refusal {
-    const retryAfterMs = retryAfter(waitMs - waitMsMax / 2);
+    // W2: the backlog shrinks only when a block becomes final.
+    const retryAfterMs = retryAfter(Math.max(waitMs - waitMsMax / 2, rate.blockMs / 2));
     const advice = `this validator has work for ${Math.round(waitMs)} ms waiting; send the same bytes again in ${retryAfterMs} ms, or to another one`;
     return { code: "busy", canRetry: true, advice, retryAfterMs };
   }

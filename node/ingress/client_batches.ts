@@ -1,4 +1,4 @@
-/** SP2: the way of our own clients' transactions that have neither sender nor signature. Nothing has to be checked or accounted for each
+/** D12, SP2: the way of our own clients' transactions that have neither sender nor signature. Nothing is checked or accounted for each
  *  of them, so a request is cut into batches (D4), and each batch has one verdict of admission control, one input and one effect.
  *  Known transactions are accepted again regardless of the backlog (W2). A client always gets a response. */
 
@@ -65,6 +65,9 @@ export interface ClientBatches {
 
 type Settle = (refusals: ReadonlyMap<number, Refusal>) => void;
 
+/** The replica has the transaction already: for the client that is acceptance. */
+const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal"]);
+
 const refuseAll = (count: number, refusal: Refusal): ReadonlyMap<number, Refusal> =>
   new Map(Array.from({ length: count }, (_, position) => [position, refusal]));
 
@@ -119,8 +122,7 @@ export function createClientBatches(options: ClientBatchesOptions): ClientBatche
       for (let position = 0; position < transactions.length; position++) if (!options.isKnown(hashes, position)) positions.push(position);
       const settle: Settle = (ofFresh) => {
         const refusals = new Map<number, Refusal>();
-        // "duplicate" says that the pool holds it already: for the client that is acceptance.
-        for (const [index, refusal] of ofFresh) if (refusal.code !== "duplicate") refusals.set(positions[index] as number, refusal);
+        for (const [index, refusal] of ofFresh) if (!HELD_CODES.has(refusal.code)) refusals.set(positions[index] as number, refusal);
         done(new BatchResults(hashes, refusals));
       };
       if (positions.length === 0) return settle(new Map());

@@ -12,7 +12,7 @@ import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { NodeIdentity } from "../config/identity.ts";
-import { ADMISSION_LIMITS, INGRESS_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
+import { ADMISSION_LIMITS, INGRESS_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import { unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
@@ -60,8 +60,9 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       nowMs: () => performance.now(),
       random: Math.random,
     });
+  const limits = machine.application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
   return joinAdmissionControls({
-    open: admissionControlOf({ lane: "open", limits: ADMISSION_LIMITS, waiting: () => replica.waiting }),
+    open: admissionControlOf({ lane: "open", limits, waiting: () => replica.waiting }),
     sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
 }

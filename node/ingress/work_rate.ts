@@ -7,6 +7,8 @@ export interface WorkRate {
   readonly perMs: number;
   /** Our clients' share of all finalized work. */
   readonly ownPart: number;
+  /** The mean time between final blocks; 0 before the first backlog. */
+  readonly blockMs: number;
   note(blocks: FinalBlocks): void;
 }
 
@@ -26,11 +28,18 @@ const RISE = 1 / 1_024;
 const EMPTY_PART_MAX = 0.7;
 
 /** `windowMs` is the length of the sliding window. `perSecondMin` is the initial estimate and its floor: admitting less would lower the
- *  measured rate, and admission could close for ever. */
-export function createWorkRate({ windowMs, perSecondMin }: { readonly windowMs: number; readonly perSecondMin: number }): WorkRate {
+ *  measured rate, and admission could close for ever. Times are averaged over about `blocksAveraged` blocks, because two blocks that
+ *  become final close together say nothing about the time of an empty one. */
+export function createWorkRate(options: {
+  readonly windowMs: number;
+  readonly perSecondMin: number;
+  readonly blocksAveraged: number;
+}): WorkRate {
+  const { windowMs, perSecondMin, blocksAveraged } = options;
   const perMsMin = perSecondMin / 1_000;
   const samples: FinalBlocks[] = [];
   const sum = { count: 0, work: 0, ownWork: 0, ms: 0 };
+  let recentMs: number | undefined;
   let emptyMs: number | undefined;
 
   function add({ count, work, ownWork, ms }: FinalBlocks, sign: 1 | -1): void {
@@ -46,12 +55,16 @@ export function createWorkRate({ windowMs, perSecondMin }: { readonly windowMs: 
       const emptyPart = Math.min(EMPTY_PART_MAX, (sum.count * (emptyMs ?? 0)) / sum.ms);
       return Math.max(perMsMin, sum.work / (sum.ms * (1 - emptyPart)));
     },
+    get blockMs() {
+      return sum.count === 0 ? 0 : sum.ms / sum.count;
+    },
     get ownPart() {
       return sum.work > 0 ? Math.max(0, sum.ownWork) / sum.work : 0;
     },
     note(blocks) {
       const eachMs = blocks.ms / blocks.count;
-      emptyMs = emptyMs === undefined ? eachMs : emptyMs + (eachMs < emptyMs ? FALL : RISE) * (eachMs - emptyMs);
+      recentMs = recentMs === undefined ? eachMs : recentMs + (eachMs - recentMs) / blocksAveraged;
+      emptyMs = emptyMs === undefined ? recentMs : emptyMs + (recentMs < emptyMs ? FALL : RISE) * (recentMs - emptyMs);
       samples.push(blocks);
       add(blocks, 1);
       for (let oldest = samples[0]; oldest !== undefined && sum.ms - oldest.ms >= windowMs; oldest = samples[0]) {

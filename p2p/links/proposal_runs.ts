@@ -1,6 +1,6 @@
-/** SP6: between validators a proposal names runs of batches in place of their hashes. The receiver puts the hashes back, and nothing above
- *  the link sees a difference. Whoever still lacks a batch after a wait asks the proposer for the whole proposal, and gets the next few
- *  whole as well. So an author who withholds a batch costs a wait and a round trip now and then. The simulator runs this code too.
+/** D13, SP6: between validators a proposal names runs of batches in place of their hashes. The receiver puts the hashes back, and nothing
+ *  above the link sees a difference. Whoever still lacks a batch after a wait asks the proposer for the whole proposal, and gets the next
+ *  few whole as well. So an author who withholds a batch costs a wait and a round trip now and then. The simulator runs this code too.
  *
  *  | what                        | limit                      | at the limit                           |
  *  |-----------------------------|----------------------------|----------------------------------------|

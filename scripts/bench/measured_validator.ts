@@ -7,7 +7,7 @@ import process from "node:process";
 import { MODULES } from "../../modules/index.ts";
 import { OWN_RUNTIME } from "../../node/command/paths.ts";
 import type { AdmissionLimits } from "../../node/ingress/admission_control.ts";
-import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../node/limits.ts";
+import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../node/limits.ts";
 import { launch } from "../../testnet/launcher.ts";
 import { assert } from "../../types/assert.ts";
 
@@ -27,6 +27,6 @@ if (OWN_RUNTIME === "node") countCollections(collectionsPath);
 
 // The limits are changed in place, so that an operator's node has no option that turns admission control off.
 const unbounded: Partial<AdmissionLimits> = { waitMsMax: Number.POSITIVE_INFINITY };
-for (const limits of [ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS]) Object.assign(limits, unbounded);
+for (const limits of [ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS]) Object.assign(limits, unbounded);
 
 launch(MODULES);

@@ -81,12 +81,7 @@ export function createEffects(parts: EffectsParts): Effects {
   const waiting = new Map<TransactionHash, number[]>();
   /** Undefined while the identity is that of the first epoch. */
   let identity: SigningIdentity | undefined;
-  const runs = createSimulatedRuns({
-    ...parts,
-    isByzantine: byzantineValidator !== undefined,
-    onProposal: (from, { proposal }) => parts.input({ type: "proposal", from, proposal }),
-    onMalformed: (sender) => penalize(sender, "malformedMessage"),
-  });
+  const runs = createSimulatedRuns({ ...parts, penalize });
 
   function broadcast(message: Message): void {
     parts.latest.note(message);

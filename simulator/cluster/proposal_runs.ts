@@ -2,6 +2,7 @@
  *  for faults and checkers, but its receiver reads nothing of it except the frame of runs. */
 
 import { hashEach } from "../../crypto/hashes.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { NAMED_TRANSACTIONS_MIN } from "../../p2p/links/batch_directory.ts";
 import { createProposalRuns } from "../../p2p/links/proposal_runs.ts";
@@ -9,7 +10,7 @@ import { CONTROL_RUNS, CONTROL_WHOLE_REQUEST } from "../../p2p/wire.ts";
 import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
-import type { Sender } from "../../types/sender.ts";
+import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Host } from "./host.ts";
 
@@ -25,14 +26,15 @@ export function createSimulatedRuns(parts: {
   readonly index: number;
   readonly host: Host;
   /** Strategies rewrite whole proposals, so a Byzantine validator sends no runs of its own accord. */
-  readonly isByzantine: boolean;
+  readonly byzantineValidator: object | undefined;
   readonly after: (ms: number, act: () => void) => void;
   readonly send: (to: number, message: WireMessage) => void;
-  readonly onProposal: (sender: Sender, message: Extract<Message, { readonly type: "proposal" }>) => void;
-  readonly onMalformed: (sender: Sender) => void;
+  readonly input: (input: ReplicaInput) => void;
+  readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
 }): SimulatedRuns {
   const { index, host, send } = parts;
   const { weights, protocol } = host.world.scenario;
+  const onMalformed = (from: number): void => parts.penalize(host.senderOf(from, index), "malformedMessage");
   const runs = createProposalRuns({
     limits: { ...NETWORK_LIMITS, batchWaitMs: protocol.deltaMsMin / 2 },
     nowMs: () => host.scheduler.nowUs / 1_000,
@@ -45,10 +47,10 @@ export function createSimulatedRuns(parts: {
     },
     onWhole(from, whole) {
       const decoded = decodeMessage(whole);
-      if (decoded.ok && decoded.message.type === "proposal") parts.onProposal(host.senderOf(from, index), decoded.message);
-      else parts.onMalformed(host.senderOf(from, index));
+      if (!decoded.ok || decoded.message.type !== "proposal") return onMalformed(from);
+      parts.input({ type: "proposal", from: host.senderOf(from, index), proposal: decoded.message.proposal });
     },
-    onMalformed: (from) => parts.onMalformed(host.senderOf(from, index)),
+    onMalformed,
   });
   const isLinked = (to: number): boolean => to < weights.length && host.senderOf(index, to).type === "validator";
 
@@ -58,7 +60,7 @@ export function createSimulatedRuns(parts: {
       if (transactions.length >= NAMED_TRANSACTIONS_MIN) runs.noteBatch(author, hashEach(transactions));
     },
     versionsOf(message) {
-      if (message.type !== "proposal" || parts.isByzantine) return () => message;
+      if (message.type !== "proposal" || parts.byzantineValidator !== undefined) return () => message;
       const frame = runs.shorten(message.proposal, () => encodeMessage(message));
       return (to) => (frame !== undefined && isLinked(to) && runs.takesRuns(ValidatorIndex.of(to)) ? { ...message, runs: frame } : message);
     },

@@ -220,17 +220,6 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     scenario: "batches_withheld",
   },
   {
-    name: "withheld-batch-awaited-for-ever",
-    rule: "SP6",
-    class: "finality",
-    file: "p2p/links/proposal_runs.ts",
-    find: "    options.ask(from, encodeWholeRequest(serial));\n",
-    replace: "",
-    what: "A validator that lacks a batch of a proposal never asks for the whole proposal.",
-    needs: "An author whose batches reach only one other validator.",
-    scenario: "batches_withheld",
-  },
-  {
     name: "forged-beside-good",
     rule: "D6",
     class: "pool",

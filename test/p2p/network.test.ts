@@ -5,7 +5,6 @@ import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { hashEach } from "../../crypto/hashes.ts";
 import { createGossipStreams } from "../../p2p/gossip/gossip_streams.ts";
 import { isLowPriority } from "../../p2p/links/link_roles.ts";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";
@@ -13,9 +12,8 @@ import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from
 import { createHost, type Host } from "../../p2p/transport/host.ts";
 import { corkSocketPerTurn, cutFramesQuietly, frameCountOf } from "../../p2p/transport/internals.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
-import { toHex } from "../../types/bytes.ts";
 import { type BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
-import { encodeMessage, type Message } from "../../types/message.ts";
+import type { Message } from "../../types/message.ts";
 import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
 import {
@@ -40,36 +38,6 @@ const hasVote = (node: TestNode, validator: number, view: number): boolean =>
   node.messages.some(({ message }) => message.type === "vote" && message.vote.validator === validator && message.vote.ballot.view === view);
 const hasTransaction = (node: TestNode, mark: number): boolean =>
   node.messages.some(({ message }) => message.type === "transactions" && message.transactions.some(([first]) => first === mark));
-
-t.test("SP6: a proposal travels as runs of a batch; a validator that has lost the batch asks for it whole", async (t) => {
-  const validators = validatorsOf(3);
-  const nodes: TestNode[] = [];
-  t.teardown(() => stopAll(nodes));
-  for (const limits of [TEST_LIMITS, TEST_LIMITS, { ...TEST_LIMITS, namedHashesMax: 0, batchWaitMs: 2 ** 30 }])
-    nodes.push(await startNode({ validators, self: ValidatorIndex.of(nodes.length), limits, peers: nodes.map(addressesOf) }));
-  const [proposer, holder, forgetful] = nodes as [TestNode, TestNode, TestNode];
-  await until("all linked", () => areLinked(nodes));
-  const proposalsOf = ({ messages }: TestNode) => messages.flatMap(({ message }) => (message.type === "proposal" ? [message] : []));
-  const sent: Message[] = [];
-  async function propose(): Promise<void> {
-    const mark = sent.length + 1;
-    const transactions = Array.from({ length: 20 }, (_, index) => Uint8Array.of(mark, index));
-    proposer.network.publishTransactions(transactions);
-    await until("the batch", () => hasTransaction(holder, mark) && hasTransaction(forgetful, mark));
-    const header = { ...proposal.header, transactionCount: 20 };
-    sent.push({ type: "proposal", proposal: { ...proposal, header, transactionHashes: hashEach(transactions) } });
-    proposer.network.broadcast(sent.at(-1) as Message);
-    proposer.network.broadcast(voteMessage(0, mark));
-    await until("the vote behind it", () => hasVote(forgetful, 0, mark));
-  }
-  // Proposals come whole until the stream of batches is open.
-  while (proposalsOf(forgetful).length === sent.length && sent.length < 50) await propose();
-  t.equal(proposalsOf(forgetful).length, sent.length - 1, "the last one waits for its batch");
-  await propose();
-  await until("all proposals", () => [holder, forgetful].every((node) => proposalsOf(node).length === sent.length));
-  const framesOf = (messages: readonly Message[]) => messages.map((each) => toHex(encodeMessage(each))).sort();
-  for (const node of [holder, forgetful]) t.same(framesOf(proposalsOf(node)), framesOf(sent));
-});
 
 t.test("createNetwork: four validators, frames, gossip, requests and status reach everybody", async (t) => {
   const nodes = await startCluster(4);

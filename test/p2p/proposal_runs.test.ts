@@ -2,18 +2,20 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { batchIdOf } from "../../crypto/hashes.ts";
+import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { BatchDirectory } from "../../p2p/links/batch_directory.ts";
 import { createProposalRuns } from "../../p2p/links/proposal_runs.ts";
 import { decodeRuns, encodeRuns } from "../../p2p/links/runs_frame.ts";
-import { bytesEqual } from "../../types/bytes.ts";
+import { bytesEqual, toHex } from "../../types/bytes.ts";
 import { columnOf } from "../../types/collections/hash_column.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import { encodeMessage } from "../../types/message.ts";
+import { encodeMessage, type Message } from "../../types/message.ts";
 import { proposal as sample } from "../conformance/samples.ts";
 import { hashNamed } from "../support/named_hash.ts";
 import { holds } from "../support/property.ts";
+import { addressesOf, areLinked, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 const range = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
 const HASHES = range(0, 1_024).map((name) => hashNamed(`${name}`));
@@ -48,7 +50,7 @@ function pair(...held) {
   return { proposer, receiver };
 }
 
-t.test("SP6: whatever parts of batches and other hashes a proposal has, its frame comes back byte for byte", async (t) => {
+t.test("D13, SP6: whatever parts of batches and other hashes a proposal has, its frame comes back byte for byte", async (t) => {
   const parts = fc.array(fc.tuple(fc.nat(250), fc.nat(60)), { maxLength: 8 });
   holds(
     t,
@@ -167,4 +169,36 @@ t.test("SP6, D5: the directory is bounded, an author's flood removes only its ow
   t.same(directory.runsIn(column(range(200, 8))), []);
   t.equal(directory.add("quiet", column(range(0, 7))), undefined, "too short");
   t.not(batchIdOf(column(range(0, 100).reverse())), kept);
+});
+
+t.test("SP6: over real links a proposal travels as runs of a batch; a validator that has lost the batch asks for it whole", async (t) => {
+  const validators = validatorsOf(3);
+  const nodes: TestNode[] = [];
+  t.teardown(() => stopAll(nodes));
+  for (const limits of [TEST_LIMITS, TEST_LIMITS, { ...TEST_LIMITS, namedHashesMax: 0, batchWaitMs: 2 ** 30 }])
+    nodes.push(await startNode({ validators, self: ValidatorIndex.of(nodes.length), limits, peers: nodes.map(addressesOf) }));
+  const [proposer, holder, forgetful] = nodes as [TestNode, TestNode, TestNode];
+  await until("all linked", () => areLinked(nodes));
+  const proposalsOf = ({ messages }: TestNode) => messages.flatMap(({ message }) => (message.type === "proposal" ? [message] : []));
+  const sent: Message[] = [];
+  async function proposeNext(): Promise<void> {
+    const mark = sent.length + 1;
+    const transactions = Array.from({ length: 20 }, (_, index) => Uint8Array.of(mark, index));
+    proposer.network.publishTransactions(transactions);
+    await until("the batch", () =>
+      [holder, forgetful].every(({ messages }) => messages.some(({ message }) => message.transactions?.[0][0] === mark)),
+    );
+    const header = { ...sample.header, transactionCount: 20 };
+    sent.push({ type: "proposal", proposal: { ...sample, header, transactionHashes: hashEach(transactions) } });
+    proposer.network.broadcast(sent.at(-1) as Message);
+    proposer.network.broadcast(voteMessage(0, mark));
+    await until("the vote behind it", () => forgetful.messages.some(({ message }) => message.vote?.ballot.view === mark));
+  }
+  // Proposals come whole until the stream of batches is open.
+  while (proposalsOf(forgetful).length === sent.length && sent.length < 50) await proposeNext();
+  t.equal(proposalsOf(forgetful).length, sent.length - 1, "the last one waits for its batch");
+  await proposeNext();
+  await until("all proposals", () => [holder, forgetful].every((each) => proposalsOf(each).length === sent.length));
+  const framesOf = (messages: readonly Message[]) => messages.map((each) => toHex(encodeMessage(each))).sort();
+  for (const each of [holder, forgetful]) t.same(framesOf(proposalsOf(each)), framesOf(sent));
 });

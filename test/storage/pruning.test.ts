@@ -8,6 +8,7 @@ import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
+import { columnOf } from "../../types/collections/hash_column.ts";
 import type { Height } from "../../types/ids.ts";
 import { describeStore, EMPTY, IDENTITY, operationOf, scriptedSaves, snapshotOf, transactionHashOf } from "./fixtures.ts";
 
@@ -68,6 +69,14 @@ t.test("E33, E34: prune: one segment of blocks at a time and what lies below it,
   const indexed = await openFileStore(options);
   t.equal(describeStore(indexed, HEIGHTS), describeStore(twinAt(last), HEIGHTS), "the index is made again");
   t.same(indexed.locate(transactionHashOf(HEIGHTS, 0), { isLate: true })?.height, HEIGHTS);
+  const hashes = columnOf(Array.from({ length: 2 * HEIGHTS }, (_, height) => transactionHashOf(1 + height, 0)));
+  const isFound = hashes.map((hash) => indexed.locate(hash, { isLate: true }) !== undefined);
+  const mayBe = hashes.map((_, position) => indexed.mayBeLate(hashes, position));
+  t.ok(
+    isFound.every((found, position) => !found || mayBe[position]),
+    "I5: mayBeLate rules out nothing that is found",
+  );
+  t.ok(mayBe.includes(false), "and some of the rest");
   await indexed.close();
 });
 

@@ -48,7 +48,7 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
     const results = await core.submit(decoded.value, connectionOf(context));
     const accepted = acceptedHashesOf(results);
     if (accepted === undefined) return { results: results.map(batchResultOf) };
-    // SP8: the usual response is written straight from the hashes.
+    // D14, SP8: the usual response is written straight from the hashes.
     const text = `{"results":[${accepted.replace(/.{64}/g, ',{"hash":"$&","status":"accepted"}').slice(1)}]}`;
     return context.body(text, 200, { "content-type": "application/json" });
   }),

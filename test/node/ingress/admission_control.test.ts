@@ -3,7 +3,8 @@
 import t from "tap";
 import { type AdmissionControlOptions, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import type { Submission } from "../../../node/ingress/client_queue.ts";
-import { ADMISSION_LIMITS } from "../../../node/limits.ts";
+import { createWorkRate } from "../../../node/ingress/work_rate.ts";
+import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { Refusal } from "../../../types/application.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";
@@ -83,6 +84,27 @@ t.test("W2: refusals say how long to wait: until half of the queue is gone, with
   early.count = FULL;
   t.equal(enterEarly("a").refusal?.retryAfterMs, (ADMISSION_LIMITS.waitMsMax / 2) * 0.75, "spread by a quarter");
 });
+
+t.test(
+  "W1, W2: two blocks that become final close together do not halve the estimated rate, and a client waits half a block",
+  async (t) => {
+    const rateAfter = (times: readonly number[]) => {
+      const rate = createWorkRate({ windowMs: 2_000, perSecondMin: 1, blocksAveraged: PAYLOAD_ADMISSION_LIMITS.blocksAveraged });
+      for (let round = 0; round < 20; round++) for (const ms of times) rate.note({ count: 1, work: 1_000, ownWork: 0, ms });
+      return rate.perMs;
+    };
+    t.equal(rateAfter([180, 20]), rateAfter([100, 100]));
+    let nowMs = 0;
+    const control = createAdmissionControl({
+      ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 1_000, whyNotFinal: () => null },
+      ...{ waiting: () => ({ count: 330, bytes: 0 }), nowMs: () => nowMs, random: () => 0.5 },
+    });
+    t.equal(control.refusal?.retryAfterMs, 10);
+    nowMs = 200;
+    control.noteFinal([{ header: { transactionCount: 1, sealedCount: 0, bodyBytes: 0 }, receipts: [] }]);
+    t.equal(control.refusal?.retryAfterMs, 100);
+  },
+);
 
 t.test("W3: from half the bound on, whoever has most waiting is refused first, until some of that is final", async (t) => {
   const { admissionControl, state, enter, codeFor } = bench();

@@ -48,7 +48,7 @@ function bench({ enteredMax = 9, admissionsMax = 9_999, plain = createNullApplic
 
 const codesOf = async (results) => (await results).map(({ refusal }) => refusal?.code);
 
-t.test("SP2: a request is one input; each transaction gets its own result, and only the accepted ones are tracked", async (t) => {
+t.test("D12, SP2: a request is one input; each transaction gets its own result, and only the accepted ones are tracked", async (t) => {
   const { submit, inputs, answer, clients, tracker, work } = bench();
   const results = submit(bytesOf(1, 7, 2, 3), "socket");
   t.same([inputs.length, inputs[0].hashes.slice(), inputs[0].transactions], [1, [1, 2, 3].map(hashOf), bytesOf(1, 2, 3)]);

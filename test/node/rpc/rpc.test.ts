@@ -101,7 +101,7 @@ t.test("POST /v1/transactions/batch: mixed results, one line for each in order",
   });
 });
 
-t.test("SP8: POST /v1/transactions/batch: the response for one accepted transaction, and for several", async (t) => {
+t.test("D14, SP8: POST /v1/transactions/batch: the response for one accepted transaction, and for several", async (t) => {
   for (const hashes of [[HASH], [HASH, "ef".repeat(32), "01".repeat(32)]]) {
     const app = appOf({ submit: async () => hashes.map((hash) => ({ hash, refusal: undefined })) });
     const body = new Uint8Array(transactionBatchCodec.encode(hashes.map((_, byte) => Uint8Array.of(byte))));

@@ -1,12 +1,12 @@
 /** Publishing again what still waits: gossip has no receipt. */
 
 import t from "tap";
-import { hashTransaction } from "../../../../crypto/hashes.ts";
+import { hashEach, hashTransaction } from "../../../../crypto/hashes.ts";
 import { createRepublisher, REPUBLISH_TRANSACTIONS_MAX } from "../../../../engine/replica/blocks/republish.ts";
 import type { ParsedTransaction } from "../../../../types/application.ts";
 import { Height, MonotonicMs } from "../../../../types/ids.ts";
 import { payloadOf } from "../../../support/chain.ts";
-import { createCluster } from "../../../support/cluster.ts";
+import { createCluster, finalityOf } from "../../../support/cluster.ts";
 
 const at = (ms: number) => MonotonicMs.of(ms);
 const parsed = (text: string): ParsedTransaction => {
@@ -49,4 +49,50 @@ t.test("republish: a transaction whose gossip was lost to all reaches the leader
     cluster.nodes.every(({ finalized }) => finalized.some(({ receipts }) => receipts.some((receipt) => receipt.hash === hash)));
   t.ok(cluster.run({ forMs: 10_000, until: isFinal }));
   t.equal(cluster.nodes[0]?.effects.filter(({ type }) => type === "gossipTransactions").length, 2);
+});
+
+t.test("M2, NA3: a late copy of a final payload does not wait again, even after a restart", async (t) => {
+  const cluster = createCluster({ count: 4, seed: 12 });
+  const transactions = [payloadOf("once")];
+  const hash = cluster.submit(0, transactions[0]);
+  t.ok(cluster.run({ forMs: 10_000, until: () => cluster.nodes[1].disk.store.locate(hash) !== undefined }));
+  cluster.crash(1);
+  cluster.restart(1);
+  for (const [list, isPending] of [
+    [transactions, false],
+    [[payloadOf("new")], true],
+  ]) {
+    const hashes = hashEach(list);
+    cluster.inject(cluster.nodes[1], {
+      type: "batch",
+      source: { type: "peer", sender: cluster.senderOf(cluster.nodes[0]) },
+      transactions: list,
+      hashes,
+    });
+    t.equal(cluster.nodes[1].replica.isPendingAt(hashes, 0), isPending);
+  }
+});
+
+t.test("SP6: an author's batches reach one validator only: the others ask for whole proposals, whose blocks become final", async (t) => {
+  const cluster = createCluster({ count: 4, seed: 13 });
+  const seen = { views: new Set(), requests: 0 };
+  cluster.filter = ({ from, to, kind, message }) => {
+    if ("runs" in message) seen.views.add(message.proposal.header.view);
+    if (kind === "bytes") seen.requests++;
+    return kind !== "transactions" || from !== 0 || to === 1;
+  };
+  cluster.run({ forMs: 100 });
+  for (let requestId = 0; requestId < 6; requestId++) {
+    const transactions = Array.from({ length: 10 }, (_, index) => payloadOf(`${requestId} ${index}`));
+    const hashes = hashEach(transactions);
+    cluster.inject(cluster.nodes[0], { type: "batch", source: { type: "client", requestId }, transactions, hashes });
+    const isFinal = () => cluster.nodes.every(({ disk }) => disk.store.locate(hashes.at(9)) !== undefined);
+    t.ok(cluster.run({ forMs: 10_000, until: isFinal }));
+  }
+  t.ok(seen.views.size > 0 && seen.requests > 0);
+  const finalViews = new Set(finalityOf(cluster.nodes[3]).map(({ view }) => view));
+  t.same(
+    [...seen.views].filter((view) => !finalViews.has(view)),
+    [],
+  );
 });
