@@ -5,7 +5,6 @@
  *  driver and the parts that submit inputs (`driver/input_queue.ts`), and between the network and its consumers (`network/arrivals.ts`). */
 
 import type { Durable, Replica, ReplicaInput } from "../engine/replica/interface.ts";
-import type { Network } from "../p2p/interface.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
 import { RANGE_BYTES_MAX } from "../types/limits.ts";
@@ -49,7 +48,7 @@ import { buildMachine, type Machine, type MachineOptions, type ReplaceableParts 
 import { useNativeBytes } from "./machine/native_bytes.ts";
 import { startUpgradeCheck, type UpgradeCheck } from "./machine/upgrade_watch.ts";
 import { createArrivals } from "./network/arrivals.ts";
-import { createDuplicateNodes, type DuplicateNodes } from "./network/duplicate_nodes.ts";
+import { watchForDuplicateNodes } from "./network/duplicate_watch.ts";
 import { createNetworkHandlers } from "./network/handlers.ts";
 import { reportLinks } from "./network/linked_validators.ts";
 import { followValidators, startNetwork } from "./network/network.ts";
@@ -57,7 +56,6 @@ import { ownStatusOf } from "./network/own_status.ts";
 import type { RenewableNetwork } from "./network/renewable_network.ts";
 import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
-import { weightsOfLinks } from "./network/validator_links.ts";
 import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts";
 import { activityState, standingOf } from "./operator/activity_state.ts";
 import type { Logger } from "./operator/logger.ts";
@@ -264,18 +262,6 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   });
   arrivals.deliverTo(handlers);
   return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync, sharedChecks };
-}
-
-function watchForDuplicateNodes({ machine, shutdown, log }: Base, network: Network): DuplicateNodes {
-  const { replica } = machine;
-  return createDuplicateNodes({
-    weights: () => weightsOfLinks(machine),
-    linked: () => network.peers.flatMap(({ validator, isLinked }) => (validator === undefined || !isLinked ? [] : [validator])),
-    mayHaveSigned: () => replica.status.waitingFor !== "start",
-    elapsedMs: () => performance.now(),
-    log,
-    onTaken: (message) => shutdown.end(new CommandFailure("safety", message)),
-  });
 }
 
 function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
