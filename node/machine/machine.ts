@@ -107,13 +107,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store });
-  const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
-  const pacing = createViewPacing({
-    fixedMs: config.proposeDelayMs,
-    delayMsMax: genesis.parameters.deltaMsMin / 2,
-    // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
-    isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
-  });
+  const pacing = pacingOf({ config, identity, application, sealing });
   const unproven = createUnprovenBlocks(PROOF_LIMITS);
   const replica = createReplica({
     domain,
@@ -150,6 +144,19 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     unproven,
     meters,
     keygen: sealing?.keygen,
+  });
+}
+
+function pacingOf(
+  given: Pick<Machine, "identity" | "application"> & { readonly config: NodeConfig; readonly sealing: SealingOptions | undefined },
+): ViewPacing {
+  const { config, identity, application, sealing } = given;
+  const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
+  return createViewPacing({
+    fixedMs: config.proposeDelayMs,
+    delayMsMax: identity.genesis.parameters.deltaMsMin / 2,
+    // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
+    isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
 }
 

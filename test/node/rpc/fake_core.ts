@@ -55,6 +55,13 @@ export const header = {
 };
 
 const NO_PROOF = { root: ROOT, height: 0, proof: new Uint8Array(0), header: null, certificate: null };
+const HEAD = {
+  finalHeight: Height.of(1),
+  executedHeight: Height.of(1),
+  executedHash: BLOCK_HASH,
+  provenHeight: Height.of(1),
+  provenHash: BLOCK_HASH,
+};
 const NO_ACCOUNT = { record: null, nonces: null, executedHeight: 1, ...NO_PROOF };
 const SIGNING = { stop: undefined, resumesAbove: undefined, isResuming: false };
 
@@ -66,6 +73,7 @@ const UNSEEN = {
   sealedTimesOf: () => ({ listedMs: undefined, openedMs: undefined }),
   recentSummary: () => undefined,
   viewsOf: () => undefined,
+  proofs: { whenStored: () => undefined, checkEachWhile: () => undefined },
   views: NO_VIEWS,
   oldestHeight: Height.of(1),
   peers: [],
@@ -114,7 +122,6 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     closed: undefined,
     transaction: () => ({ status: "unknown", refusal: undefined }),
     waitForFinal: async () => undefined,
-    proofs: { whenStored: () => undefined, checkEachWhile: () => undefined },
     blockAt: (height) => (height === 1 ? stored : undefined),
     heightOf: (hash) => (hash === BLOCK_HASH ? Height.of(1) : undefined),
     ...UNSEEN,
@@ -126,11 +133,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     isFailedContent: (code) => code === 9,
     sealing: () => ({ type: "off" }),
     replica: {
-      finalHeight: Height.of(1),
-      executedHeight: Height.of(1),
-      executedHash: BLOCK_HASH,
-      provenHeight: Height.of(1),
-      provenHash: BLOCK_HASH,
+      ...HEAD,
       ...{ stateRoot: ROOT, rules: LATEST_RULES, epoch: Epoch.ZERO },
       view: View.of(4),
       leader: ValidatorIndex.of(3),
