@@ -85,21 +85,23 @@ const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined, che
 
 const receipt = { hash: HASH, code: 7, operationCodes: [0, 7] };
 
+const storedBlock = () => ({
+  blockHash: BLOCK_HASH,
+  block: {
+    header,
+    transactions: [Uint8Array.of(1, 2, 3)],
+    lists: [],
+    signature: new Uint8Array(64),
+    parentCertificate: undefined,
+    timeoutCertificates: [],
+  },
+  finality: { height: Height.of(1), blockHash: BLOCK_HASH, view: View.of(3), certificate },
+  operation: { height: Height.of(1), blockHash: BLOCK_HASH, stateRoot: ROOT, receipts: [receipt], bundleReceipts: [], openings: [] },
+});
+
 /** A node with one final block, whose parts a test replaces. */
 export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
-  const stored = {
-    blockHash: BLOCK_HASH,
-    block: {
-      header,
-      transactions: [Uint8Array.of(1, 2, 3)],
-      lists: [],
-      signature: new Uint8Array(64),
-      parentCertificate: undefined,
-      timeoutCertificates: [],
-    },
-    finality: { height: Height.of(1), blockHash: BLOCK_HASH, view: View.of(3), certificate },
-    operation: { height: Height.of(1), blockHash: BLOCK_HASH, stateRoot: ROOT, receipts: [receipt], bundleReceipts: [], openings: [] },
-  };
+  const stored = storedBlock();
   return {
     chainId: hex("01") as ChainId,
     genesis: {
