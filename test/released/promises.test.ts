@@ -61,7 +61,7 @@ t.test("release 35ac78c: its RPC routes answer", async (t) => {
   // Only registered here, never asked.
   const app = createRpcApp({
     modules: hostedWith(),
-    core: { builder: {}, identity: { version: "0" } } as unknown as NodeCore,
+    core: { builder: {}, identity: { version: "0" }, proofs: { checkEachWhile: () => undefined } } as unknown as NodeCore,
     requestsMax: 1,
     onError: () => undefined,
   });
