@@ -64,7 +64,6 @@ interface NodeParts {
 export function createNodeCore(parts: NodeParts): NodeCore {
   const lanes = createLanePositions(parts.store, parts.summaries.at);
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
-  const { ledger, certified } = application;
 
   function transaction(hash: TransactionHash): TransactionStatus {
     // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
@@ -103,9 +102,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     blockAt: (height) => blockAt(store, height),
     recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),
-    account: (query) =>
-      ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) }),
-    assets: (page) => ledger?.query("assets", page),
+    account: (query) => accountOf(parts, query),
+    assets: (page) => application.ledger?.query("assets", page),
     get epochs() {
       const epochs = unlessFixed(parts.epochs);
       return epochs && epochsCoreOf(epochs, parts);
@@ -114,7 +112,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     history: parts.history,
     builder: parts.builder,
     sharedChecks: parts.sharedChecks,
-    declared: ledger?.modules,
+    declared: application.ledger?.modules,
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,
     sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),
@@ -161,6 +159,11 @@ function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): 
   const bid = header.bidHash === NO_BID ? undefined : store.blockByHash(blockHash)?.bid;
   const place = { lane: "open", position: index, builder: bid?.builder, paid: bid?.value ?? 0n } as const;
   return { status: "final", height: header.height, index, place, blockHash, code: receipt.code, operationCodes: receipt.operationCodes };
+}
+
+function accountOf({ application, replica }: NodeParts, query: Parameters<NodeCore["account"]>[0]): ReturnType<NodeCore["account"]> {
+  const { ledger, certified } = application;
+  return ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) });
 }
 
 function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {

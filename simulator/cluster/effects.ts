@@ -163,15 +163,7 @@ export function createEffects(parts: EffectsParts): Effects {
     penalize,
   });
 
-  /** SP2: the same as in real nodes, without admission control. */
-  const clientBatches = createClientBatches({
-    plain: host.transactions.plain,
-    isKnown: isKnownAt,
-    admissionControl: { leave: () => undefined, noteWaiting: () => undefined },
-    submit: parts.input,
-    onAccepted: () => undefined,
-    admissionsMax: Number.POSITIVE_INFINITY,
-  });
+  const clientBatches = clientBatchesOf(parts, isKnownAt);
 
   function fromClient(transactions: readonly Uint8Array[], client: number): void {
     const answer = (hash: TransactionHash | undefined, refusal: Refusal | undefined): void =>
@@ -322,6 +314,18 @@ export function createEffects(parts: EffectsParts): Effects {
       else penalize(sender, "malformedMessage");
     },
   };
+}
+
+/** SP2: the same as in real nodes, without admission control. */
+function clientBatchesOf({ host, input }: EffectsParts, isKnown: (hashes: HashColumn, position: number) => boolean) {
+  return createClientBatches({
+    plain: host.transactions.plain,
+    isKnown,
+    admissionControl: { leave: () => undefined, noteWaiting: () => undefined },
+    submit: input,
+    onAccepted: () => undefined,
+    admissionsMax: Number.POSITIVE_INFINITY,
+  });
 }
 
 function isSameBallot(left: Ballot, right: Ballot): boolean {
