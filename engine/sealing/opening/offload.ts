@@ -41,6 +41,15 @@ export function takeFoundSeeds(shared: Shared, state: BlockState, found: readonl
   }
 }
 
+/** The back-off at the third fall-back, which comes four times `openMs` after the block is final. */
+export const TAKE_BACK_FROM = 4;
+
+/** Stops waiting for the driver. Its workers also check what peers send, so a flood could otherwise delay execution. */
+export function takeBackTasks(shared: Shared, state: BlockState): void {
+  const nothing = state.positions.map(({ position }) => ({ position, seed: undefined }));
+  takeFoundSeeds(shared, state, nothing);
+}
+
 function sourceOf(shared: Shared, job: Extract<Job, { type: "combine" | "check" }>): SeedTask["source"] | undefined {
   if (job.type === "check") {
     const { opening } = job.claim;

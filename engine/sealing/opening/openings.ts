@@ -25,7 +25,7 @@ import {
   RECENT_BLOCKS_MAX,
   STEP_WORK_MAX,
 } from "./interface.ts";
-import { offloadJob, takeFoundSeeds } from "./offload.ts";
+import { offloadJob, TAKE_BACK_FROM, takeBackTasks, takeFoundSeeds } from "./offload.ts";
 import {
   type Allowance,
   type BlockState,
@@ -223,6 +223,7 @@ class BoundedOpenings implements Openings {
   /** Seeds did not come in time: everybody sends shares to everybody, asks for openings, and combines. */
   #fallBack(state: BlockState, nowMs: number): void {
     state.isFallBack = true;
+    if (state.backOff >= TAKE_BACK_FROM) takeBackTasks(this.#shared, state);
     state.dueMs = nowMs + this.#shared.config.openMs * state.backOff;
     state.backOff = Math.min(state.backOff * 2, BACK_OFF_MAX);
     const { blockHash } = state.block;

@@ -70,3 +70,13 @@ t.test("SP15: results that come twice, or for a block that was forgotten, change
   of.openings.hold(of.block);
   t.same(respond(of, checking), []);
 });
+
+t.test("SP15: the workers stay busy, the third fall-back does their tasks in the machine", async (t) => {
+  const of = heldOfFour(lane(4), OFFLOADING);
+  const tasks = [...withShares(of), ...of.receive(0, seeds(of, [0, 2, 3]))];
+  of.openings.finalize({ blockHash: of.block.blockHash, nowMs: 0 });
+  for (const nowMs of [CONFIG.openMs, 2 * CONFIG.openMs]) of.openings.timer(nowMs);
+  t.match(of.counts, { combine: 0, isSeedOf: 0 }, "O5: a short delay repeats no work");
+  t.same(brief(of.openings.timer(4 * CONFIG.openMs)).slice(-2), ["opened", "*<seeds 1"]);
+  t.same(respond(of, tasks), [], "the late results change nothing");
+});
