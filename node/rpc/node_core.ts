@@ -73,12 +73,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
     const place = location === undefined ? undefined : lanes.positionOf(location);
     if (location === undefined || finality === undefined || receipt === undefined || place === undefined) {
-      const unproven = unprovenStatus(parts, hash);
-      if (unproven !== undefined) return unproven;
-      const ordered = sealed.locate(hash);
-      if (ordered !== undefined) return { status: "ordered", ...ordered };
-      if (!replica.isPending(hash)) return { status: "unknown", refusal: tracker.droppedBecause(hash) };
-      return { status: "pending", expiryHeight: replica.expiryOf(hash) };
+      return unstoredStatus(parts, hash);
     }
     const { code, operationCodes } = receipt;
     return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
@@ -147,6 +142,17 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     identity: reportedIdentity(identity, application),
     usage: usageOf(parts),
   };
+}
+
+/** The status of a transaction that the store does not have. */
+function unstoredStatus(parts: NodeParts, hash: TransactionHash): TransactionStatus {
+  const { sealed, replica, tracker } = parts;
+  const unproven = unprovenStatus(parts, hash);
+  if (unproven !== undefined) return unproven;
+  const ordered = sealed.locate(hash);
+  if (ordered !== undefined) return { status: "ordered", ...ordered };
+  if (!replica.isPending(hash)) return { status: "unknown", refusal: tracker.droppedBecause(hash) };
+  return { status: "pending", expiryHeight: replica.expiryOf(hash) };
 }
 
 /** SP14: the result of a transaction whose block is not stored as final yet. Such a block has an open lane only. */
