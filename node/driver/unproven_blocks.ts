@@ -32,11 +32,13 @@ interface Unproven {
   wait?: PromiseWithResolvers<void> & { readonly deadline: ReturnType<typeof setTimeout> };
 }
 
-/** `pauseMs`: the chain counts as pausing after this long without a final block. */
-export function createUnprovenBlocks({ pauseMs, waitMsMax }: { readonly pauseMs: number; readonly waitMsMax: number }): UnprovenBlocks {
+/** `pauseMs`: the chain counts as pausing after this long without a final block. `conditions` are as for `checkEachWhile`. */
+export function createUnprovenBlocks(
+  { pauseMs, waitMsMax }: { readonly pauseMs: number; readonly waitMsMax: number },
+  ...conditions: (() => boolean)[]
+): UnprovenBlocks {
   /** Ascending. Consensus bounds their number. */
   let unproven: readonly Unproven[] = [];
-  const conditions: (() => boolean)[] = [];
   let prove = (): void => undefined;
 
   function endWait({ wait }: Unproven): void {

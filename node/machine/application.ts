@@ -35,6 +35,8 @@ export interface NodeApplication {
   readonly ledger: LedgerReader | undefined;
   /** The state that proofs are made against. Undefined until a header names one. */
   readonly certified: () => CertifiedState | undefined;
+  /** SP14: whether that state only advances if every block gets its own certificate. */
+  readonly isCertifiedStale: () => boolean;
   /** Whether a result code says that a sealed transaction paid and had no content that could run. */
   isFailedContent(code: number): boolean;
   /** Call it with executed blocks, in order. */
@@ -82,6 +84,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
         application: createNullApplication({ chainId }),
         ledger: undefined,
         certified: () => undefined,
+        isCertifiedStale: () => false,
         isFailedContent: () => false,
         noteFinal: () => undefined,
         listen: () => undefined,
@@ -138,6 +141,7 @@ function ledgerApplication(ledger: Ledger): NodeApplication {
     ...observed(ledger),
     ledger,
     certified: certified.encoded,
+    isCertifiedStale: certified.isStale,
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),
     noteFinal: certified.noteFinal,
   };

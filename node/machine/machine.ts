@@ -108,7 +108,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store });
   const pacing = pacingOf({ config, identity, application, sealing });
-  const unproven = createUnprovenBlocks(PROOF_LIMITS);
+  const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
   const replica = createReplica({
     domain,
     validators,

@@ -61,6 +61,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/node/operator/operator_files.test.ts",
   "test/node/operator/validator_process.test.ts",
   "test/node/own_key.test.ts",
+  "test/node/rpc/certified_accounts.test.ts",
   "test/node/rpc/events.test.ts",
   "test/node/rpc/metrics.test.ts",
   "test/node/rpc/openapi.test.ts",

@@ -3,8 +3,10 @@
 import t from "tap";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
+import { createUnprovenBlocks } from "../../../node/driver/unproven_blocks.ts";
 import { type CertifiedAccounts, createCertifiedAccounts } from "../../../node/rpc/readers/certified_accounts.ts";
 import { Height } from "../../../types/ids.ts";
+import { createCluster, keepBusy, TEST_CONFIG } from "../../support/cluster.ts";
 
 interface Shape {
   /** The height that its header names; one lower than its own when left out. */
@@ -60,4 +62,42 @@ t.test("createCertifiedAccounts: a large table is frozen less often", async (t) 
   for (let nowMs = 0; nowMs <= 200; nowMs += 10) execute(nowMs);
   t.same(frozen, [1, 11, 21]);
   t.same(latest(), [11, 12]);
+});
+
+/** A busy chain on which validator `followed` has a follower of events. Returns the most heights by which any node's proofs lagged, and the
+ *  largest share of blocks whose certificate another validator checked. */
+function runBusy(followed: number | undefined, proposeDelayMs: number) {
+  const cluster = createCluster({ count: 4, seed: 14, delayMs: [4, 4], isDown: true });
+  const certified = cluster.nodes.map((node) => {
+    const accounts = createCertifiedAccounts(() => ({ height: node.replica.status.executedHeight, count: 1 }) as FrozenAccounts);
+    const unproven = createUnprovenBlocks({ pauseMs: 150, waitMsMax: 1 }, accounts.isStale, () => node.index === followed);
+    const consensus = { ...TEST_CONFIG.consensus, proposeDelayMs };
+    cluster.configure({ consensus: Object.defineProperty(consensus, "proofDelayMs", { get: () => unproven.delayMs, enumerable: true }) });
+    cluster.restart(node.index);
+    return accounts;
+  });
+  let lag = 0;
+  cluster.intercept = ({ index, replica }, effect) => {
+    if (effect.type !== "finalized") return false;
+    certified[index].noteFinal(effect.blocks, cluster.nowMs);
+    lag = Math.max(lag, replica.status.executedHeight - (certified[index].latest?.accounts.height ?? 0));
+    return false;
+  };
+  cluster.run({ forMs: 600 });
+  keepBusy(cluster);
+  t.ok(cluster.run({ forMs: 3_000, until: () => cluster.nodes[0].finalized.length >= 40 }));
+  const shares = cluster.nodes
+    .filter(({ index }) => index !== followed)
+    .map(({ finalized }) => finalized.filter((block) => block.certificate.ballot.blockHash === block.blockHash).length / finalized.length);
+  return { lag, checked: Math.max(...shares) };
+}
+
+t.test("SP14: proofs keep up with a busy chain on which one validator checks every block", async (t) => {
+  t.ok(runBusy(3, 0).lag <= 20, "where the named heights are never frozen, or named only by headers without a certificate");
+  t.ok(runBusy(1, 10).lag <= 20, "where leaders wait before they propose");
+});
+
+t.test("SP14: proofs cost no further checks where all validators check the same heights", async (t) => {
+  const { lag, checked } = runBusy(undefined, 0);
+  t.ok(lag <= 8 && checked < 0.35, `${lag} heights behind, ${checked} checked`);
 });
