@@ -72,6 +72,8 @@ interface Held extends AuthoredBatch {
   readonly batch: UncheckedBatch;
   /** Those of the epoch in which it arrived. */
   readonly attestations: Attestations;
+  /** It stays true, since nothing else would end the batch if an attester's later attestations displaced this one. */
+  wasAttested: boolean;
   /** Why we check it; undefined if we do not. */
   reason: CheckReason | undefined;
   verdict: BatchVerdict | undefined;
@@ -114,13 +116,14 @@ export class SharedChecks {
     const queue = this.#queues.get(author) ?? [];
     if (queue.length >= HELD_BATCHES_MAX) return batch.drop();
     const attestations = this.#attestations;
-    const held: Held = { id: batch.id, author, batch, attestations, reason: undefined, verdict: undefined, isReleased: false };
+    const { id } = batch;
+    const held: Held = { id, author, batch, attestations, wasAttested: false, reason: undefined, verdict: undefined, isReleased: false };
     queue.push(held);
     this.#queues.set(author, queue);
     if (attestations.checkersAfter(author).includes(self)) this.#check(held, "checker");
     else if (!this.#isTrusting) this.#check(held, "untrusted");
     else if (this.#isSampled(batch.signatureCount)) this.#check(held, "sample");
-    else if (attestations.isAttested(held)) this.#release(author);
+    else if (this.#isAttested(held)) this.#release(author);
     else if (!attestations.isExpected(author, view)) this.#check(held, "late");
     // An attestation is due after the time that a check takes, for which our own checks are the measure.
     else this.#awaitAttestations(held, this.#checkMs + deltaMs / 4);
@@ -154,7 +157,8 @@ export class SharedChecks {
   }
 
   #isAttested(held: Held): boolean {
-    return this.#isTrusting && held.attestations === this.#attestations && held.attestations.isAttested(held);
+    held.wasAttested ||= held.attestations.isAttested(held);
+    return this.#isTrusting && held.attestations === this.#attestations && held.wasAttested;
   }
 
   /** Whole batches are sampled, each with the same chance, so an author cannot use up the samples before it sends a forgery. */

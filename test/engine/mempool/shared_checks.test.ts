@@ -160,6 +160,20 @@ t.test("SP11: a validator's oldest attestations are forgotten, and an author's b
   t.same(ended, [`${10_000 + HELD_BATCHES_MAX} dropped`]);
 });
 
+t.test("SP11: an attested batch that waits behind another still ends when its attestation has been forgotten", async (t) => {
+  for (const isAttestedFirst of [true, false]) {
+    const { send, attest, conclude, pass, ended } = bench();
+    send(1, 1);
+    if (isAttestedFirst) attest(2, 2);
+    send(1, 2);
+    attest(2, 2);
+    pass(25);
+    for (let batch = 3; batch < 3 + ATTESTATIONS_MAX; batch++) attest(2, batch);
+    conclude(1);
+    t.same(ended, ["1 checked", "2 attested in 0"]);
+  }
+});
+
 t.test("SP12: a batch is checked when its attestation is Δ/4 later than our own check would be, and either then releases it", async (t) => {
   const { send, attest, conclude, pass, checking, ended } = bench();
   send(3, 1);
