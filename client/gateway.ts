@@ -178,7 +178,8 @@ function attemptOf(answer: HttpAnswer): Attempt {
   if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
   const accepted = Array.isArray(json.results) ? json.results.map((each: unknown) => objectOf(each)?.status === "accepted") : undefined;
   const rank = accepted?.filter((isAccepted) => isAccepted).length ?? rankOf(json);
-  return { type: "unproven", response, rank, accepted, claim: `${textOf(json.status)} ${textOf(json.hash)}` };
+  const isPartlyBusy = Array.isArray(json.results) && json.results.some((each: unknown) => objectOf(each)?.canRetry === true);
+  return { type: "unproven", response, rank, accepted, isPartlyBusy, claim: `${textOf(json.status)} ${textOf(json.hash)}` };
 }
 
 /** Ranks a known transaction above an unknown one. */

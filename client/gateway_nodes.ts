@@ -25,6 +25,8 @@ interface Claimed {
   readonly claim: string;
   /** For a batch: whether each of its transactions was accepted. */
   readonly accepted?: readonly boolean[] | undefined;
+  /** For a batch: another node may accept what this one refused, so this response does not end the search. */
+  readonly isPartlyBusy?: boolean;
 }
 
 export interface NodeFailure {
@@ -91,7 +93,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     let isFirst = true;
     for (const source of sources.toSorted((left, right) => left.pausedUntilMs - right.pausedUntilMs)) {
       const rankMax = Math.max(...successes.map(({ rank }) => rank));
-      if (successes.some((each) => each.rank === rankMax && backersOf(each, successes) >= successesEnough)) break;
+      if (successes.some((each) => each.rank === rankMax && !each.isPartlyBusy && backersOf(each, successes) >= successesEnough)) break;
       const { limit } = source;
       if (limit !== undefined && limit.untilMs > nowMs()) {
         tried.push({ source, attempt: { type: "busy", response: { ...limit.response, retryAfterMs: limit.untilMs - nowMs() } } });

@@ -267,6 +267,16 @@ t.test("CL11: a node that accepts as many of a batch as the others, but other on
   t.match(response, { results: [{ status: "refused" }, { status: "accepted" }], nodesAsked: "012" });
 });
 
+t.test("CL11, SP8: two nodes that are too busy for a part of a batch keep no other from being asked", async (t) => {
+  const [accepted, refused] = [{ status: "accepted" }, { status: "refused", code: "busy", canRetry: true }];
+  const free = saying({ results: [accepted, accepted] });
+  for (const first of [accepted, refused]) {
+    const busy = saying({ results: [first, refused] });
+    t.match(await gatewayOf([busy, busy, free, free]).ask("transactions/batch", POST), { results: [accepted, accepted] });
+    t.match(await gatewayOf([busy, busy, busy, busy]).ask("transactions/batch", POST), { http: 200, results: [first, refused] });
+  }
+});
+
 t.test("CL11: the nodes take turns at waiting for a transaction", async (t) => {
   const { ask } = gatewayOf(Array.from({ length: 3 }, () => saying({ status: "unknown" })));
   for (const order of ["012", "120", "201"]) t.equal((await ask(`${TRANSACTION}?waitMs=500`)).nodesAsked, order);
