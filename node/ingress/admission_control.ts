@@ -81,6 +81,8 @@ const OUTBID_BOUND_PART = 1.5;
 const STANDSTILL_DELTAS = 3;
 /** W2: the jitter of retry delays, so that clients rejected together do not retry together. */
 const SPREAD_PART = 0.25;
+/** W6: the least throughput of sealed transactions that is assumed until one is refused. */
+const SEALED_BURST_PER_MS = 0.2;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
@@ -102,6 +104,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** When the current backlog began; undefined if there is none. */
   let queuedSinceMs: number | undefined;
   let lastQueueMs = Number.NEGATIVE_INFINITY;
+  /** W6: until then the lane counts as overloaded, because it has refused a transaction. */
+  let overloadEndsMs = Number.NEGATIVE_INFINITY;
   /** The last time that a block became final or the queue was empty. */
   let progressMs = nowMs();
 
@@ -113,7 +117,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     const own = Math.min(all, entering + clients.work);
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
     // W6: the pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered.
-    if (lane === "sealed") return own / part / rate.perMs;
+    if (lane === "sealed")
+      return now < overloadEndsMs ? own / part / rate.perMs : Math.min(all, own / part) / Math.max(rate.perMs, SEALED_BURST_PER_MS);
     const isBusy = now - lastQueueMs < limits.rateWindowMs;
     return Math.max(all, isBusy ? own / part : own) / rate.perMs;
   }
@@ -176,11 +181,12 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   return {
     admissionRequest() {
       // W6: one request of sealed transactions can be seconds of work.
-      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && lane === "open";
+      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && (lane === "open" || nowMs() >= overloadEndsMs);
       return {
         enter(submission) {
           const refusal = isIdle ? undefined : validate(submission);
           if (refusal === undefined) entering += submission.work;
+          else overloadEndsMs = nowMs() + limits.rateWindowMs;
           return refusal;
         },
       };

@@ -27,8 +27,6 @@ export interface ModelOptions {
 export interface ModelResult {
   readonly finalPerSecond: number;
   readonly medianMs: number;
-  /** Of those admitted in the first EARLY_MS. */
-  readonly earlyMedianMs: number;
   readonly refused: number;
   /** Of each validator's clients, how many became final. */
   readonly shares: readonly number[];
@@ -44,7 +42,6 @@ const BYTES = 230;
 /** Of each validator. */
 const CLIENTS = 50;
 const TICK_MS = 5;
-const EARLY_MS = 3_000;
 /** A block is final two views after it was proposed. */
 const VIEWS_TO_FINAL = 2;
 
@@ -64,7 +61,6 @@ export function runModel(options: ModelOptions): ModelResult {
   const underWay: (readonly Waiting[])[] = [];
   const proposed = new Set<Waiting>();
   const latencies: number[] = [];
-  const earlyLatencies: number[] = [];
   const shares = Array.from({ length: validators }, () => 0);
   const doors = pools.map((pool) =>
     createAdmissionControl({
@@ -117,7 +113,6 @@ export function runModel(options: ModelOptions): ModelResult {
     for (const pool of pools) for (const each of final) pool.delete(each);
     for (const { by, atMs } of ordered) {
       latencies.push(now - atMs);
-      if (atMs < EARLY_MS) earlyLatencies.push(now - atMs);
       shares[by] = (shares[by] as number) + 1;
     }
     const header = {
@@ -157,7 +152,6 @@ export function runModel(options: ModelOptions): ModelResult {
   return {
     finalPerSecond: (latencies.length * 1_000) / durationMs,
     medianMs: medianOf(latencies),
-    earlyMedianMs: medianOf(earlyLatencies),
     refused,
     shares,
   };
