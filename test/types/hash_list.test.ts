@@ -110,3 +110,37 @@ t.test("Y5: HashMap is a Map that forgets its oldest entry, by text and by colum
     100,
   );
 });
+
+/** Counts how often a word of it is read. */
+class CountedColumn extends HashColumn {
+  reads = 0;
+
+  override wordAt(position: number, word: number): number {
+    this.reads++;
+    return super.wordAt(position, word);
+  }
+}
+
+const ALIKE_COUNT = 1_024;
+
+/** Hashes whose words are all 0, but for those that `wordOf` gives. */
+function alike(wordOf: (position: number, word: number) => number): CountedColumn {
+  const view = new DataView(new ArrayBuffer(32 * ALIKE_COUNT));
+  for (let at = 0; at < 8 * ALIKE_COUNT; at++) view.setInt32(4 * at, wordOf(at >> 3, at % 8));
+  return new CountedColumn(new Uint8Array(view.buffer));
+}
+
+t.test("SP6: a proposer that invents alike hashes does not make the search for repetitions quadratic", async (t) => {
+  const inOneWord = [0, 1, 7].map((varied) => alike((position, word) => (word === varied ? position : 0)));
+  const inTopBits = alike((position, word) => (word < 3 ? 0 : (position >> (2 * (word - 3))) << 30));
+  for (const column of [...inOneWord, inTopBits]) {
+    t.equal(column.hasRepeats, false);
+    t.ok(column.reads < 100 * ALIKE_COUNT, `${column.reads} reads`);
+  }
+});
+
+t.test("Y5: hashes that were searched for the same first four bytes do not share a bucket", async (t) => {
+  const [list, column] = [new HashList<string>(), alike((position, word) => (word === 1 ? position : 0))];
+  for (let position = 0; position < ALIKE_COUNT; position++) list.addAt(column, position);
+  t.ok(column.reads < 100 * ALIKE_COUNT, `${column.reads} reads`);
+});

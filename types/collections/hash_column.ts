@@ -10,20 +10,35 @@ export const HASH_WORDS = 8;
 export const WORD_DIGITS = 8;
 const HASH_BYTES = 4 * HASH_WORDS;
 
-let multiplier = 0x9e3779b1 | 0;
+let multipliers = multipliersOf(0x9e3779b1);
 
-/** Sets the 32 random bits used by tables created from now on. A bucket is the top bits of a product with them (Dietzfelbinger et al.,
- *  1997). Senders can choose their hashes, so a node keeps these bits secret. No result depends on them. */
+/** Sets the 32 random bits used by tables created from now on. A bucket is the top bits of a sum of products with multipliers that
+ *  are made from them (Dietzfelbinger, 1996). Senders can choose their hashes, so a node keeps these bits secret. No result depends on them. */
 export function useBucketSecret(secret: number): void {
-  multiplier = secret | 1;
+  multipliers = multipliersOf(secret);
 }
 
-export const bucketMultiplier = (): number => multiplier;
+export const bucketMultipliers = (): Int32Array => multipliers;
+
+/** One odd multiplier for each half of a word, mixed as MurmurHash3 ends. */
+function multipliersOf(secret: number): Int32Array {
+  return Int32Array.from({ length: 2 * HASH_WORDS }, (_, index) => {
+    let bits = (secret + Math.imul(index + 1, 0x9e3779b9)) | 0;
+    bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
+    bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
+    return (bits ^ (bits >>> 16)) | 1;
+  });
+}
+
+/** A word's part of that sum. It counts in halves, because the top bits of whole words would cancel each other under any secret. */
+export function bucketTermOf(secret: Int32Array, word: number, value: number): number {
+  return (Math.imul(value >>> 16, secret[2 * word] as number) + Math.imul(value & 0xffff, secret[2 * word + 1] as number)) | 0;
+}
 
 export class HashColumn extends LazySequence<TransactionHash> {
   readonly bytes: Uint8Array;
   readonly #view: DataView;
-  readonly #multiplier = multiplier;
+  readonly #multipliers = multipliers;
   /** Open addressing, built at the first search. A slot holds a position plus 1, or 0. */
   #slots: Int32Array | undefined;
   #hasRepeats = false;
@@ -56,7 +71,9 @@ export class HashColumn extends LazySequence<TransactionHash> {
     if (hash.length !== HASH_WORDS * WORD_DIGITS) return -1;
     this.#slots ??= this.#index();
     const slots = this.#slots;
-    for (let slot = this.#slotOf(hexWordAt(hash, 0), slots); slots[slot] !== 0; slot = (slot + 1) & (slots.length - 1)) {
+    let sum = 0;
+    for (let word = 0; word < HASH_WORDS; word++) sum += bucketTermOf(this.#multipliers, word, hexWordAt(hash, WORD_DIGITS * word));
+    for (let slot = slotOf(sum, slots); slots[slot] !== 0; slot = (slot + 1) & (slots.length - 1)) {
       const position = (slots[slot] as number) - 1;
       let word = 0;
       while (word < HASH_WORDS && this.wordAt(position, word) === hexWordAt(hash, WORD_DIGITS * word)) word++;
@@ -84,13 +101,11 @@ export class HashColumn extends LazySequence<TransactionHash> {
     return toHex(this.bytes.subarray(HASH_BYTES * position, HASH_BYTES * (position + 1)));
   }
 
-  #slotOf(first: number, slots: Int32Array): number {
-    return Math.imul(first, this.#multiplier) >>> (Math.clz32(slots.length) + 1);
-  }
-
-  /** The slot that holds the hash, or else the empty one where it belongs. */
+  /** The slot that holds the hash, or else the empty one where it belongs. All words count: proposals and bids may name invented hashes. */
   #search(slots: Int32Array, other: HashWords, position: number): number {
-    let slot = this.#slotOf(other.wordAt(position, 0), slots);
+    let sum = 0;
+    for (let word = 0; word < HASH_WORDS; word++) sum = (sum + bucketTermOf(this.#multipliers, word, other.wordAt(position, word))) | 0;
+    let slot = slotOf(sum, slots);
     for (; slots[slot] !== 0; slot = (slot + 1) & (slots.length - 1)) {
       const own = (slots[slot] as number) - 1;
       let word = 0;
@@ -111,6 +126,8 @@ export class HashColumn extends LazySequence<TransactionHash> {
     return slots;
   }
 }
+
+const slotOf = (sum: number, slots: Int32Array): number => sum >>> (Math.clz32(slots.length) + 1);
 
 /** Hashes that can be read in place: a column, or a table. */
 export type HashWords = Pick<HashColumn, "wordAt">;

@@ -4,7 +4,7 @@
 
 import { assert } from "../assert.ts";
 import { hexWordAt } from "../bytes.ts";
-import { bucketMultiplier, type HashColumn, type HashWords, WORD_DIGITS, HASH_WORDS as WORDS } from "./hash_column.ts";
+import { bucketMultipliers, bucketTermOf, type HashColumn, type HashWords, WORD_DIGITS, HASH_WORDS as WORDS } from "./hash_column.ts";
 import type { RecentSet } from "./recent_set.ts";
 
 export { useBucketSecret } from "./hash_column.ts";
@@ -13,7 +13,7 @@ const CAPACITY_MIN = 16;
 
 /** Indices count from 0 in order of arrival, but that of a removed hash is given out again. */
 export class HashList<T extends string> implements HashWords {
-  readonly #multiplier = bucketMultiplier();
+  readonly #multipliers = bucketMultipliers();
   #words = new Int32Array(WORDS * CAPACITY_MIN);
   /** The newest entry of each bucket, and each entry's predecessor in its bucket. Entries count from 1, so that 0 means none. */
   #newest = new Int32Array(2 * CAPACITY_MIN);
@@ -31,7 +31,8 @@ export class HashList<T extends string> implements HashWords {
     if (this.#size === 0 || hash.length !== WORDS * WORD_DIGITS) return -1;
     const first = hexWordAt(hash, 0);
     const words = this.#words;
-    for (let entry = this.#newest[this.#bucketOf(first)] as number; entry !== 0; entry = this.#before[entry - 1] as number) {
+    const bucket = this.#bucketOf(first, hexWordAt(hash, WORD_DIGITS));
+    for (let entry = this.#newest[bucket] as number; entry !== 0; entry = this.#before[entry - 1] as number) {
       const at = WORDS * (entry - 1);
       if (words[at] !== first) continue;
       let word = 1;
@@ -44,7 +45,7 @@ export class HashList<T extends string> implements HashWords {
   indexAt(column: HashColumn, position: number): number {
     if (this.#size === 0) return -1;
     const words = this.#words;
-    const bucket = this.#bucketOf(column.wordAt(position, 0));
+    const bucket = this.#bucketOf(column.wordAt(position, 0), column.wordAt(position, 1));
     for (let entry = this.#newest[bucket] as number; entry !== 0; entry = this.#before[entry - 1] as number) {
       let word = 0;
       while (word < WORDS && words[WORDS * (entry - 1) + word] === column.wordAt(position, word)) word++;
@@ -86,7 +87,7 @@ export class HashList<T extends string> implements HashWords {
 
   remove(index: number): void {
     const before = this.#before;
-    const bucket = this.#bucketOf(this.#words[WORDS * index] as number);
+    const bucket = this.#bucketOf(this.wordAt(index, 0), this.wordAt(index, 1));
     let entry = this.#newest[bucket] as number;
     if (entry === index + 1) this.#newest[bucket] = before[index] as number;
     else {
@@ -123,12 +124,15 @@ export class HashList<T extends string> implements HashWords {
     return index;
   }
 
-  #bucketOf(first: number): number {
-    return Math.imul(first, this.#multiplier) >>> (Math.clz32(this.#newest.length) + 1);
+  /** The entries are hashes of real bytes. A sender can search for many with the same first word, but not with the same two. */
+  #bucketOf(first: number, second: number): number {
+    return (
+      (bucketTermOf(this.#multipliers, 0, first) + bucketTermOf(this.#multipliers, 1, second)) >>> (Math.clz32(this.#newest.length) + 1)
+    );
   }
 
   #link(index: number): void {
-    const bucket = this.#bucketOf(this.#words[WORDS * index] as number);
+    const bucket = this.#bucketOf(this.wordAt(index, 0), this.wordAt(index, 1));
     this.#before[index] = this.#newest[bucket] as number;
     this.#newest[bucket] = index + 1;
   }
