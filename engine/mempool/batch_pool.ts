@@ -29,7 +29,7 @@ export interface OfferedBatch extends HashedTransactions {
 export interface BatchPoolOptions {
   readonly limits: OpenPoolLimits;
   readonly authorCount: number;
-  readonly pool: Pick<OpenPool, "count" | "bytes" | "addedCount" | "has" | "hasNonce">;
+  readonly pool: Pick<OpenPool, "count" | "bytes" | "addedCount" | "has" | "hasNonce" | "get" | "remove">;
   /** Called for a transaction that stops waiting without being ordered. */
   readonly onDropped: (hash: TransactionHash, refusal: Refusal) => void;
 }
@@ -38,6 +38,9 @@ interface Author extends Waiting {
   readonly ring: Ring;
   /** All that lie in the ring, oldest first. */
   readonly batches: Set<Batch>;
+  /** What the open pool took of its batches, oldest first. Some may have left the pool since. */
+  readonly pooled: Set<ParsedTransaction>;
+  pooledBytes: number;
 }
 
 /** The rings together may be this much larger than what may wait, for the batches of final blocks that peers still ask for. */
@@ -113,7 +116,14 @@ export class BatchPool {
 
   /** Returns the positions that it did not take, ascending: they are unfit or known, conflict, or find no room. */
   add(from: BatchAuthor, offered: OfferedBatch, nowMs: MonotonicMs): readonly number[] {
-    const author = this.#authors.get(from) ?? { ring: new Ring(), batches: new Set(), count: 0, bytes: 0 };
+    const author = this.#authors.get(from) ?? {
+      ring: new Ring(),
+      batches: new Set(),
+      count: 0,
+      bytes: 0,
+      pooled: new Set(),
+      pooledBytes: 0,
+    };
     this.#authors.set(from, author);
     const { transactions } = offered;
     const left: number[] = [];
@@ -133,6 +143,15 @@ export class BatchPool {
       if (batch !== undefined && batch.count > 0) author.batches.add(batch);
     }
     return left.sort((first, second) => first - second);
+  }
+
+  /** D8: the open pool has taken a transaction that `add` left of this author's batch. It counts against the quota there too. */
+  notePooled(from: ValidatorIndex, transaction: ParsedTransaction): void {
+    const author = this.#authors.get(from);
+    assert(author !== undefined, "the author has offered a batch");
+    this.#keepToQuota(author, { count: 1, bytes: transaction.bytes.length });
+    author.pooled.add(transaction);
+    author.pooledBytes += transaction.bytes.length;
   }
 
   /** M1: call it after the open pool has grown. Evicts the oldest transactions of the author that has most. */
@@ -199,6 +218,10 @@ export class BatchPool {
       for (const batch of author.batches) {
         if (this.#isNeeded(batch)) break;
         this.#free(author, batch);
+      }
+      for (const transaction of author.pooled) {
+        if (this.#options.pool.get(transaction.hash) === transaction) break;
+        this.#evictPooled(author, transaction);
       }
       if (author.batches.size === 0 && from !== "self" && from >= this.#authorCount) this.#authors.delete(from);
     }
@@ -267,12 +290,26 @@ export class BatchPool {
   #keepToQuota(author: Author, added: Waiting): void {
     const { countMax, bytesMax } = this.#options.limits;
     const isOver = (): boolean =>
-      author.count + added.count > Math.ceil(countMax / this.#authorCount) ||
-      author.bytes + added.bytes > Math.ceil(bytesMax / this.#authorCount);
+      author.count + author.pooled.size + added.count > Math.ceil(countMax / this.#authorCount) ||
+      author.bytes + author.pooledBytes + added.bytes > Math.ceil(bytesMax / this.#authorCount);
+    for (const transaction of author.pooled) {
+      if (!isOver()) return;
+      this.#evictPooled(author, transaction);
+    }
     for (const batch of author.batches) {
       if (!isOver()) return;
       if (batch.count > 0) for (const row of batch.rows) this.drop(row, POOL_REFUSALS.evicted);
     }
+  }
+
+  #evictPooled(author: Author, transaction: ParsedTransaction): void {
+    const { pool, onDropped } = this.#options;
+    author.pooled.delete(transaction);
+    author.pooledBytes -= transaction.bytes.length;
+    // The pool may hold the same hash for one of our clients by now.
+    if (pool.get(transaction.hash) !== transaction) return;
+    pool.remove([transaction.hash]);
+    onDropped(transaction.hash, POOL_REFUSALS.evicted);
   }
 
   /** A ring grows only while its oldest batch is needed, so a quiet validator has small ones. */

@@ -30,10 +30,10 @@ export function acceptBatch(context: Context, input: BatchInput): void {
     const refusal = admitAlone(context, input, position);
     if (refusal !== undefined) refusals.set(position, refusal);
   }
+  // W3: the batch may complete a final block. What is reported as admitted after that would count as waiting for ever.
+  if (source.type === "client") context.outbox.effects.push({ type: "batchAdmitted", requestId: source.requestId, refusals });
   drainFinalQueue(context);
-  if (source.type === "peer") return;
-  context.outbox.effects.push({ type: "batchAdmitted", requestId: source.requestId, refusals });
-  if (refusals.size === transactions.length) return;
+  if (source.type === "peer" || refusals.size === transactions.length) return;
   const accepted = refusals.size === 0 ? { transactions, hashes } : pickFrom(input, (position) => !refusals.has(position));
   context.outbox.effects.push({ type: "gossipTransactions", ...accepted });
   armTimer(context, "republish", context.config.republishMs);
@@ -71,7 +71,8 @@ function offerOf({ plain, application, blocks }: Context, { source, transactions
   };
 }
 
-function admitAlone(context: Context, { source, transactions, hashes, attestedIn }: BatchInput, position: number): Refusal | undefined {
+function admitAlone(context: Context, input: BatchInput, position: number): Refusal | undefined {
+  const { source, transactions, hashes, attestedIn } = input;
   const { rows } = context.batches;
   if (rows.isWaiting(rows.rowAt(hashes, position))) return POOL_REFUSALS.duplicate;
   if (context.blocks.recentlyFinal.hasAt(hashes, position)) return ALREADY_FINAL;
@@ -82,6 +83,9 @@ function admitAlone(context: Context, { source, transactions, hashes, attestedIn
   // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
   if (attestedIn !== undefined) return undefined;
   const refusal = admit(context, parsed.transaction);
-  if (refusal === undefined && source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
-  return refusal;
+  if (refusal !== undefined) return refusal;
+  if (source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
+  const author = authorOf(context, input);
+  if (typeof author === "number") context.batches.notePooled(author, parsed.transaction);
+  return undefined;
 }
