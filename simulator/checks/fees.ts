@@ -98,7 +98,7 @@ export function createFeesChecker(
 function createKnowledge() {
   const headers = new Map<BlockHash, BlockHeader>();
   const validators = new Map<number, { readonly held: Set<BlockHash>; fresh: readonly BlockHash[]; executedHeight: number }>();
-  const informed = new Set<string>();
+  const informed = new Map<string, boolean>();
   const keyOf = ({ epoch, proposer, view }: BlockHeader): string => `${epoch}/${proposer}/${view}`;
 
   function stateOf(validator: number) {
@@ -132,8 +132,9 @@ function createKnowledge() {
       stateOf(validator).executedHeight = blocks.at(-1)?.header.height ?? 0;
     },
     noteProposal({ validator, proposal: { header } }: FactOf<"signedProposal">): void {
-      if (isAllRead(validator, header)) informed.add(keyOf(header));
+      // A leader that repeats its proposal may have learnt more since it built the block.
+      if (!informed.has(keyOf(header))) informed.set(keyOf(header), isAllRead(validator, header));
     },
-    isInformed: (header: BlockHeader): boolean => informed.has(keyOf(header)),
+    isInformed: (header: BlockHeader): boolean => informed.get(keyOf(header)) === true,
   };
 }
