@@ -7,6 +7,9 @@ import { snakeCase, suggestionFor } from "../../simulator/scenario/spelling.ts";
 /** Ends all strategies of a validator. */
 export const HONEST = "honest";
 
+/** A prefix that also fits an older strategy keeps meaning that one, as scripts expect. */
+const LATER_STRATEGIES: readonly StrategyName[] = ["wrongCommits", "lyingChecker", "silentChecker"];
+
 /** The spelling in `status`, which scripts may match. */
 export const typedName = (name: StrategyName): string => snakeCase(name);
 
@@ -20,7 +23,9 @@ function strategyOf(text: string): StrategyName {
   const typed = bare(text);
   const exact = STRATEGIES.find((name) => bare(name) === typed);
   if (exact !== undefined) return exact;
-  const [first, ...others] = typed === "" ? [] : STRATEGIES.filter((name) => bare(name).startsWith(typed));
+  const matches = typed === "" ? [] : STRATEGIES.filter((name) => bare(name).startsWith(typed));
+  const older = matches.filter((name) => !LATER_STRATEGIES.includes(name));
+  const [first, ...others] = older.length > 0 ? older : matches;
   if (first !== undefined && others.length === 0) return first;
   const quoted = JSON.stringify(text);
   if (first !== undefined) throw usage(`${quoted} may be ${[first, ...others].join(", ")}: type more of it`);

@@ -1,5 +1,5 @@
-# Clients send requests of 16 payloads, so proposals travel as runs of batches and the rings go round. For a while the batches of V0 reach
-# only V1, whose proposals then name batches that V2 and V3 lack.
+# Clients send requests of 16 payloads, so proposals travel as runs of batches and the rings go round. For a while the batches of one
+# validator reach only one other, whose proposals then name batches that the rest lack.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: batches_withheld
