@@ -1,4 +1,4 @@
-/** The table of docs/design/speed.md, in about four minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
+/** Throughput, finality and memory at fixed loads, in about four minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
  *  It means something only on a machine that does nothing else. */
 
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
@@ -33,7 +33,7 @@ const OPTIONS = {
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npx node scripts/bench/table.ts [options]",
-  about: "Measures the table of docs/design/speed.md on this machine.",
+  about: "Measures throughput, finality and memory at fixed loads on this machine.",
   examples: ["npx node scripts/bench/table.ts --only payloads --seconds 60"],
 });
 
