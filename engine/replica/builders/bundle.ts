@@ -40,10 +40,14 @@ export function readBundle(
   if (!opened.ok && opened.reason === "returned") return { hasFailed: false, ...NO_GROUPS };
   const content = opened.ok ? decodeBundle(opened.message) : undefined;
   if (content === undefined) return { hasFailed: true, ...NO_GROUPS };
-  return { hasFailed: false, groups: content.groups.map((group) => readGroup(group, tools)) };
+  const reading = { ...tools, last: { wasSignedAlone: false } };
+  return { hasFailed: false, groups: content.groups.map((group) => readGroup(group, reading)) };
 }
 
-function readGroup(group: readonly Uint8Array[], tools: Parameters<typeof readBundle>[1]): OpenedGroup {
+/** `last` says how the bundle's previous transaction was signed. That form is tried first, which saves checks and changes no result. */
+type Reading = Parameters<typeof readBundle>[1] & { readonly last: { wasSignedAlone: boolean } };
+
+function readGroup(group: readonly Uint8Array[], tools: Reading): OpenedGroup {
   const hashes = group.map(hashTransaction);
   const transactions: ParsedTransaction[] = [];
   const checks: SignatureCheck[] = [];
@@ -57,11 +61,16 @@ function readGroup(group: readonly Uint8Array[], tools: Parameters<typeof readBu
   return { hashes, transactions: areSigned(checks, tools) ? transactions : undefined };
 }
 
-function areSigned(checks: readonly SignatureCheck[], { verifyEd25519, rules }: Parameters<typeof readBundle>[1]): boolean {
+function areSigned(checks: readonly SignatureCheck[], { verifyEd25519, rules, last }: Reading): boolean {
   const isValid = ({ publicKey, message, signature }: SignatureCheck): boolean => verifyEd25519(publicKey, message, signature);
   if (rules === 1) return checks.every(isValid);
   const inGroup = groupChecksOf(checks);
-  return checks.every((check, index) => isValid(inGroup[index] as SignatureCheck) || isValid(check));
+  return checks.every((alone, index) => {
+    const isValidAsLast = (): boolean => isValid(last.wasSignedAlone ? alone : (inGroup[index] as SignatureCheck));
+    if (isValidAsLast()) return true;
+    last.wasSignedAlone = !last.wasSignedAlone;
+    return isValidAsLast();
+  });
 }
 
 const isOpen = ({ bytes }: ParsedTransaction): boolean => bytes[0] === TRANSACTION_KINDS.open;

@@ -91,6 +91,18 @@ t.test("B10: readBundle: a group whose transactions are signed for it runs, and 
   }
 });
 
+t.test("B10: readBundle: transactions that are signed alike take one check each, and both forms may alternate", async (t) => {
+  const pair = (nonce: number) => [signed({ nonce }), signed({ user: 2, nonce })];
+  const read = (groups: readonly (readonly Uint8Array[])[]) => {
+    const counted = t.captureFn(verifyEd25519);
+    const found = readBundle(openedOf(groups), { ...tools, verifyEd25519: counted }).groups;
+    return { fit: found.map(({ transactions }) => transactions !== undefined), checks: counted.calls.length };
+  };
+  t.strictSame(read([pair(1), pair(2)]), { fit: [true, true], checks: 5 });
+  t.strictSame(read([signTogether(pair(1)), signTogether(pair(2))]), { fit: [true, true], checks: 4 });
+  t.strictSame(read([pair(1), signTogether(pair(2)), [signed({ signer: 2 })], pair(3)]).fit, [true, true, false, true]);
+});
+
 t.test("B8, readBundle: what did not open, or is no encoding of groups, has failed", async (t) => {
   const failed = { hasFailed: true, groups: [] };
   t.same(readBundle({ ok: false, reason: "badSeed" } as unknown as OpenResult, tools), failed);
