@@ -9,7 +9,7 @@ import { chainIdOf } from "../crypto/hashes.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
-import { type AccountId, Height } from "../types/ids.ts";
+import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { Cluster, ServingBuilder } from "./cluster.ts";
 import type { NetworkFiles } from "./network_files.ts";
@@ -119,12 +119,12 @@ async function shapeOf({ client }: Pick<BuildersContext, "client">, rpc: string)
 const signerOf = ({ account: id, seed }: FundedAccount): Account => ({ id, sign: createEd25519Signer(seed) });
 
 function signed(
-  { files, finalHeight }: BuildersContext,
+  { chainId, finalHeight }: { readonly chainId: ChainId; readonly finalHeight: () => number },
   given: { readonly account: Account; readonly nonce: number; readonly feeMax: bigint; readonly operations: readonly Operation[] },
 ): Uint8Array {
   const result = signOpen({
     account: given.account,
-    chainId: chainIdOf(files.genesis),
+    chainId,
     nonce: given.nonce,
     expiryHeight: Height.of(finalHeight() + BUNDLE_HEIGHTS),
     feeMax: given.feeMax,
@@ -136,7 +136,8 @@ function signed(
 
 async function register(context: BuildersContext, builder: FundedAccount): Promise<void> {
   const operations = [builderRegister({ feeRecipient: builder.account, bond: BUILDER_BOND })];
-  const bytes = signed(context, { account: signerOf(builder), nonce: builder.firstNonce, feeMax: REGISTRATION_FEE_MAX, operations });
+  const chain = { chainId: chainIdOf(context.files.genesis), finalHeight: context.finalHeight };
+  const bytes = signed(chain, { account: signerOf(builder), nonce: builder.firstNonce, feeMax: REGISTRATION_FEE_MAX, operations });
   const [target] = context.cluster.serving();
   if (target === undefined) throw new CommandFailure("liveness", "no validator is up to register a builder with");
   const { status, text } = await context.client.post(target.rpc, "/v1/transactions", bytes, REQUEST_DEADLINE_MS);
@@ -155,6 +156,7 @@ export function createBundleTraffic(
   given: { readonly perSecond: number; readonly accounts: readonly FundedAccount[] },
 ): BundleTraffic {
   const { cluster, client, finalHeight, nowMs, files } = context;
+  const chain = { chainId: chainIdOf(files.genesis), finalHeight };
   const searchers = pairsOf(given.accounts);
   let [submitted, made] = [0, 0];
   const refusals = new Map<string, number>();
@@ -165,7 +167,7 @@ export function createBundleTraffic(
     const nonce = searcher.nonce++;
     const pay = (to: AccountId, amount: bigint): Operation => transfer({ to, asset: FEE_ASSET, amount });
     const make = (account: Account, operation: Operation): string =>
-      toHex(signed(context, { account, nonce, feeMax: BUNDLE_FEE_MAX, operations: [operation] }));
+      toHex(signed(chain, { account, nonce, feeMax: BUNDLE_FEE_MAX, operations: [operation] }));
     const transactions = [make(searcher.first, pay(searcher.second.id, TIP)), make(searcher.second, pay(builder, TIP))];
     const fromHeight = finalHeight() + 1;
     return new TextEncoder().encode(
