@@ -23,16 +23,22 @@ export const INGRESS_LIMITS: TransactionIngressLimits = { admissionsMax: 16_384,
 /** Admission control for open transactions (W1 to W5). */
 export const ADMISSION_LIMITS: AdmissionLimits = {
   waitMsMax: 320,
-  workPerSecondMin: 2_000,
+  workUnitBytes: 4_096,
+  workPerSecondMin: 1_125,
   rateWindowMs: 2_000,
   blocksAveraged: 1,
   standstillMs: 1_000,
   waitingMax: 65_536,
 };
 
-/** W1. A payload has no signature and is not executed, so a unit of its work costs about a tenth of a transfer's. Most of a
- *  block's time is then that of an empty one, so its estimate matters more. */
-export const PAYLOAD_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 20_000, blocksAveraged: 3 };
+/** W1. A payload has no signature and is not executed, so it costs far less than a transfer, and its bytes are most of that. Most
+ *  of a block's time is then that of an empty one, so its estimate matters more. */
+export const PAYLOAD_ADMISSION_LIMITS: AdmissionLimits = {
+  ...ADMISSION_LIMITS,
+  workUnitBytes: 256,
+  workPerSecondMin: 20_000,
+  blocksAveraged: 3,
+};
 
 /** W6. Sealed transactions stay in the backlog until they are opened, which takes about a quarter longer than to become final. The
  *  minimum is low enough for a slow machine whose code is still cold. */

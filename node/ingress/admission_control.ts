@@ -16,6 +16,8 @@ import { createWorkRate } from "./work_rate.ts";
 export interface AdmissionLimits {
   /** W1: the longest backlog that a new transaction should wait behind. */
   readonly waitMsMax: number;
+  /** The number of bytes that cost as much as one transaction. */
+  readonly workUnitBytes: number;
   /** The assumed minimum throughput of the chain. */
   readonly workPerSecondMin: number;
   readonly rateWindowMs: number;
@@ -67,8 +69,6 @@ export interface FinalWork {
   readonly receipts: HashedSequence<{ readonly hash: TransactionHash }>;
 }
 
-/** The number of bytes that cost as much as one transaction. Seals and decryption shares cost the same at any size. */
-const WORK_UNIT_BYTES: Readonly<Record<Lane, number>> = { open: 256, sealed: 4_096 };
 /** Below this fraction of the backlog bound a request is admitted whole, so a burst on an idle chain is not throttled. */
 const IDLE_PART = 0.1;
 /** W3: a client may have this multiple of an equal share, since small differences happen by chance. */
@@ -87,8 +87,8 @@ const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
 /** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
-export const workOf = (lane: Lane, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
-  count + bytes / WORK_UNIT_BYTES[lane];
+export const workOf = ({ workUnitBytes }: AdmissionLimits, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
+  count + bytes / workUnitBytes;
 
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
   const { lane, limits, nowMs } = options;
@@ -112,7 +112,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** W1: estimates the backlog in ms. We see other validators' admissions late, so under load each validator also keeps to its own share
    *  of the throughput, which is at least an equal share. */
   function waitMsAt(now: number): number {
-    const all = entering + workOf(lane, options.waiting());
+    const all = entering + workOf(limits, options.waiting());
     // Transactions that left the pool unreported must not keep admission closed.
     const own = Math.min(all, entering + clients.work);
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
@@ -210,7 +210,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       for (const { header, receipts } of blocks) {
         const { transactionCount, sealedCount, bodyBytes } = header;
         const count = lane === "sealed" ? sealedCount : transactionCount - sealedCount;
-        if (count > 0) work += workOf(lane, { count, bytes: (bodyBytes * count) / transactionCount });
+        if (count > 0) work += workOf(limits, { count, bytes: (bodyBytes * count) / transactionCount });
         if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
       }
       // A stall says nothing about the chain's throughput.

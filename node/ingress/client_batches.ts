@@ -10,6 +10,7 @@ import { LazySequence } from "../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+import { PAYLOAD_ADMISSION_LIMITS } from "../limits.ts";
 import { type AdmissionControl, type AdmissionRequest, workOf } from "./admission_control.ts";
 import { BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
 import type { Arrival } from "./transaction_tracker.ts";
@@ -84,7 +85,7 @@ export function createClientBatches(options: ClientBatchesOptions): ClientBatche
     const count = fresh.transactions.length;
     const bytes = fresh.transactions.reduce((sum, { length }) => sum + length, 0);
     // A mean of whole bytes keeps the sums of work exact.
-    const each = { client: connection, work: workOf("open", { count: 1, bytes: Math.round(bytes / count) }), offer: 1 };
+    const each = { client: connection, work: workOf(PAYLOAD_ADMISSION_LIMITS, { count: 1, bytes: Math.round(bytes / count) }), offer: 1 };
     const whole = { ...each, work: count * each.work };
     const closed = isStopped ? STOPPING : waitingCount >= options.admissionsMax ? BUSY : admissionRequest.enter(whole);
     if (closed !== undefined) return settle(refuseAll(count, closed));

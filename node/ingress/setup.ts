@@ -21,7 +21,13 @@ import type { SyncClient } from "../network/sync_client.ts";
 import { currentValidators } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
-import { type AdmissionControl, type AdmissionControlOptions, createAdmissionControl, workOf } from "./admission_control.ts";
+import {
+  type AdmissionControl,
+  type AdmissionControlOptions,
+  type AdmissionLimits,
+  createAdmissionControl,
+  workOf,
+} from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
@@ -47,6 +53,9 @@ function defaultSignatureWorkers(): number {
   return Math.min(4, Math.max(1, Math.floor(availableParallelism() / 2)));
 }
 
+const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>
+  application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
+
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
   const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting">): AdmissionControl =>
@@ -60,9 +69,8 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       nowMs: () => performance.now(),
       random: Math.random,
     });
-  const limits = machine.application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
   return joinAdmissionControls({
-    open: admissionControlOf({ lane: "open", limits, waiting: () => replica.waiting }),
+    open: admissionControlOf({ lane: "open", limits: openLimitsOf(machine), waiting: () => replica.waiting }),
     sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
 }
@@ -90,7 +98,7 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
-    submissionOf: (transaction, connection) => submissionOf(application.application, transaction, connection),
+    submissionOf: (transaction, connection) => submissionOf(machine, transaction, connection),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
@@ -178,16 +186,18 @@ function mayBeFinal(application: Application, transaction: ParsedTransaction): b
 }
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. */
-function submissionOf(application: Application, transaction: ParsedTransaction, connection: string): Submission | undefined {
+function submissionOf(machine: Pick<Machine, "application">, transaction: ParsedTransaction, connection: string): Submission | undefined {
+  const { application } = machine.application;
   const { sender, bytes, sealed, keygen, readinessProof } = transaction;
   if (keygen !== undefined || readinessProof !== undefined) return undefined;
   const size = { count: 1, bytes: bytes.length };
-  if (sealed !== undefined) return { client: sender, work: workOf("sealed", size), offer: 2 ** feeClassOf(sealed), isSealed: true };
+  if (sealed !== undefined)
+    return { client: sender, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
   const { fee, offered } = application.query("fees", transaction);
   const isOutbidding = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
   return {
     client: sender === "" ? connection : sender,
-    work: workOf("open", size),
+    work: workOf(openLimitsOf(machine), size),
     offer: isOutbidding ? Number(offered / fee) : 1,
   };
 }

@@ -1,7 +1,7 @@
 /** The door, judged alone on a clock of the test's own, and in a simulated chain where clients come again when they are told to. */
 
 import t from "tap";
-import { type AdmissionControlOptions, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
+import { type AdmissionControlOptions, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";
 import type { Submission } from "../../../node/ingress/client_queue.ts";
 import { createWorkRate } from "../../../node/ingress/work_rate.ts";
 import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS } from "../../../node/limits.ts";
@@ -57,6 +57,16 @@ t.test("W1: admission control rejects above the backlog bound, and admits again 
   t.equal(admissionControl.refusal, undefined);
 });
 
+t.test("W1: before anything is measured, half as many transactions of 64 transfers get in as single transfers", async (t) => {
+  const admitted = (bytes: number): number => {
+    const { codeFor } = bench();
+    let count = 0;
+    while (codeFor(`${count}`, workOf(ADMISSION_LIMITS, { count: 1, bytes })) === undefined) count++;
+    return count;
+  };
+  t.strictSame([admitted(225), admitted(225 + 63 * 64)], [171, 89]);
+});
+
 t.test("W1: what has left the pool untold keeps nobody out", async (t) => {
   const { state, codeFor } = bench();
   t.equal(codeFor("a", FULL), undefined);
@@ -97,7 +107,7 @@ t.test(
     let nowMs = 0;
     const control = createAdmissionControl({
       ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 1_000, whyNotFinal: () => null },
-      ...{ waiting: () => ({ count: 330, bytes: 0 }), nowMs: () => nowMs, random: () => 0.5 },
+      ...{ waiting: () => ({ count: FULL / 2 + 5, bytes: 0 }), nowMs: () => nowMs, random: () => 0.5 },
     });
     t.equal(control.refusal?.retryAfterMs, 10);
     nowMs = 200;

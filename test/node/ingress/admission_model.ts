@@ -88,7 +88,7 @@ export function runModel(options: ModelOptions): ModelResult {
     while (client.due >= 1) {
       const submission = {
         client: `${by} ${number % 500}`,
-        work: workOf(sealed === undefined ? "open" : "sealed", { count: 1, bytes: BYTES }),
+        work: workOf(sealed === undefined ? ADMISSION_LIMITS : SEALED_ADMISSION_LIMITS, { count: 1, bytes: BYTES }),
         offer: 1,
       };
       const refusal = admissionRequest.enter(submission);
