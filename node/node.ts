@@ -32,6 +32,7 @@ import {
   createNodeIngress,
   startSignatureWorkers,
 } from "./ingress/setup.ts";
+import type { SignatureWorkers } from "./ingress/signature_workers.ts";
 import type { TransactionIngress } from "./ingress/transaction_ingress.ts";
 import { createTransactionTracker } from "./ingress/transaction_tracker.ts";
 import {
@@ -108,7 +109,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const { identity, replica, signer } = machine;
   const checkUpgrade = startUpgradeCheck(machine.application.application, log);
   const shutdown = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
-  const inputs = createInputQueue(INPUT_QUEUE_LIMITS);
+  const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: !identity.isValidator });
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });
   cleanups.push({ name: "history", run: async () => history.indexer?.stop() });
@@ -187,6 +188,7 @@ interface Traffic extends Pick<ReturnType<typeof createNodeBatchIngress>, "share
   readonly network: RenewableNetwork;
   /** Undefined if the node is not a builder. */
   readonly builder: BuilderParts | undefined;
+  readonly workers: SignatureWorkers;
   readonly ingress: TransactionIngress;
   readonly clientBatches: ClientBatches;
   readonly admissionControl: AdmissionControl;
@@ -261,7 +263,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     onProposal: (proposal) => builder?.agent.onProposal(proposal),
   });
   arrivals.deliverTo(handlers);
-  return { network, builder, ingress, clientBatches, admissionControl, activity, syncClient, stateSync, sharedChecks };
+  return { network, builder, workers, ingress, clientBatches, admissionControl, activity, syncClient, stateSync, sharedChecks };
 }
 
 function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
@@ -319,6 +321,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
+    onRound: traffic.workers.poll,
     onTurn(ms) {
       pacing.noteBusy(ms);
       base.busy.note(ms, performance.now());

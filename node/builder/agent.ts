@@ -3,10 +3,10 @@
  *  when.
  *
  *  Only the latest opportunity is considered, before the node reads or steps anything else (T6). Further bids for it are at least
- *  `rebidMs` apart, and at least `REST_FACTOR` times the duration of the last one, so that the node has CPU time to follow the chain. The
- *  agent stays within the bandwidth that a leader allows a builder: it waits instead, and bids later with what is pending then. It makes
- *  no bid for a leader that it cannot reach, because the bid would count as offered. It never blocks, and never changes the replica's
- *  state. */
+ *  `rebidMs` apart, and at least `REST_FACTOR` times the duration of the last one, so that the node has CPU time to follow the chain.
+ *  T7 They are also spread over the time for which the previous block took bids. The agent stays within the bandwidth that a leader
+ *  allows a builder: it waits instead, and bids later with what is pending then. It makes no bid for a leader that it cannot reach,
+ *  because the bid would count as offered. It never blocks, and never changes the replica's state. */
 
 import type { BlockBuilder, ConsiderRequest } from "../../engine/builder/interface.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
@@ -52,6 +52,10 @@ export interface BuilderAgent {
 }
 
 const REST_FACTOR = 3;
+/** T7: a block gets about this many bids, half of what T2 allows, so some are left if it takes longer than the one before. */
+const BIDS_PER_BLOCK = 4;
+/** T7: a block that took long, as during an outage, does not hold up the bids for the next. */
+const SPACING_MS_MAX = 100;
 /** An upper bound on the size of a bid without its bundle and its transaction hashes. */
 const BID_BYTES = 512;
 const HASH_BYTES = 32;
@@ -62,6 +66,9 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isDue = false;
   let restUntilMs = 0;
+  /** When the first bid for the current block was made. */
+  let biddingSinceMs: number | undefined;
+  let spacingMs = 0;
   let lastBid: LastBid | undefined;
   let isStopped = false;
 
@@ -75,10 +82,15 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
 
   function schedule(afterMs: number): void {
     if (isStopped || timer !== undefined) return;
-    timer = setTimeout(() => {
-      timer = undefined;
-      consider();
+    // T7: timers run before sockets are read, and a proposal that waits there would make this bid useless.
+    const due = setTimeout(() => {
+      setImmediate(() => {
+        if (timer !== due) return;
+        timer = undefined;
+        consider();
+      });
     }, afterMs);
+    timer = due;
   }
 
   function consider(): void {
@@ -93,7 +105,8 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
     const offered = builder.consider({ opportunity, material, simulate: options.simulate, nowMs: options.now(), randomness });
     if (offered !== undefined) send(opportunity, offered);
     const endMs = elapsedMs();
-    restUntilMs = endMs + Math.max(options.rebidMs, REST_FACTOR * (endMs - startMs));
+    if (offered !== undefined) biddingSinceMs ??= startMs;
+    restUntilMs = endMs + Math.max(options.rebidMs, REST_FACTOR * (endMs - startMs), offered === undefined ? 0 : spacingMs);
   }
 
   function onArrival(): void {
@@ -105,6 +118,8 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
     // We have bid ahead of the replica, which may since have pooled transactions that came before the proposal.
     if (!supersedes(opportunity, current)) return onArrival();
     current = opportunity;
+    if (biddingSinceMs !== undefined) spacingMs = Math.min(SPACING_MS_MAX, (elapsedMs() - biddingSinceMs) / BIDS_PER_BLOCK);
+    biddingSinceMs = undefined;
     // An existing bid can go to a new leader before the block is packed again.
     const { leader } = opportunity;
     const isOpen = options.acceptsBids(leader) && budgets.waitMs(leader) === 0;

@@ -22,6 +22,8 @@ export interface DriverOptions {
   readonly inputs: InputQueue;
   /** Performs one effect other than a timer. Returns newly signed messages, which are fed back as inputs at once. */
   readonly perform: (effect: DriverEffect) => ReplicaInput | undefined;
+  /** Called before inputs are taken from the queue, and may submit more. */
+  readonly onRound?: () => void;
   /** Called after each turn with its duration. */
   readonly onTurn?: (ms: number) => void;
   /** Called once, when the driver has halted permanently because of `error`. */
@@ -88,6 +90,7 @@ export function createDriver(options: DriverOptions): Driver {
 
   async function runTurn(): Promise<void> {
     for (let round = 0; round < FEEDBACK_ROUNDS_MAX && state === "running"; round++) {
+      options.onRound?.();
       const inputs = queue.takeAll();
       if (inputs.length === 0) return;
       const waiting: Waiting = { durables: [], effects: [] };

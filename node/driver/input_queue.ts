@@ -1,4 +1,5 @@
-/** The replica's input queue: one list in order of arrival, bounded for inputs from peers. Only bids overtake other inputs.
+/** The replica's input queue: one list in order of arrival, bounded for inputs from peers. At a validator only bids overtake other
+ *  inputs. V12 A full node or builder steps transactions first, and then proposals and certificates by view.
  *
  *  Our own inputs (start, timers, signed votes and proposals, client transactions) and the results of our requests (responses, failures,
  *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, or its newer request or response in
@@ -13,6 +14,7 @@ import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
+import type { Epoch, View } from "../../types/ids.ts";
 import { type InclusionList, LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
 import { openingBytesOf, type SealingMessage } from "../../types/sealing/opening_message.ts";
 import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
@@ -65,7 +67,10 @@ interface Share {
 }
 
 /** `onDropped` is called for each input that is dropped because the queue is full. */
-export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: ReplicaInput) => void): InputQueue {
+export function createInputQueue(
+  limits: InputQueueLimits & { readonly isFollower?: boolean },
+  onDropped?: (input: ReplicaInput) => void,
+): InputQueue {
   let first: QueuedInput[] = [];
   const waiting = new Set<QueuedInput>();
   const shares = new Map<PeerKey, Share>();
@@ -145,10 +150,7 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
       first = [...inputs.map((input) => ({ input, ticket: undefined })), ...first];
     },
     takeAll() {
-      // A timer or a vote may make the leader propose, and a bid behind it would come too late (T6).
-      const taken = [...first];
-      for (const queued of waiting) if (queued.input.type === "bid") taken.push(queued);
-      for (const queued of waiting) if (queued.input.type !== "bid") taken.push(queued);
+      const taken = [...first, ...(limits.isFollower === true ? inFollowersOrder(waiting) : withBidsFirst(waiting))];
       first = [];
       for (const collection of [waiting, shares, newest]) collection.clear();
       peerInputs = 0;
@@ -168,6 +170,32 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
       return droppedCount;
     },
   };
+}
+
+/** T6: a timer or a vote may make the leader propose, and a bid behind it would come too late. */
+function withBidsFirst(waiting: ReadonlySet<QueuedInput>): readonly QueuedInput[] {
+  const ordered: QueuedInput[] = [];
+  for (const queued of waiting) if (queued.input.type === "bid") ordered.push(queued);
+  for (const queued of waiting) if (queued.input.type !== "bid") ordered.push(queued);
+  return ordered;
+}
+
+/** V12: a follower that lags reads several views from one validator before those of the next. In that order it would request blocks and
+ *  transactions that are in this queue already. */
+function inFollowersOrder(waiting: ReadonlySet<QueuedInput>): readonly QueuedInput[] {
+  const needed: QueuedInput[] = [];
+  const byView: { readonly queued: QueuedInput; readonly epoch: Epoch; readonly view: View; readonly rank: number }[] = [];
+  const rest: QueuedInput[] = [];
+  for (const queued of waiting) {
+    const { input } = queued;
+    if (input.type === "proposal" || input.type === "certificate") {
+      const { epoch, view } = input.type === "proposal" ? input.proposal.header : input.certificate.ballot;
+      byView.push({ queued, epoch, view, rank: input.type === "proposal" ? 0 : 1 });
+    } else if (input.type === "transactions" || input.type === "batch" || input.type === "boundary") needed.push(queued);
+    else rest.push(queued);
+  }
+  byView.sort((left, right) => left.epoch - right.epoch || left.view - right.view || left.rank - right.rank);
+  return [...needed, ...byView.map(({ queued }) => queued), ...rest];
 }
 
 /** Returns a key for inputs of which only the newest per peer is kept. */

@@ -1,7 +1,7 @@
 /** V1: decides how long a leader with pending work waits before it proposes, so that views leave CPU time for everything else. The cost
  *  of a view is measured locally, so validators on a shared or slow machine make fewer and fuller blocks. There is no delay after an
  *  idle period, when waiting would gather nothing, or while the sealed lane is paused (E3), since that pause lasts a number of blocks.
- *  SP13: during a backlog views get less of the time, so blocks are fuller.
+ *  SP13: during a backlog views get less of the time, so blocks are fuller. V13: while builders bid, the delay may be longer.
  *
  *  It reads no clock. Consensus takes the delay once, when a view begins (consensus/pacemaker.ts). */
 
@@ -28,15 +28,21 @@ const COST_PART = 1 / 8;
 /** A view waits only if this many transactions arrived since the previous proposal, or this many batches between the two before. With
  *  fewer, views keep up with the load. The second count keeps the waits even: a busy node reads votes before the transactions behind them. */
 const ARRIVALS_MIN = 2;
+/** V13: builders count as present for this many views after a bid or a built block. */
+const BUILDER_VIEWS = 16;
+/** V13: the delay is then at most this multiple of the usual bound, which is still less than any follower waits. */
+const BUILDER_DELAY_FACTOR = 3;
 
-/** `fixedMs` is the operator's override. `delayMsMax` is the longest delay that the followers' timers allow. */
+/** `fixedMs` is the operator's override. `delayMsMax` is the usual bound on the delay, and `deltaMs` the measured message delay. */
 export function createViewPacing({
   fixedMs,
   delayMsMax,
+  deltaMs,
   isLanePaused,
 }: {
   readonly fixedMs: number | undefined;
   readonly delayMsMax: number;
+  readonly deltaMs?: () => number;
   readonly isLanePaused?: () => boolean;
 }): ViewPacing {
   let delayMs = fixedMs ?? 0;
@@ -54,6 +60,12 @@ export function createViewPacing({
   let carried = 0;
   /** Batches since the latest proposal, between the two latest, and the latter as of our last vote. A client's request is one batch. */
   const batches = { since: 0, between: 0, gathered: 0 };
+  let builderViewsLeft = 0;
+
+  function boundMs(): number {
+    if (builderViewsLeft === 0 || deltaMs === undefined) return delayMsMax;
+    return Math.min(BUILDER_DELAY_FACTOR * delayMsMax, deltaMs() / 2);
+  }
 
   function spend(nowMs: number): void {
     costMs = costMs === undefined ? busyMs : costMs + COST_PART * (busyMs - costMs);
@@ -74,7 +86,9 @@ export function createViewPacing({
         batches.between = batches.since;
         batches.since = 0;
         proposed = input.proposal.header.transactionCount;
+        if (input.proposal.bid !== undefined) builderViewsLeft = BUILDER_VIEWS;
       }
+      if (input.type === "bid") builderViewsLeft = BUILDER_VIEWS;
       if (input.type === "transactions" || input.type === "batch") {
         sinceProposal += input.transactions.length;
         arrivals += input.transactions.length;
@@ -86,11 +100,12 @@ export function createViewPacing({
         arrivals = sinceProposal;
         carried = proposed;
         batches.gathered = batches.between;
+        builderViewsLeft = Math.max(0, builderViewsLeft - 1);
         spend(nowMs);
       }
       const parts = arrivals > Math.max(carried, BACKLOG_MIN) ? BACKLOG_TIME_PARTS : TIME_PARTS;
       delayMs =
-        Math.max(arrivals, batches.gathered) < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - parts * creditMs - nowMs));
+        Math.max(arrivals, batches.gathered) < ARRIVALS_MIN ? 0 : Math.min(boundMs(), Math.max(0, creditAtMs - parts * creditMs - nowMs));
     },
     noteBusy(ms) {
       busyMs += ms;

@@ -1,9 +1,10 @@
 /** The memory that the main thread and one signature worker share: slots, each one batch of checks (Ed25519 signatures,
- *  seals and seeds), and for each check one verdict byte and space for one share or seed. Data is never posted as a message: only a slot's number is, since
+ *  seals and seeds), and for each check one verdict byte and space for one share or seed. Data is never posted as a message, since
  *  copying costs 60 ns a byte on Deno.
  *
- *  Words: [0] wake counter, [1 + slot] number of checks in the slot, [1 + RING_SLOTS + slot] their bytes. A slot is written by the main thread while it is free, then
- *  belongs to the worker until the worker has posted its number. Check: kind (4) ‖ length of the first part (4) ‖ of the second (4) ‖
+ *  Words: [0] wake counter, [1 + slot] number of checks in the slot, [1 + RING_SLOTS + slot] their bytes, then the count of finished slots.
+ *  A slot is written by the main thread while it is free, then belongs to the worker until that count includes it.
+ *  Check: kind (4) ‖ length of the first part (4) ‖ of the second (4) ‖
  *  public key (32) ‖ first part (signature, or label) ‖ second part (message, or sealed part) ‖ secret share (32, when our share is asked for).
  *  A seed task has its source in place of the secret share: number of shares (1) ‖ validator (1) and share (32) of each, or 0 ‖ seed (32).
  *
@@ -20,7 +21,7 @@ import { SplitCheck } from "../../types/transactions/split_check.ts";
 /** A slot is freed when the main thread has read it. That may take a second on a busy machine, during which a worker must not run out of
  *  work. */
 export const RING_SLOTS = 32;
-/** A worker posts this once when it is ready. After that it posts slot numbers. */
+/** A worker posts this once when it is ready. After that it posts the number of each slot that it has finished. */
 export const WORKER_READY = -1;
 /** Checks that a sealed part is well-formed, and that its proof is valid for its label and this sealing key. */
 export interface SealedPartCheck {
@@ -70,6 +71,7 @@ const SHARE_BYTES = SEALING_SIZES.point;
 export const SEALED_CHECK_BYTES_MAX = SLOT_BYTES - CHECK_HEAD_BYTES - SECRET_BYTES;
 const KINDS = { signature: 0, seal: 1, sealAndShare: 2, seed: 3 } as const;
 const VERDICTS = { invalid: 0, valid: 1, validWithShare: 2 } as const;
+const FINISHED_WORD = 1 + 2 * RING_SLOTS;
 const WORDS_BYTES = 512;
 const VERDICTS_BYTES = RING_SLOTS * SLOT_CHECKS_MAX;
 const SHARES_BYTES = VERDICTS_BYTES * SHARE_BYTES;
@@ -77,7 +79,7 @@ const DATA_START = WORDS_BYTES + VERDICTS_BYTES + SHARES_BYTES;
 
 assert(CHECK_HEAD_BYTES + TRANSACTION_BYTES_MAX + 2 * SIGNATURE_BYTES <= SLOT_BYTES, "the largest transaction's check fits a slot");
 assert((RING_SLOTS & (RING_SLOTS - 1)) === 0, "a slot is the low bits of the wake counter");
-assert(4 * (1 + 2 * RING_SLOTS) <= WORDS_BYTES, "the words fit their space");
+assert(4 * (FINISHED_WORD + 1) <= WORDS_BYTES, "the words fit their space");
 
 export const RING_BYTES = DATA_START + RING_SLOTS * SLOT_BYTES;
 
@@ -90,6 +92,10 @@ export interface SignatureRing {
   setVerdict(slot: number, index: number, verdict: CheckVerdict): void;
   /** The share is copied, because the slot will be reused. */
   verdict(slot: number, index: number): CheckVerdict;
+  /** The worker has written all verdicts of its oldest slot. */
+  finish(): void;
+  /** The number of finished slots so far, which wraps at 32 bits. */
+  finishedCount(): number;
   wake(): void;
   /** Blocks until the counter differs from `seen`; returns it. Workers only. */
   waitForWake(seen: number): number;
@@ -175,6 +181,8 @@ export function openRing(buffer: SharedArrayBuffer): SignatureRing {
       if (verdict === VERDICTS.validWithShare) return { isValid: true, share: new Uint8Array(shareAt(slot, index)) };
       return verdict === VERDICTS.valid ? VALID : INVALID;
     },
+    finish: () => void Atomics.add(words, FINISHED_WORD, 1),
+    finishedCount: () => Atomics.load(words, FINISHED_WORD),
     wake() {
       Atomics.add(words, 0, 1);
       Atomics.notify(words, 0);

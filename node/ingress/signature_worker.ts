@@ -57,6 +57,7 @@ async function run(): Promise<void> {
       }
       // The counter wraps at 32 bits, as the shared one does.
       done = (done + 1) | 0;
+      ring.finish();
       parentPort.postMessage(slot);
     }
   }

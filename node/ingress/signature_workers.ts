@@ -54,6 +54,8 @@ export interface SignatureWorkerEvent {
 export interface SignatureWorkers {
   /** Takes all of `checks` and calls `done` once with their verdicts in order, or takes none and returns false (busy). */
   verify(checks: readonly WorkerCheck[], done: (verdicts: readonly CheckVerdict[]) => void): boolean;
+  /** V11: delivers the verdicts that threads have ready, and starts the checks that wait, without a turn of the event loop. */
+  poll(): void;
   readonly waitingChecks: number;
   stop(): Promise<void>;
 }
@@ -81,6 +83,8 @@ interface Thread {
   readonly ring: SignatureRing;
   isReady: boolean;
   nextSlot: number;
+  /** The slots whose verdicts were delivered, counted like `finishedCount`. */
+  collectedCount: number;
   /** Batches in flight, oldest first. */
   readonly batches: { readonly slot: number; readonly items: readonly Item[] }[];
   watchdog: ReturnType<typeof setTimeout> | undefined;
@@ -134,7 +138,8 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   function startThread(): void {
     const memory = new SharedArrayBuffer(RING_BYTES);
     const worker = new Worker(options.workerFile, { workerData: memory, resourceLimits: RESOURCE_LIMITS });
-    const thread: Thread = { worker, ring: openRing(memory), isReady: false, nextSlot: 0, batches: [], watchdog: undefined };
+    const ring = openRing(memory);
+    const thread: Thread = { worker, ring, isReady: false, nextSlot: 0, collectedCount: 0, batches: [], watchdog: undefined };
     threads.add(thread);
     worker.unref();
     worker.on("message", (slot: unknown) => onMessage(thread, slot));
@@ -147,14 +152,30 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
     if (slot === WORKER_READY) {
       thread.isReady = true;
       options.onEvent({ code: "started", detail: `${threads.size} of ${options.count} signature workers run` });
-    } else {
+    }
+    collect(thread);
+    flush();
+  }
+
+  function collect(thread: Thread): void {
+    for (const finishedCount = thread.ring.finishedCount(); thread.collectedCount !== finishedCount; ) {
       const batch = thread.batches.shift();
-      if (batch === undefined || batch.slot !== slot) return onDeath(thread, "answered out of order");
+      if (batch === undefined) return onDeath(thread, "answered out of order");
+      thread.collectedCount = (thread.collectedCount + 1) | 0;
       restartMs = RESTART_MS_MIN;
       watch(thread);
       for (const [index, item] of batch.items.entries()) settle(item, thread.ring.verdict(batch.slot, index));
     }
-    flush();
+  }
+
+  function poll(): void {
+    let hasReadyThread = false;
+    for (const thread of threads) {
+      hasReadyThread ||= thread.isReady;
+      collect(thread);
+    }
+    // A backlog for the main thread must leave turns to the event loop.
+    if (hasReadyThread && orphans.length === 0) flush();
   }
 
   /** (Re)arms the deadline of the oldest batch in flight. The deadline runs in several parts: if the process was paused, so was the
@@ -255,6 +276,7 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
 
   return {
     verify,
+    poll,
     get waitingChecks() {
       return waiting.length + orphans.length;
     },

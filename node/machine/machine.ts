@@ -107,9 +107,9 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store });
-  const pacing = pacingOf({ config, identity, application, sealing });
+  const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
-  const replica = createReplica({
+  const replica: Replica = createReplica({
     domain,
     validators,
     self,
@@ -149,12 +149,14 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
 
 function pacingOf(
   given: Pick<Machine, "identity" | "application"> & { readonly config: NodeConfig; readonly sealing: SealingOptions | undefined },
+  deltaMs: () => number,
 ): ViewPacing {
   const { config, identity, application, sealing } = given;
   const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
   return createViewPacing({
     fixedMs: config.proposeDelayMs,
     delayMsMax: identity.genesis.parameters.deltaMsMin / 2,
+    deltaMs,
     // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
     isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });

@@ -73,7 +73,7 @@ class Validator implements SimulatedValidator {
     this.#host = host;
     this.index = ValidatorIndex.of(options.index);
     this.clock = createLocalClock(() => host.scheduler.nowUs);
-    this.#queue = createWatchedQueue(options.index, host);
+    this.#queue = createWatchedQueue(options);
     this.disk = emptyDisk(host.world, options.index);
     this.#diskStream = createStream(host.world.scenario.seed, `disk/${options.index}`);
     this.#syncMs = host.world.scenario.protocol.syncMs;
@@ -233,7 +233,7 @@ class Validator implements SimulatedValidator {
     this.replica = this.#status = undefined;
     this.#effects = undefined;
     this.answer = undefined;
-    this.#queue = createWatchedQueue(this.index, this.#host);
+    this.#queue = createWatchedQueue(this.#options);
     this.#timers = createTimerTickets();
     this.#latest = createLatestMessages();
     this.#feedback = [];

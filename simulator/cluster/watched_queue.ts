@@ -4,10 +4,11 @@ import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { createInputQueue, type InputQueue } from "../../node/driver/input_queue.ts";
 import { INPUT_QUEUE_LIMITS } from "../../node/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import type { Host } from "./host.ts";
+import type { ValidatorOptions } from "./simulated_validator.ts";
 
-export function createWatchedQueue(validator: number, { scheduler, emit, validatorOf }: Host): InputQueue {
-  return createInputQueue(INPUT_QUEUE_LIMITS, (input) => {
+export function createWatchedQueue({ index: validator, host, onBuildable }: ValidatorOptions): InputQueue {
+  const { scheduler, emit, validatorOf } = host;
+  return createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: onBuildable !== undefined }, (input) => {
     const peer = peerOf(input);
     const from = peer === undefined ? undefined : validatorOf(peer);
     if (from !== undefined)

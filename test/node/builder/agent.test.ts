@@ -204,6 +204,38 @@ t.test("createBuilderAgent: after a costly look it rests three times as long; a 
   agent.stop();
 });
 
+t.test("T7: createBuilderAgent: a rebid waits a quarter of the time that the last block took bids, and 100 ms at most", async (t) => {
+  const { agent, state } = fixture();
+  t.teardown(agent.stop);
+  const timers = t.capture(globalThis, "setTimeout", globalThis.setTimeout);
+  const waits: unknown[] = [];
+  for (const [index, blockMs] of [0, 200, 60_000].entries()) {
+    state.elapsedMs += blockMs;
+    agent.onBuildable(opportunity(5 + index));
+    await Promise.resolve();
+    timers();
+    agent.onArrival();
+    waits.push(timers()[0]?.args[1]);
+  }
+  t.strictSame(waits, [1, 50, 100]);
+});
+
+t.test("T7: createBuilderAgent: a proposal that is read right after a rebid came due replaces it", async (t) => {
+  const { agent, asked } = fixture();
+  t.teardown(agent.stop);
+  agent.onBuildable(opportunity(5));
+  await Promise.resolve();
+  const timers = t.capture(globalThis, "setTimeout", () => ({}));
+  agent.onArrival();
+  timers()[0]?.args[0]();
+  agent.onProposal({ header: { height: 5 } } as Proposal);
+  await new Promise((resolve) => setImmediate(resolve));
+  t.same(
+    asked.map((request) => request.opportunity.height),
+    [5, 6],
+  );
+});
+
 t.test("createBuilderAgent: bids that would be more than a leader takes wait, and go to another leader at once", async (t) => {
   const { agent, state, sent } = fixture({ bytesPerSecond: 10_000 });
   state.bundleBytes = 4_000;

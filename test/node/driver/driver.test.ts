@@ -30,7 +30,10 @@ interface Bench {
 }
 
 /** A driver around a scripted machine and a store whose writes finish when the test says so; `trace` is the order of everything. */
-function bench(script: (input: ReplicaInput) => Step, options: { readonly isSaveInstant?: boolean } = {}): Bench {
+function bench(
+  script: (input: ReplicaInput) => Step,
+  options: { readonly isSaveInstant?: boolean; readonly onRound?: () => void } = {},
+): Bench {
   const trace: string[] = [];
   const halts: unknown[] = [];
   const saved: Durable[] = [];
@@ -56,6 +59,7 @@ function bench(script: (input: ReplicaInput) => Step, options: { readonly isSave
     now: () => momentAt(TimestampMs.of(0)),
     inputs,
     perform: (effect) => performTraced(effect, trace),
+    onRound: options.onRound,
     onHalt: (error) => halts.push(error),
   });
   return {
@@ -278,3 +282,14 @@ function isSyncedBefore(trace: readonly string[], id: number): boolean {
   const sign = trace.indexOf(`sign ${id}`);
   return write >= 0 && synced > write && trace.indexOf(`effect ${id}`) > synced && (sign < 0 || sign > synced);
 }
+
+t.test("V11: what is submitted before a round is stepped in the same turn", async (t) => {
+  let ready = 2;
+  const onRound = (): void => {
+    if (ready-- > 0) submit({ type: "prove" });
+  };
+  const { driver, submit, trace } = bench(() => ({ effects: [] }), { onRound });
+  driver.start();
+  await turnOfLoop();
+  t.strictSame([trace.length, driver.statistics.turns], [3, 1]);
+});

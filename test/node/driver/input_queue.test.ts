@@ -89,7 +89,7 @@ const status = (height: number, from = "p"): ReplicaInput => ({
   status: { epoch: Epoch.ZERO, view: View.ZERO, finalHeight: Height.of(height), finalHash: "" as BlockHash, oldestHeight: Height.ZERO },
 });
 
-function filled(limits: { peerInputsMax: number; peerBytesMax: number }, inputs: readonly ReplicaInput[]) {
+function filled(limits: { peerInputsMax: number; peerBytesMax: number; isFollower?: boolean }, inputs: readonly ReplicaInput[]) {
   const queue = createInputQueue(limits);
   for (const input of inputs) queue.push({ input, ticket: undefined });
   return { dropped: queue.droppedCount, left: queue.takeAll().map(({ input }) => input) };
@@ -98,6 +98,17 @@ function filled(limits: { peerInputsMax: number; peerBytesMax: number }, inputs:
 t.test("T6: createInputQueue: bids are stepped before what could make the leader propose, and all else in order", async (t) => {
   const inputs = [timer, vote(2), bid(1), certificate(3), bid(2)];
   t.same(filled({ peerInputsMax: 100, peerBytesMax: 100 }, inputs).left, [bid(1), bid(2), timer, vote(2), certificate(3)]);
+});
+
+t.test("V12: createInputQueue: a follower steps transactions, then each view's proposal and certificates, then the rest", async (t) => {
+  const proposal = (view: number, epoch = 0) =>
+    ({ type: "proposal", from: peer, proposal: { header: { epoch, view }, transactionHashes: [], lists: [] } }) as unknown as ReplicaInput;
+  const [batch, boundary] = [transactions(5, "peer"), { type: "boundary" } as ReplicaInput];
+  const inputs = [timer, certificate(1), proposal(1, 1), certificate(2), proposal(2), status(3), batch, proposal(1), boundary];
+  const limits = { peerInputsMax: 100, peerBytesMax: 100 };
+  const ordered = [batch, boundary, proposal(1), certificate(1), proposal(2), certificate(2), proposal(1, 1), timer, status(3)];
+  t.strictSame(filled({ ...limits, isFollower: true }, inputs).left, ordered);
+  t.strictSame(filled(limits, inputs).left, inputs, "a validator keeps the order of arrival");
 });
 
 t.test("createInputQueue: too many inputs, transactions give way, then certificates, and votes last", async (t) => {

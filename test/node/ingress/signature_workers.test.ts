@@ -171,6 +171,17 @@ t.test("V6: few signatures while the threads are idle, no thread is started; one
   while (!events.includes("started")) await new Promise((resolve) => setTimeout(resolve, 10));
 });
 
+t.test("V11: poll starts checks and delivers each verdict once, without a turn of the event loop", async (t) => {
+  const { workers, events } = start(t);
+  await warm(workers, events);
+  const results: boolean[][] = [];
+  workers.verify([forged(1), ...MANY], (found) => results.push(found.map(({ isValid }) => isValid)));
+  for (const untilMs = performance.now() + 30_000; results.length === 0 && performance.now() < untilMs; ) workers.poll();
+  t.strictSame(results, [[false, ...MANY.map(() => true)]]);
+  t.same(await verdicts(workers, [...MANY, forged(2)]), [...MANY.map(() => true), false], "the thread's late message harms nothing");
+  t.strictSame([results.length, events], [1, ["started"]]);
+});
+
 t.test("createSignatureWorkers: sizes that no check can have, false without reaching a thread", async (t) => {
   const { workers } = start(t);
   const good = signed(1);
