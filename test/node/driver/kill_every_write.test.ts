@@ -199,10 +199,13 @@ t.test(
         t.equal(signal, "SIGKILL", `killed ${phase} ${kind} number ${number}${signal === "SIGKILL" ? "" : `: ${errors}`}`);
       }
     }
+    const countBefore = linesOf(place, "final").length;
     const served = await serveOnce(place);
+    // The last life goes on after its blocks were read: it finalizes again what the kill left without a stored certificate (SP14).
+    const acknowledged = linesOf(place, "final").filter((line, index) => index < countBefore || Number.parseInt(line, 10) <= served.length);
     t.ok(accepted > 0, `${accepted} transactions were accepted between the kills`);
     validateSigned(t, linesOf(place, "signed"));
-    validateFinal(t, linesOf(place, "final"), served);
+    validateFinal(t, acknowledged, served);
   },
 );
 
