@@ -26,6 +26,12 @@ const withoutTrees = {
   },
 };
 
+/** The overview draws only lines. uPlot's bars, splines and other helpers are properties of its constructor, which keeps them in a bundle. */
+const withoutPlotHelpers = {
+  name: "without-plot-helpers",
+  transform: (code, id) => (id.endsWith("/uPlot.esm.js") ? code.replace(/^uPlot\.assign = [\s\S]*(?=^export )/m, "") : undefined),
+};
+
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
 
 /** Vite would build the worker by itself. As a chunk of the page's build it shares the schemas and the route declarations with the page. */
@@ -58,13 +64,13 @@ const withoutConstantChecks = {
 
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  plugins: [workerAsChunk, withoutTrees, withoutDescriptions, withoutConstantChecks],
+  plugins: [workerAsChunk, withoutTrees, withoutPlotHelpers, withoutDescriptions, withoutConstantChecks],
   build: {
     modulePreload: { polyfill: false, resolveDependencies: (_file, files, { hostType }) => (hostType === "html" ? files : []) },
     // Codecs and routes that the page never uses are left out.
     rolldownOptions: {
       shimMissingExports: true,
-      // scripts/package/page_size.ts recognizes by this prefix what is loaded only on demand.
+      // The prefix marks the files that are loaded on demand.
       output: { chunkFileNames: ({ isDynamicEntry }) => `assets/${isDynamicEntry ? "lazy-" : ""}[name]-[hash].js` },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },

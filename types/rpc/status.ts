@@ -121,6 +121,7 @@ export const statusRoute = defineRoute({
       otherMarkets: t
         .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)
         .describe("connected validators that are configured with other markets"),
+      modules: t.optional(t.list(t.string, LIST_MAX)).describe("the modules that genesis or an upgrade plan has activated, by name"),
       memoryBytes: count,
       cpuMs: t.number,
       uptimeMs: t.number,

@@ -6,6 +6,7 @@ import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
 import { MARKET_STATE_WORDS } from "../../../client/dashboard/explorer/market_wording.ts";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { Feed } from "../../../client/dashboard/feed/feed.ts";
+import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
@@ -22,8 +23,7 @@ const BOOK_EVERY_MS = 500;
 /** More levels than the table shows, for the cost of a large order. */
 const DEPTH = 100;
 
-export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name: string }) {
-  const node = feed.site.nodes[useStore(feed.state).viewpoint] ?? ".";
+export function Page({ feed, node, route: { name } }: PageProps) {
   const catalog = useCatalog(node);
   if (catalog === undefined) return <Nothing answer={undefined} what="markets" />;
   const market = name === "" ? catalog.markets[0] : catalog.markets.find((each) => String(each.market) === name);

@@ -78,6 +78,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     builders: buildersStatusOf(core),
     sharedChecks: sharedChecksOf(core),
     ...ofModules,
+    modules: core.declared?.active.map(({ api }) => api.name),
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),
     uptimeMs: Math.round(performance.now() - identity.startedAtMs),
