@@ -25,6 +25,7 @@ import type { LedgerState } from "./ledger_state.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
+import { UrgencyReader } from "./modules/urgency.ts";
 import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
@@ -41,6 +42,7 @@ export class BlockExecutor {
   readonly runtime: ModuleRuntime;
   readonly upgrades: Upgrades;
   readonly terms: CostTerms;
+  readonly urgency: UrgencyReader;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
 
@@ -54,7 +56,9 @@ export class BlockExecutor {
     this.#state = state;
     this.runtime = runtime;
     this.upgrades = new Upgrades({ state, runtime, dispatch });
-    this.transactions = new TransactionExecutor(state, parameters, dispatch, new LongExecutor(dispatch.reader, runtime, this.upgrades));
+    const long = new LongExecutor(dispatch.reader, runtime, this.upgrades);
+    this.transactions = new TransactionExecutor(state, parameters, dispatch, long);
+    this.urgency = new UrgencyReader(dispatch, long, this.transactions, state.meta);
     this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);

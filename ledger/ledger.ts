@@ -114,6 +114,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       fee: (_bytes, start, end) => feeOf(operationCountOf(end - start), executor.terms),
       spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
       hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
+      urgentClaims: (bytes, start, end) => executor.urgency.claimsOf(bytes, start, end),
     },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {

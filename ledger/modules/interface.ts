@@ -3,12 +3,14 @@
 
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
+import type { Urgency } from "../../types/transactions/urgency.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
 import type { LegacyState } from "./legacy.ts";
 
 export type * from "./context.ts";
 export type * from "./reader.ts";
+export type { Urgency };
 
 /** One version of one module. A list holds every version that its chain has run or will run. */
 export interface ModuleState {
@@ -21,7 +23,7 @@ export interface ModuleState {
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
 export type WorkBounds = Readonly<
-  Record<"operation" | "query" | "activate" | "beginBlock" | "endBlock" | "rebuild" | "admit" | "price", number>
+  Record<"operation" | "query" | "activate" | "beginBlock" | "endBlock" | "rebuild" | "admit" | "price" | "urgent", number>
 >;
 
 /** What `activate` learns about the version that it replaces. */
@@ -73,6 +75,9 @@ type Section<Name extends string, T> = keyof T extends never ? { readonly [K in 
 export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** What later modules that name this one in `needs` find in their context, under this module's name. */
   readonly service?: unknown;
+  /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
+   *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
+  readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };
 } & Section<
     "operations",
     /** The arguments stand from word `at`, at the offsets of the declaration. The kernel has checked that they are canonical. */

@@ -12,6 +12,7 @@ export const WORK_DEFAULTS: WorkBounds = {
   rebuild: 2 ** 30,
   admit: 16,
   price: 16,
+  urgent: 1_024,
 };
 
 export const PAGE_ENTRIES_MAX = 1_000;

@@ -6,12 +6,16 @@ import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_BYTES, OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
+import type { UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { Writable } from "../../types/writable.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { PendingOperation } from "./interface.ts";
 import type { ModuleRuntime } from "./runtime.ts";
+
+/** MK20: a transaction that is only asked about has not been hashed. */
+const UNHASHED = "0".repeat(64) as TransactionHash;
 
 const wordOf = (slot: number): number => PAYLOAD.operations + slot * OPERATION.words;
 
@@ -78,6 +82,26 @@ export class LongExecutor {
     this.#clearPayload(OPERATION_BYTES);
     for (let word = 0; word < OPERATION.words; word++) this.#payloadWords[word] = words[at + word] as number;
     return this.#admit((words[at] as number) & 0xff, 0, 0, transaction);
+  }
+
+  /** MK20: the claim of the run from `first` up to `end`. Undefined unless it passes the checks of MK4 and its module calls it urgent. */
+  claimOf(first: number, end: number): UrgentClaim | undefined {
+    const slots = this.#slots;
+    const at = 4 * wordOf(first);
+    const id = slots[at + SLOT.module] as number;
+    const number = slots[at + SLOT.operation] as number;
+    const operation = this.runtime.instanceOf(id)?.operations[number];
+    if (operation?.urgent === undefined) return undefined;
+    this.#clearPayload((end - first) * OPERATION_BYTES);
+    const length = gatherPayload(slots, at, end - first, this.#payload);
+    if (length !== operation.input.layout.bytes || !operation.input.isCanonical(this.#payload)) return undefined;
+    if (this.runtime.hasAdmit && this.#admit(LONG_KINDS.head, id, number, UNHASHED) !== 0) return undefined;
+    return this.runtime.claimOf(operation.urgent, this.#payloadWords, UNHASHED);
+  }
+
+  /** MK20: whether a hook `admit` would refuse the one-slot operation at word `at`. */
+  isSlotVetoed(at: number): boolean {
+    return this.runtime.hasAdmit && this.admitSlot(at, UNHASHED) !== 0;
   }
 
   /** MK2: a handler or hook that reads behind its payload sees zeros. What an earlier payload left there differs between nodes,

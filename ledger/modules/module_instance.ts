@@ -27,7 +27,10 @@ export interface ModuleInstance {
   /** What an operation may return. */
   readonly codes: ReadonlySet<unknown>;
   /** By operation number. */
-  readonly operations: readonly (Callable<Uint32Array, number> & { readonly input: LayoutWords })[];
+  readonly operations: readonly (Callable<Uint32Array, number> & {
+    readonly input: LayoutWords;
+    readonly urgent: Callable<Uint32Array, number> | undefined;
+  })[];
   readonly queries: ReadonlyMap<string, Callable<Values, undefined>>;
   readonly activate: Callable<Migration, undefined> | undefined;
   readonly rebuild: Callable<undefined, undefined> | undefined;
@@ -64,8 +67,10 @@ export function instantiate(
     }
     return { module: api.name, name, access, workMax, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
   }
-  const hookOf = (name: Exclude<keyof WorkBounds, "operation" | "query">, access: Access): Callable<unknown, unknown> | undefined =>
-    handlers[name] && callableOf(handlers, name, access, work[name]);
+  const hookOf = (
+    name: Exclude<keyof WorkBounds, "operation" | "query" | "urgent">,
+    access: Access,
+  ): Callable<unknown, unknown> | undefined => handlers[name] && callableOf(handlers, name, access, work[name]);
 
   return {
     stored,
@@ -75,6 +80,7 @@ export function instantiate(
     operations: Object.values(api.operations).map((layout) => ({
       ...callableOf(handlers.operations, layout.name, "operation", work.operation),
       input: new LayoutWords(layout, layout.name),
+      urgent: Object.hasOwn(handlers.urgent ?? {}, layout.name) ? callableOf(handlers.urgent, layout.name, "read", work.urgent) : undefined,
     })),
     queries: new Map(Object.keys(api.queries).map((name) => [name, callableOf(handlers.queries, name, "read", work.query)])),
     activate: hookOf("activate", "write"),

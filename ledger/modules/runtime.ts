@@ -7,6 +7,7 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
+import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import { copyWords } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS } from "../tables/record_layout.ts";
@@ -111,6 +112,17 @@ export class ModuleRuntime {
     }
     frame.transaction = undefined;
     return code;
+  }
+
+  /** MK20: asks the hook `urgent` of an operation whose canonical arguments stand at the start of `payload`. A failure makes it ordinary. */
+  claimOf(hook: Callable<Uint32Array, number>, payload: Uint32Array, transaction: TransactionHash): UrgentClaim | undefined {
+    const { frame } = this;
+    this.#enter(transaction);
+    const urgency = frame.call(hook, payload, 0) as Partial<Urgency> | null | undefined;
+    frame.transaction = undefined;
+    const { key, rank = 0 } = urgency ?? {};
+    if (frame.code !== 0 || typeof key !== "string" || key.length > URGENT_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
+    return { key: `${hook.module}/${key}`, rank };
   }
 
   /** L2: the fee of a transaction of so many slots, given the one that the chain's parameters ask. */

@@ -60,6 +60,11 @@ export class TransactionReader {
     this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, start + OPERATIONS_AT), end - start);
   }
 
+  /** Loads an open transaction that will not run, without its hash. */
+  loadUnhashed(bytes: Uint8Array, start: number, end: number): void {
+    this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, end), end - start);
+  }
+
   /** Only modules ask for it, so that of a row becomes a string at the first call. */
   get hash(): TransactionHash {
     this.#hash ??= this.#hashes?.at(this.#position);

@@ -4,6 +4,7 @@
 import { assert } from "../assert.ts";
 import { Height } from "../ids.ts";
 import type { CheckResult, SignatureCheck } from "./checks.ts";
+import type { UrgentClaim } from "./urgency.ts";
 
 export interface Span {
   bytes: Uint8Array;
@@ -36,6 +37,9 @@ export interface PlainReader {
   fee(bytes: Uint8Array, start: number, end: number): bigint;
   spending(bytes: Uint8Array, start: number, end: number): bigint;
   hidesSpending(bytes: Uint8Array, start: number, end: number): boolean;
+  /** MK20: one claim for each operation of a transaction that is urgent in the present state and passes `check`; otherwise undefined. Like
+   *  `read`, it takes any bytes. Left out by an application without urgent operations. */
+  readonly urgentClaims?: ((bytes: Uint8Array, start: number, end: number) => readonly UrgentClaim[] | undefined) | undefined;
 }
 
 /** An application without a reader leaves everything to `parse`. */

@@ -12,6 +12,7 @@ import { FIELD, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
+import { URGENT_KINDS, UrgentCancels } from "./urgent_cancels.ts";
 import { VenueExecutor } from "./venue_executor.ts";
 
 /** The words that a kind uses. Of the word `byte`, it uses only the first byte. */
@@ -62,6 +63,7 @@ function hasReservedBits(words: Uint32Array, at: number, kind: number): boolean 
 }
 
 export class MarketExecutor implements OperationHandler {
+  readonly urgent: OperationHandler["urgent"];
   readonly #state: MarketsState;
   readonly #parameters: ChainParameters;
   readonly #words: Uint32Array;
@@ -80,6 +82,11 @@ export class MarketExecutor implements OperationHandler {
     this.#state = state;
     this.#parameters = parameters;
     this.#words = reader.words;
+    const cancels = new UrgentCancels(state, reader.words);
+    this.urgent = {
+      kinds: URGENT_KINDS,
+      of: (kind, at) => (hasReservedBits(reader.words, at, kind) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
+    };
     this.#party = new MarketParty(state, reader.words);
     this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
     this.#orders = new OrderExecutor({ state, undo: ledger.undo, reader, party: this.#party });

@@ -1,0 +1,20 @@
+/** Urgent transactions (FE6): what a module says about an operation (MK20), and what the engine gets. */
+
+/** What makes an operation urgent in the present state. */
+export interface Urgency {
+  /** Names what the operation acts on, such as an order or an account, in at most URGENT_KEY_LENGTH_MAX characters. Only a few
+   *  transactions are urgent under one key (FE7), so a sender must not be able to make up keys. */
+  readonly key: string;
+  /** Under one key a higher rank replaces a lower one, such as a newer report or a larger share. Left out: 0. */
+  readonly rank?: number | undefined;
+}
+
+/** The urgency of one operation, with a key that no other module has. */
+export interface UrgentClaim {
+  readonly key: string;
+  readonly rank: number;
+}
+
+export const URGENT_KEY_LENGTH_MAX = 160;
+/** A longer transaction is ordinary. This bounds what a node does for one whose signature it has not checked. */
+export const URGENT_SLOTS_MAX = 128;
