@@ -59,7 +59,7 @@ export interface CheckedCluster {
   /** Public keys by validator, as genesis has them. */
   readonly blsPublicKeys: readonly Uint8Array[];
   readonly ed25519PublicKeys: readonly Uint8Array[];
-  readonly bls: Pick<BlsSuite, "verify" | "verifyAggregate">;
+  readonly bls: Pick<BlsSuite, "verify" | "verifyAggregate" | "verifyPossession">;
   readonly verifyEd25519: VerifyEd25519;
   /** The sealing primitives that the eavesdropper uses. */
   readonly sealingSuite: Pick<SealingSuite, "publicKeyOf" | "shareOf" | "combine" | "isSeedOf" | "check">;

@@ -28,7 +28,7 @@ import type { CheckedCluster } from "../checks/checker.ts";
 import type { SimulatedModule } from "../module_sim.ts";
 import { statesOf } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf, validatorKeysOf } from "../workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
@@ -214,10 +214,6 @@ export function createWorld(scenario: Scenario, { modules, tier, switches, chang
     },
   };
 }
-
-const switchesOf = ({ members }: Scenario): Switches => ({
-  members: members && { fromHeight: members.fromHeight ?? 0, parameters: members.parameters },
-});
 
 const INDEX_SEED = sha256(asciiBytes("sealstone/simulator/index"));
 

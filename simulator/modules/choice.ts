@@ -6,7 +6,7 @@ import { meantHint } from "../../types/near.ts";
 import { loadModules, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { ModuleOptions } from "./choice_options.ts";
-import { choicesOf, declaredOf } from "./declared.ts";
+import { choicesOf, declaredOf, needsLegacy } from "./declared.ts";
 import { wrapHostFunctions } from "./host_reads.ts";
 
 export interface LoadedChoice {
@@ -60,11 +60,12 @@ export function withChosen(scenario: Scenario, { modules, chosen }: LoadedChoice
   const { protocol, phases, workload } = scenario;
   const fitting = Math.floor((BLOCKS_OF_LOAD_MAX * protocol.blockTransactionsMax * 1_000) / Math.max(1, phases.faultsMs));
   const plan = scenario.modules ?? { perSecond: Math.max(1, Math.min(PER_SECOND_MAX, fitting)), genesis: [], upgrades: [], lacking: [] };
-  return {
+  const extended: Scenario = {
     ...scenario,
     application: "ledger",
     // Nobody seals where there are no clients.
     workload: workload.clients === 0 ? { ...workload, clients: 1, perSecond: 0 } : workload,
     modules: { ...plan, genesis: [...plan.genesis, ...added] },
   };
+  return needsLegacy(extended, modules) ? { markets: { perSecond: 0 }, ...extended } : extended;
 }

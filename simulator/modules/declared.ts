@@ -38,6 +38,11 @@ export function findChosen(modules: readonly DeclaredHooks[], { name, version }:
   return declaredOf(modules).findLast(({ state: { api } }) => api.name === name && api.version === (version ?? api.version));
 }
 
+/** DM8: whether the scenario names a module that needs one with a legacy placement, such as the markets. */
+export function needsLegacy({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
+  return choicesOf(plan).some((choice) => findChosen(modules, choice)?.state.api.needs.some(({ legacy }) => legacy !== undefined));
+}
+
 /** What keeps the scenario from running with these modules; undefined if nothing does. */
 export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHooks[]): string | undefined {
   for (const choice of choicesOf(scenario.modules)) {

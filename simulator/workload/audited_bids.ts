@@ -11,7 +11,7 @@ import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { Sets } from "../checks/sets.ts";
 
 import type { BundleInside, FactOf } from "../trace/facts.ts";
-import type { AuditedGroup } from "./predictors.ts";
+import type { AuditedGroup } from "./prediction.ts";
 import { messageInGroup, messageOf, type ReadTransaction, readTransaction } from "./transaction_bytes.ts";
 
 /** A block is built by its proposer, from a known bid, or from a bid that nobody made. */

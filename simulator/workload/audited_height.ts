@@ -5,7 +5,7 @@ import type { TransactionReceipt } from "../../types/application.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
-import { type AuditedBlock, KEYGEN_CODE, type Prediction } from "./predictors.ts";
+import { type AuditedBlock, KEYGEN_CODE, type Prediction } from "./prediction.ts";
 
 /** One height of the final chain. */
 export interface AuditedHeight {

@@ -37,7 +37,8 @@ import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
 import { firstDefined } from "./module_model.ts";
-import { type AuditedBlock, createPredictor, type Predictor } from "./predictors.ts";
+import type { AuditedBlock, Predictor } from "./prediction.ts";
+import { createPredictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
 
@@ -329,7 +330,7 @@ class Audit {
       const bundleReceipts = next.reported?.bundleReceipts ?? predictedBundle(next);
       const twice = this.#once.take({ block, receipts, bundleReceipts, isHonestProposer });
       if (twice !== undefined) this.#report("executedOnce", { kind: "safety", atUs, validators, detail: twice });
-      const made = this.#isLedger ? this.#receipts.take(block, receipts, bundleReceipts) : undefined;
+      const made = this.#predictor.model && this.#receipts.take(block, receipts, bundleReceipts);
       if (made !== undefined) this.#report("conservation", { kind: "safety", atUs, validators, detail: `${made}.` });
       if (next.root !== undefined) this.#balance(validators, atUs);
     }
@@ -354,7 +355,7 @@ class Audit {
     const checked = entry === undefined ? undefined : checkedOf(entry);
     if (checked === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
-    const verdict = this.#describeCode(this.#predictor.validate(checked));
+    const verdict = this.#describeCode(this.#predictor.validate(checked, entry.bytes));
     // An acceptance shows that the validator found the transaction valid only if it cannot have had it already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
     if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;
@@ -384,7 +385,7 @@ class Audit {
     const headHeight = this.#predictor.height;
     for (const entry of this.#answers.submitted.values()) {
       if (entry.isFinal || !entry.isSigned) continue;
-      const verdict = this.#describeCode(this.#predictor.validate(checkedOf(entry)));
+      const verdict = this.#describeCode(this.#predictor.validate(checkedOf(entry), entry.bytes));
       const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
       if (loss === undefined) continue;
       const detail = describeLoss(entry, loss, { headHeight, verdict });

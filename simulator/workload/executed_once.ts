@@ -3,7 +3,7 @@
  *  application does not remember what was ordered, so for it only repetition within a block counts. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
-import type { AuditedBlock } from "./predictors.ts";
+import type { AuditedBlock } from "./prediction.ts";
 
 /** A transaction with a non-zero code below this has not used its nonce. */
 const NONCE_USED_FROM = 108;

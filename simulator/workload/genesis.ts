@@ -2,6 +2,7 @@
  *  rich or very poor, so that the workload reaches the rare result codes (CW4). */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import type { Switches } from "../../ledger/modules/legacy.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type ChainParameters, FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -159,6 +160,11 @@ export function workloadGenesis(options: {
   const sections = parts.reduce<Partial<Genesis>>((all, part) => Object.assign(all, part.sections), {});
   return { assets, balances, ...sections };
 }
+
+/** L28: what the configuration of a simulated validator activates. */
+export const switchesOf = ({ members }: Scenario): Switches => ({
+  members: members && { fromHeight: members.fromHeight ?? 0, parameters: members.parameters },
+});
 
 /** The Ed25519 secret keys of the scenario's validators. */
 export const validatorKeysOf = ({ weights }: Scenario): readonly Uint8Array[] =>

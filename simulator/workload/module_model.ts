@@ -2,6 +2,9 @@
  *  the receipt ledger, which recomputes balances from reported receipts. Neither may use the module's `state/`. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -19,8 +22,22 @@ export interface ModelHooks extends DeclaredHooks {
   createModel?(context: ModelContext): ModuleModel | undefined;
   /** Returns undefined if the chain does not use the module. */
   createReceiptRules?(genesis: Genesis, bank: ReceiptBank): ReceiptRules | undefined;
+  /** DM8: called in place of the two above, if the scenario uses the module. */
+  createFollower?(context: FollowerContext): Follower;
   /** Decodes a transaction in an encoding of the module's own. Returns undefined for all other bytes. */
   readTransaction?(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined;
+}
+
+export interface FollowerContext {
+  /** The auditor's ledger. Only read it. */
+  readonly ledger: Ledger;
+  /** Opens another ledger of the same chain at genesis, with this implementation in place of the module's own. */
+  openLedger(replacement: ModuleState): Ledger;
+}
+
+export interface Follower {
+  /** Called after the auditor's ledger has executed the block. Describes the first violated invariant or difference from a model. */
+  follow(block: ExecutableBlock, result: ExecutionResult): string | undefined;
 }
 
 export interface ModuleTransaction {

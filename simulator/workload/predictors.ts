@@ -1,74 +1,24 @@
 /** Predicts the results of final blocks without the validators' applications: by the ledger model, or by rules NA1 and NA2 for the null
- *  application. */
+ *  application. DM8 is the exception. */
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import type { BlockHeader } from "../../types/blocks/block.ts";
-import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
-import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { needsLegacy } from "../modules/declared.ts";
 import { LedgerModel } from "./ledger_model.ts";
-import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
+import type { ModelReceipt } from "./ledger_model_records.ts";
 import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.ts";
-
-/** One transaction of a final block. `payload` is undefined for the null application, whose bytes mean nothing. */
-export interface AuditedTransaction {
-  readonly hash: TransactionHash;
-  readonly bytes: Uint8Array;
-  readonly payload: TransactionPayload | undefined;
-  /** Set for a sealed transaction. */
-  readonly sealed?: ModelSealed | undefined;
-  readonly isKeygen?: boolean;
-}
-
-/** The model's code for a DKG message on a chain with a fixed validator set. It is not a ledger code. */
-export const KEYGEN_CODE = -1;
-const KEYGEN_RECEIPT: ModelReceipt = { code: KEYGEN_CODE, operationCodes: [] };
-
-export interface AuditedBlock {
-  readonly header: BlockHeader;
-  readonly blockHash: string;
-  readonly transactions: readonly AuditedTransaction[];
-  /** Undefined if the proposer built the block. */
-  readonly built?: BuiltBlock | undefined;
-  /** The groups of its bundle. */
-  readonly bundle?: readonly AuditedGroup[] | undefined;
-}
-
-/** A group of a bundle. `payloads` is undefined if one transaction is not a valid, unexpired open one, so that the group cannot run. */
-export interface AuditedGroup {
-  readonly hashes: readonly TransactionHash[];
-  readonly payloads: readonly TransactionPayload[] | undefined;
-}
-
-/** The predicted receipts of a block's transactions and of its bundle's groups. A group that is rolled back is undefined. */
-export interface Prediction {
-  readonly receipts: readonly ModelReceipt[];
-  readonly groups: readonly (readonly ModelReceipt[] | undefined)[];
-  /** What a built block pays its proposer, or 0. */
-  readonly paid: bigint;
-  /** Describes a module's invariant that is violated after this block. */
-  readonly error: string | undefined;
-}
-
-export interface Predictor {
-  readonly height: number;
-  /** Executes the next block. `turns` gives the execution order of its sealed lane, if that differs from block order. */
-  execute(block: AuditedBlock, turns: readonly string[] | undefined): Prediction;
-  /** The root after the last block. Its cost grows with the changes since the last call. */
-  root(): string;
-  /** The code with which the next block would refuse the whole transaction, or 0. */
-  validate(given: TransactionPayload | Pick<ModelSealed, "envelope"> | undefined): number;
-  /** Undefined for the null application. */
-  readonly model: LedgerModel | undefined;
-}
+import { type AuditedGroup, type AuditedTransaction, KEYGEN_RECEIPT, type Predictor } from "./prediction.ts";
+import { ReplayPredictor } from "./replay_predictor.ts";
 
 export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
   const { chainId } = run.cluster;
   if (genesis.application === "null") return nullPredictor(chainId);
+  if (needsLegacy(run.scenario, modules)) return new ReplayPredictor(genesis, modules, run);
   return ledgerPredictor(new LedgerModel({ genesis, chainId, limits: LEDGER_LIMITS, modules, run }));
 }
 

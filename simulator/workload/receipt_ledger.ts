@@ -16,7 +16,7 @@ import type { PredictedTransfers } from "../modules/predicted_transfers.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { firstDefined, type ModelHooks, type ReceiptBank, type ReceiptRules, type Transfer } from "./module_model.ts";
-import type { AuditedBlock } from "./predictors.ts";
+import type { AuditedBlock } from "./prediction.ts";
 
 /** The fee was charged and operations ran. */
 const CODES_WITH_FEE: readonly number[] = [0, 110];

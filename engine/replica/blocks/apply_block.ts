@@ -17,6 +17,7 @@ import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import type { StateRoot } from "../../../types/ids.ts";
+import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
 import { entryOf } from "../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
@@ -86,7 +87,8 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
   const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
-  const turned = applyToEpochs(parts, block);
+  const answers = protocolMessages.flatMap(({ readinessProof }) => readinessProof ?? []);
+  const turned = applyToEpochs(parts, header, answers);
   const bundle = bundleOf(parts, block);
   const groups = bundle?.groups.flatMap((group) => (group.transactions === undefined ? [] : [group.transactions]));
   const built = builtOf({ application, validators }, block, bundle);
@@ -117,12 +119,12 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
 }
 
 /** E1: applies the block to the epoch machine, just before the application executes it. */
-function applyToEpochs(
-  { epochs, application }: ExecutionParts,
-  { header, transactions }: ApplicableBlock,
+export function applyToEpochs(
+  { epochs, application }: Pick<ExecutionParts, "epochs" | "application">,
+  header: BlockHeader,
+  answers: readonly SignedReadinessProof[],
 ): { readonly verdicts: readonly string[]; readonly update: EpochUpdate } | undefined {
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
-  const answers = objectsOf(transactions).flatMap(({ readinessProof }) => readinessProof ?? []);
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });

@@ -16,7 +16,7 @@ import { writeScenario } from "../../../simulator/scenario/write.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { type AuditedHeight, difference } from "../../../simulator/workload/audited_height.ts";
 import { createAuditor } from "../../../simulator/workload/auditor.ts";
-import { KEYGEN_CODE } from "../../../simulator/workload/predictors.ts";
+import { KEYGEN_CODE } from "../../../simulator/workload/prediction.ts";
 import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";

@@ -1,0 +1,147 @@
+/** DM8 Predicts final blocks on a chain whose declared modules need a legacy module, whose service the kernel's model does not have. A real
+ *  ledger executes each block once and never restarts. The modules' followers check it with their invariants and models. */
+
+import { validatorSetContext } from "../../crypto/hashes.ts";
+import { applyToEpochs } from "../../engine/replica/blocks/apply_block.ts";
+import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
+import { createLedger, type Ledger } from "../../ledger/ledger.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import type { Codec } from "../../types/codec.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { signedReadinessProofCodec } from "../../types/members/member_request.ts";
+import { localErrorOf } from "../../types/modules/result_codes.ts";
+import { encodeContent } from "../../types/sealing/envelope.ts";
+import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
+import type { OpenResult } from "../../types/sealing/sealing.ts";
+import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import { statesOf } from "../modules/declared.ts";
+import { readRun, splitRuns } from "../modules/model_runs.ts";
+import { switchesOf } from "./genesis.ts";
+import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
+import { type AuditedRun, type Follower, firstDefined, type ModelHooks } from "./module_model.ts";
+import { type AuditedBlock, type AuditedTransaction, KEYGEN_RECEIPT, type Prediction, type Predictor } from "./prediction.ts";
+import { encodeTransaction } from "./transaction_bytes.ts";
+
+export class ReplayPredictor implements Predictor {
+  readonly model = undefined;
+  readonly #run: AuditedRun;
+  readonly #ledger: Ledger;
+  readonly #epochs: EpochMachine | undefined;
+  readonly #followers: readonly Follower[];
+
+  constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {
+    const { scenario, cluster, keygen } = run;
+    const states = statesOf(scenario, modules, undefined);
+    const openLedger = (replacement?: ModuleState): Ledger =>
+      createLedger({
+        genesis,
+        chainId: cluster.chainId,
+        modules: states.map((state) => (state.api === replacement?.api ? replacement : state)),
+        switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
+        suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
+      });
+    this.#run = run;
+    this.#ledger = openLedger();
+    const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
+    const parameters = epochParametersOf(this.#ledger);
+    this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
+    const used = modules.filter(({ state }) => state !== undefined && states.includes(state));
+    this.#followers = used.flatMap((each) => each.createFollower?.({ ledger: this.#ledger, openLedger }) ?? []);
+  }
+
+  get height(): number {
+    return this.#ledger.height;
+  }
+
+  execute(block: AuditedBlock, turns: readonly string[] = []): Prediction {
+    const lane = turns.map((id) => block.transactions.find(({ hash }) => hash === id) as AuditedTransaction);
+    const ordered = [...lane, ...block.transactions.slice(lane.length)];
+    const executable = this.#executableOf(block, ordered);
+    const result = this.#ledger.execute(executable);
+    const receipts = new Map<string, ModelReceipt>(result.receipts.map((receipt) => [receipt.hash, receipt]));
+    const results = [...(result.bundle ?? [])];
+    const groups = (block.bundle ?? []).map(({ payloads }) => {
+      const group = payloads && results.shift();
+      return group?.isIncluded === true ? group.receipts : undefined;
+    });
+    this.#count(ordered, receipts, result);
+    const error = firstDefined(this.#followers, (follower) => follower.follow(executable, result));
+    return {
+      receipts: block.transactions.map(({ hash }) => receipts.get(hash) ?? KEYGEN_RECEIPT),
+      groups,
+      paid: result.paid ?? block.built?.value ?? 0n,
+      error: error && `At height ${block.header.height}, ${error}.`,
+    };
+  }
+
+  root(): string {
+    return this.#ledger.root;
+  }
+
+  validate(_given: unknown, bytes: Uint8Array): number {
+    const parsed = this.#ledger.parse(bytes);
+    const verdict = parsed.ok ? this.#ledger.check(parsed.transaction) : undefined;
+    return verdict?.ok === false ? (TRANSACTION_CODES[verdict.refusal.code as keyof typeof TRANSACTION_CODES] ?? 0) : 0;
+  }
+
+  /** Gives the protocol's messages to the key generation and the epoch machine, and returns what is left for the ledger. */
+  #executableOf({ header, built, bundle }: AuditedBlock, ordered: readonly AuditedTransaction[]): ExecutableBlock {
+    const { height, timeMs, rules } = header;
+    const messages = ordered.flatMap(({ bytes }) => decodeAs(bytes, signedKeygenMessageCodec, handoverMessageCodec) ?? []);
+    this.#run.keygen?.apply({ height, timeMs, rules, messages });
+    const answers = ordered.flatMap(({ bytes }) => decodeAs(bytes, signedReadinessProofCodec) ?? []);
+    const epoch = applyToEpochs({ epochs: this.#epochs, application: this.#ledger }, header, answers)?.update;
+    const inLedger = ordered.filter(({ bytes }) => !MESSAGE_CODECS.some(({ version }) => version === bytes[0]));
+    const unsigned = (payload: TransactionPayload): Uint8Array => encodeTransaction(payload, () => new Uint8Array(64));
+    const groups = bundle?.flatMap(({ hashes, payloads }) =>
+      payloads === undefined ? [] : [payloads.map((payload, at) => this.#parse(unsigned(payload), hashes[at] as TransactionHash))],
+    );
+    const transactions = inLedger.map(({ bytes, hash }) => this.#parse(bytes, hash));
+    const opened = inLedger.flatMap(({ sealed }) => (sealed === undefined ? [] : [openingOf(sealed)]));
+    return { height, timeMs, rules, transactions, opened, built, bundle: groups, epoch };
+  }
+
+  #parse(bytes: Uint8Array, hash: TransactionHash): ParsedTransaction {
+    const parsed = this.#ledger.parse(bytes);
+    assert(parsed.ok, "the ledger parses every final transaction");
+    return { ...parsed.transaction, hash };
+  }
+
+  /** DM6, by the receipts. */
+  #count(transactions: readonly AuditedTransaction[], receipts: ReadonlyMap<string, ModelReceipt>, result: ExecutionResult): void {
+    const { tally } = this.#run;
+    if (tally === undefined) return;
+    const apis = this.#ledger.modules.active.map(({ api }) => api);
+    for (const api of apis) tally.expect(api);
+    for (const { module, handler, message } of result.moduleFailures ?? []) {
+      tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
+    }
+    for (const { hash, payload, sealed } of transactions) {
+      const slots = payload?.operations ?? sealed?.content ?? [];
+      const codes = [...(receipts.get(hash)?.operationCodes ?? [])];
+      for (const run of typeof slots === "string" ? [] : splitRuns(slots)) {
+        const [[code], long] = [codes.splice(0, run.length), readRun(run)];
+        const api = apis.find(({ id }) => id === long?.module);
+        const operation = Object.keys(api?.operations ?? {})[long?.operation ?? 0];
+        if (code === undefined || api === undefined || operation === undefined) continue;
+        tally.addResult(`${api.name}.${operation}`, localErrorOf(code, api.id, apis)?.name ?? this.#ledger.describeCode(code));
+      }
+    }
+  }
+}
+
+const MESSAGE_CODECS = [signedKeygenMessageCodec, handoverMessageCodec, signedReadinessProofCodec];
+
+function decodeAs<Value>(bytes: Uint8Array, ...codecs: readonly Codec<Value>[]): Value | undefined {
+  const decoded = codecs.find(({ version }) => version === bytes[0])?.decode(bytes);
+  return decoded?.ok === true ? decoded.value : undefined;
+}
+
+function openingOf({ content }: ModelSealed): OpenResult {
+  if (content === "contentMalformed") return { ok: true, message: new Uint8Array(0) };
+  return typeof content === "string" ? { ok: false, reason: content } : { ok: true, message: encodeContent({ operations: content }) };
+}
