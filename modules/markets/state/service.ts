@@ -1,0 +1,129 @@
+/** What the markets offer to later modules, and what they ask of the module that clears a contract market (../SERVICE.md, X83 to X85).
+ *  A subaccount is named by its slot. Prices are ticks, sizes lots, and money grains. Flags are those of `ORDER_FLAGS`. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import type { Market, MarketAsset, MarketParameters, SubaccountId } from "../../../types/markets/markets.ts";
+import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
+
+/** The options as signed, and how the order came about. */
+export const ORDER_FLAGS = { ...ORDER_OPTIONS, reduceOnly: 16, quote: ORDER_FLAG_QUOTE, forced: 2 ** 16, triggered: 2 ** 17 } as const;
+
+/** What `mayFill` returns to cancel an order. */
+export const CANCEL = { buyer: -1, seller: -2, both: -3 } as const;
+
+/** A trade that is about to happen. The object is reused, so a clearing must not keep it. */
+export interface Trade {
+  readonly market: number;
+  readonly price: number;
+  readonly size: number;
+  /** One of EVENT_TAKERS: 1 the buyer takes, 2 the seller, 3 both (the middle). Any other value is an auction. */
+  readonly taker: number;
+  readonly buyer: number;
+  readonly buyerFlags: number;
+  /** The open lots of the order before this trade. It is used up if they equal `size`. */
+  readonly buyerOpen: number;
+  readonly seller: number;
+  readonly sellerFlags: number;
+  readonly sellerOpen: number;
+  /** Written by `fill`, for the event: grains, negative for a rebate. Both start at 0. */
+  buyerFee: number;
+  sellerFee: number;
+}
+
+/** Sends an `immediateOrCancel` order and returns the lots that it traded. In an auction it joins the others, and the result is 0. `flags`
+ *  may have `sell` and `reduceOnly`. `id` is below 2^51, and events show SENT_ORDER_ID_FIRST + `id`. The order needs no least value and no
+ *  room, and passes neither `accept` nor `reserve` nor `release`. */
+export type SendOrder = (subaccount: number, flags: number, limit: number, size: number, id: number) => number;
+
+/** X84: a module offers this as `callbacks: { clearing }`. Each call may use the module's tables, bank and events (MK18). For every order
+ *  that was accepted, the lots of `reserve` equal those of `fill` and `release` together once it has ended. */
+export interface Clearing {
+  /** How many of these lots may be accepted, or minus a code of MARKET_CODES that refuses the operation. It must not write. `replaced` is
+   *  the open size of the quote's side that this one replaces, which is still reserved. A quote and a reduce-only order are cut to the
+   *  result. Any other order is refused with `freeTooLow` unless all of it is accepted. */
+  accept(subaccount: number, market: number, flags: number, price: number, size: number, replaced: number): number;
+  /** An order was accepted, or has grown. `isNew`: it had no open lots before. It must not fail. */
+  reserve(subaccount: number, market: number, flags: number, size: number, isNew: boolean): void;
+  /** Open lots have ended without a trade. `isLast`: the order has none left. It must not fail. */
+  release(subaccount: number, market: number, flags: number, size: number, isLast: boolean): void;
+  /** The lots that may trade, from 1 to `trade.size`, or one of CANCEL. It must not write. After a smaller trade the pair is asked again. */
+  mayFill(trade: Trade): number;
+  /** Books the trade and its fees. The markets move no money in a contract market. */
+  fill(trade: Trade): void;
+  /** Before an auction finds its price: how many of these lots could trade at `price`. `size` includes the subaccount's better orders on
+   *  that side. An order is cancelled unless all are covered; a reduce-only one is cut. It must not write. */
+  covered(subaccount: number, market: number, flags: number, price: number, size: number): number;
+  /** X54: the mark, and the band around it in millionths. A reference of 0 means that there is no band. */
+  reference(market: number): number;
+  bandPpm(market: number): number;
+  /** False: orders are accepted and wait as for an auction, but nothing trades in this block. */
+  isTrading(market: number): boolean;
+  /** Runs once in a block, after the transactions and before any market trades. It may still end orders and set states. */
+  beforeTrading(): void;
+  /** Run in every block in which the market trades: after the new makers, and between the sealed and the open takers. */
+  forcedOrders(market: number, send: SendOrder): void;
+  triggeredOrders(market: number, send: SendOrder): void;
+  /** Runs at the end of the market's step. False, like a throw in any call of the step, takes the step back and halts the market (X47). */
+  check(market: number): boolean;
+}
+
+/** X64: a module offers this as `callbacks: { governor }`. The markets then ask it, in place of comparing the sender with the venue. */
+export interface Governor {
+  isApproved(): boolean;
+}
+
+/** X83: what a module that needs the markets finds in its context. Each call costs work (MK7). One that ends orders, or opens, closes or sets
+ *  a market, throws once the markets of the block have begun to trade: in a market's step, and in the hook `endBlock`. */
+export interface MarketsService {
+  readonly parameters: MarketParameters;
+  /** The slot of the venue's subaccount 0. */
+  readonly venueSubaccount: number;
+  asset(asset: number): MarketAsset | undefined;
+  market(market: number): Market | undefined;
+
+  /** Opens a market that the calling module clears, and returns its number, or minus a code of MARKET_CODES. Its `base` equals its `quote`,
+   *  which no spot market's does. `lot` is only shown. */
+  openContract(terms: { readonly quote: number; readonly lot: number; readonly tickValue: number }): number;
+  /** Ends the orders of one of the caller's markets and closes it for good. It no longer counts against the limit of markets. */
+  closeContract(market: number): void;
+  /** One of MARKET_STATES. */
+  stateOf(market: number): number;
+  setState(market: number, state: number): void;
+  /** X71: the time between auctions; 0: the market trades continuously, 1: an auction in every block. */
+  batchMsOf(market: number): number;
+  setAuction(market: number, batchMs: number): void;
+
+  /** The book as it was before the block, until the markets trade. A price of 0 means none. */
+  best(market: number, isSell: boolean): number;
+  worse(market: number, isSell: boolean, price: number): number;
+  sizeAt(market: number, isSell: boolean, price: number): number;
+
+  /** The slot of a subaccount; 0 if there is none. The owner's id is the eight words from `at`. */
+  findSubaccount(owner: Uint32Array, at: number, number: number): number;
+  subaccountOf(owner: AccountId, number: number): number;
+  subaccountAt(subaccount: number): SubaccountId | undefined;
+  /** X10: the subaccount on which this sender may act with `right` (one of AGENT_RIGHTS), as its owner or as an agent; or minus
+   *  `subaccountNotFound` or `noRight` of MARKET_CODES. `market` may be ALL_MARKETS. */
+  authorize(sender: Uint32Array, number: number, market: number, right: number): number;
+  /** X85: a claimed subaccount cannot be closed, and places orders only in the caller's markets. No other subaccount can place orders there.
+   *  Returns false if it has open orders, is claimed already, or is the venue's subaccount 0. */
+  claim(subaccount: number): boolean;
+  /** Returns false if it has open orders, or if the caller has not claimed it. */
+  unclaim(subaccount: number): boolean;
+
+  openOrderCount(subaccount: number): number;
+  /** Ends the orders of a subaccount that the caller has claimed, in one market or in ALL_MARKETS. `reason` is one of GONE_REASONS. */
+  endOrders(subaccount: number, market: number, reason: number): void;
+  /** Ends all orders of one of the caller's markets. */
+  endMarketOrders(market: number, reason: number): void;
+
+  free(subaccount: number, asset: number): number;
+  /** Moves free money from the markets' vault to the caller's account. Returns false, and moves nothing, if there is too little. */
+  takeFree(subaccount: number, asset: number, grains: number): boolean;
+  /** The reverse. Returns false, and moves nothing, if the caller's account has too little or the markets have no room for it. */
+  giveFree(subaccount: number, asset: number, grains: number): boolean;
+
+  /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
+  executeAsVenue(words: Uint32Array): number;
+}

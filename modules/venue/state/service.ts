@@ -1,0 +1,9 @@
+/** What the venue module offers to later modules (X64). Both calls only read, and are valid while an operation runs. */
+
+export interface VenueService {
+  /** Has the venue approved the running operation? An announcement runs by itself when it is due, once, with the account of the venue module
+   *  as its sender. A venue with a threshold of 1 and no delay needs no announcement: its keys may also send the operation themselves. */
+  isApproved(): boolean;
+  /** Is the sender the guardian? A module lets it do at once what only lowers risk, such as lowering a cap. */
+  isGuardian(): boolean;
+}

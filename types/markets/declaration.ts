@@ -1,0 +1,18 @@
+/** The declaration of the markets module: order books with subaccounts (modules/markets/SPEC.md). Declarations that need it stand in types/. */
+
+import { defineModule } from "../modules/declaration.ts";
+import { MARKET_CODES } from "./codes.ts";
+import { MARKET_OPERATION_KINDS } from "./market_operation.ts";
+
+export const markets = defineModule({
+  id: 1,
+  name: "markets",
+  version: 1,
+  legacy: {
+    field: "markets",
+    keepsHistory: true,
+    operationKinds: Object.values(MARKET_OPERATION_KINDS),
+    transactionKinds: [],
+    codes: MARKET_CODES,
+  },
+});

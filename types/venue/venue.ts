@@ -1,0 +1,74 @@
+/** The declaration of the venue module: keys with a threshold, a guardian, and announcements that wait (modules/venue/SPEC.md). It stands
+ *  here because the SDK uses it too. */
+
+import { markets } from "../markets/declaration.ts";
+import { defineModule } from "../modules/declaration.ts";
+import { t } from "../schema/index.ts";
+
+export const VENUE_KEYS_MAX = 9;
+export const VENUE_DELAY_MS_DEFAULT = 48 * 3_600_000;
+/** X86: each key has so many announcements of its own, so a stolen key takes none from the others. */
+export const KEY_ANNOUNCEMENTS_MAX = 64;
+/** An announcement that has not reached the threshold ends after so long. */
+export const APPROVAL_WINDOW_MS = 7 * 24 * 3_600_000;
+export const BLOCK_ENACTMENTS_MAX = 16;
+export const ANNOUNCED_BYTES_MAX = 1_024;
+/** Stands for all announcements in `strike`. Their numbers start at 1. */
+export const ALL_ANNOUNCEMENTS = 0;
+
+/** `keys` holds the account ids, 32 bytes each. */
+const signers = { keys: t.bytes(32 * VENUE_KEYS_MAX), threshold: t.u8, guardian: t.account };
+/** An operation of a declared module with its payload. For the markets, `operation` is the kind and `payload` the 64 bytes of the slot. */
+const announced = { module: t.u8, operation: t.u8, payload: t.bytes(ANNOUNCED_BYTES_MAX) };
+const announcement = t.indexed(t.u32);
+
+/** The module that guards the venue's powers, for `client.use(venue)`. */
+export const venue = defineModule({
+  id: 5,
+  name: "venue",
+  version: 1,
+  needs: [markets],
+  parameters: { ...signers, delayMs: t.u32 },
+  tables: {
+    /** `announced` is the number of the last announcement. */
+    signers: { key: {}, value: { ...signers, announced: t.u32 }, depth: 4 },
+    /** `announcer` is the position of a key, and `approvals` has a bit for each position. At `dueMs` it runs if `isApproved`, or else ends. */
+    announcements: {
+      key: { announcement: t.u32 },
+      value: { dueMs: t.u64, isApproved: t.bool, announcer: t.u8, approvals: t.u16, ...announced },
+      depth: 13,
+      ordered: true,
+    },
+  },
+  operations: {
+    announce: announced,
+    approve: { announcement: t.u32 },
+    strike: { announcement: t.u32 },
+    halt: { market: t.u32 },
+    reopen: { announcement: t.u32 },
+    setSigners: signers,
+  },
+  events: {
+    announced: { announcement, by: t.indexed(t.account), module: t.u8, operation: t.u8 },
+    /** `dueMs` is 0 below the threshold. */
+    approved: { announcement, by: t.indexed(t.account), dueMs: t.u64 },
+    /** `code` is the result of the operation, which is local to its module from 128 on. */
+    enacted: { announcement, module: t.u8, operation: t.u8, code: t.u8 },
+    dropped: { announcement, why: t.enum("struck", "withdrawn", "expired", "signersChanged") },
+    halted: { market: t.indexed(t.u32) },
+    signersSet: signers,
+  },
+  errors: {
+    notKey: "Only the venue's keys may do this. Let one of them sign.",
+    notGuardian: "Only the guardian may do this. A key can withdraw its own announcement until it reaches the threshold.",
+    notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
+    notAnnounceable: "Announce an operation of an active module with its declared arguments, or one of the venue's operations on markets.",
+    tooManyAnnouncements: `A key has at most ${KEY_ANNOUNCEMENTS_MAX} announcements. Wait until one is due, or let the guardian strike some out.`,
+    announcementNotFound: "No announcement with this number is waiting. It has run, expired or been struck out.",
+    approvedAlready: "This key has approved it, or it has reached the threshold. Nothing to do.",
+    belowThreshold: "Collect the approvals of more keys first.",
+    notReopening: "The guardian can only bring forward an announcement that sets the state of a market. All others wait.",
+    marketNotFound: "No such market. See the list of markets.",
+    badSigners: `Name 1 to ${VENUE_KEYS_MAX} different keys, a threshold from 1 to their number, and a guardian that is not zero.`,
+  },
+});
