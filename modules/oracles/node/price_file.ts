@@ -1,0 +1,35 @@
+/** Reads a CSV file of prices, which may be compressed with gzip. */
+
+import { gunzipSync } from "node:zlib";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { decodeText, readBytes } from "../../../node/config/text_file.ts";
+import { InputError } from "../../../types/assets/units.ts";
+import { type PriceTable, parsePriceTable } from "../prices/price_table.ts";
+
+const TEXT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** It and `series` of its result throw CommandFailure, which names the file. */
+export async function readPriceFile(path: string): Promise<PriceTable> {
+  const decoded = decodeText(unpacked(await readBytes(path, "the price file"), path));
+  if (!decoded.ok) throw usageFailure(`the price file ${path} ${decoded.message}`);
+  const explained = <T>(read: () => T): T => {
+    try {
+      return read();
+    } catch (error) {
+      throw error instanceof InputError ? usageFailure(`the price file ${path}: ${error.message}`) : error;
+    }
+  };
+  const table = explained(() => parsePriceTable(decoded.text));
+  return { ...table, series: (column) => explained(() => table.series(column)) };
+}
+
+function unpacked(bytes: Uint8Array, path: string): Uint8Array {
+  if (bytes[0] === 0x50 && bytes[1] === 0x4b && bytes[2] === 3)
+    throw usageFailure(`the price file ${path} is a workbook or a zip file; save it as CSV`);
+  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX });
+  } catch {
+    throw usageFailure(`the price file ${path} is a damaged gzip file, or holds more than ${TEXT_BYTES_MAX / 1024 / 1024} MiB`);
+  }
+}

@@ -1,0 +1,44 @@
+/** Splits CSV text into rows of cells (RFC 4180), with the separators that spreadsheets write. */
+
+import { InputError } from "../../../types/assets/units.ts";
+
+export interface CsvRow {
+  /** Where the row begins, from 1. */
+  readonly line: number;
+  /** Without quotes and surrounding spaces, and without empty cells at the end. */
+  readonly cells: readonly string[];
+}
+
+/** A comma is last, because it also stands inside numbers. */
+const SEPARATORS = ["\t", ";", "|", ","] as const;
+const SAMPLE_LINES = 50;
+
+/** Leaves out empty rows and comments. Throws InputError for a quote that is not closed. */
+export function parseCsv(text: string): { readonly separator: string; readonly rows: readonly CsvRow[] } {
+  const separator = separatorOf(text);
+  const cell = new RegExp(` *(?:=?"([^"]*(?:""[^"]*)*)" *|([^${separator}\\r\\n]*))([${separator}]|\\r\\n?|\\n|$)`, "y");
+  const rows: CsvRow[] = [];
+  let cells: string[] = [];
+  for (let line = 1, first = 1, end: string | undefined; end !== ""; ) {
+    const [, quoted, plain = "", after = ""] = cell.exec(text) ?? [];
+    if (plain.startsWith('"')) throw new InputError(`line ${line}: a quote is not closed, or text follows it`);
+    cells.push((quoted?.replaceAll('""', '"') ?? plain).trim());
+    line += quoted?.match(/\r\n?|\n/g)?.length ?? 0;
+    end = after;
+    if (end === separator) continue;
+    while (cells.at(-1) === "") cells.pop();
+    if (cells.length > 0 && !/^(#|sep=)/.test(cells[0] ?? "")) rows.push({ line: first, cells });
+    cells = [];
+    first = ++line;
+  }
+  return { separator, rows };
+}
+
+/** The first separator that most lines have outside quotes. */
+function separatorOf(text: string): string {
+  const lines = text
+    .split(/[\r\n]+/, SAMPLE_LINES)
+    .map((line) => line.replace(/"[^"]*"/g, "x"))
+    .filter((line) => line.trim() !== "" && !line.startsWith("#"));
+  return SEPARATORS.find((each) => 2 * lines.filter((line) => line.includes(each)).length > lines.length) ?? ",";
+}

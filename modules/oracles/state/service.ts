@@ -1,0 +1,24 @@
+/** What later modules find in their context as `oracles`. It only reads. Its results change only in the first block of a second, before
+ *  the hooks of later modules (X49), and when a feed is set (X88). */
+
+export interface FeedTerms {
+  /** Such as "BTC/USD". It never changes. */
+  readonly symbol: string;
+  /** A price counts in 10^-decimals of the second currency for a whole one of the first. It never changes. */
+  readonly decimals: number;
+  /** X87: a larger move of the index waits for confirmation. */
+  readonly jumpPpm: number;
+}
+
+/** Feeds are numbered from 1 and never removed. The last three methods cost at most 3 units of work (MK7) and allocate nothing. */
+export interface OracleService {
+  feed(feed: number): FeedTerms | undefined;
+  /** The number of the feed with this symbol, or 0. */
+  feedOf(symbol: string): number;
+  /** The last valid index, below 2^48. It is 0 if there has been none, or if the feed does not exist. */
+  price(feed: number): number;
+  /** Is `price` the index of the current second? */
+  isValid(feed: number): boolean;
+  /** The time of the block that computed `price`, or 0. */
+  validMs(feed: number): number;
+}
