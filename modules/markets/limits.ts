@@ -6,6 +6,8 @@ import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { FIELD_DEPTHS } from "../../types/modules/legacy.ts";
 
 export interface MarketLimits {
+  /** X72: the version that the markets have until a plan names another. */
+  readonly versionFirst: number;
   readonly assetsMax: number;
   readonly marketsMax: number;
   readonly subaccountsMax: number;
@@ -31,9 +33,16 @@ export interface MarketLimits {
   readonly marketTradesMax: number;
   /** X26: the orders that may expire in a block, by time or by `cancelAfter`. */
   readonly expiriesMax: number;
+  /** X71: the trades of one auction in a block, beside one for each order that entered in that block. */
+  readonly auctionTradesMax: number;
+  /** X74: the trades that forced orders have to themselves in a block. */
+  readonly forcedTradesMax: number;
+  /** X80: the levels of each side that the middle looks at. */
+  readonly middleLevelsMax: number;
 }
 
 export const MARKET_LIMITS: MarketLimits = {
+  versionFirst: 1,
   assetsMax: 1_024,
   marketsMax: 4_096,
   subaccountsMax: 2 ** 24,
@@ -50,6 +59,9 @@ export const MARKET_LIMITS: MarketLimits = {
   tradesMax: 32_768,
   marketTradesMax: 8_192,
   expiriesMax: 65_536,
+  auctionTradesMax: 16_384,
+  forcedTradesMax: 8_192,
+  middleLevelsMax: 64,
 };
 
 const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.markets;

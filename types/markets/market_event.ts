@@ -9,7 +9,7 @@ export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as 
 
 /** Why an order was removed without being filled. time: it expired. silence: the height of `cancelAfter` had passed. unfilled: it took
  *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was too far from the first. room: the block had no
- *  capacity left. money: insufficient funds for a quote. */
+ *  capacity left. money: insufficient funds or margin, or what was left is worth less than the least order. */
 export const GONE_REASONS = {
   cancelled: 1,
   time: 2,
@@ -39,7 +39,7 @@ export interface FillEvent {
   readonly market: number;
   readonly price: number;
   readonly size: number;
-  /** The taker's side; "both" if sealed orders matched at the midpoint. */
+  /** The taker's side; "both" if sealed orders matched at the midpoint, and in an auction. */
   readonly taker: Side | "both";
   readonly buyer: FillParty;
   readonly seller: FillParty;
@@ -77,6 +77,10 @@ export interface MarketStateEvent {
   readonly quote: number;
   readonly lot: number;
   readonly tickValue: number;
+  /** X71: only while the market trades in auctions. `batchMs` 0: the next one is its last. */
+  readonly auction?: { readonly batchMs: number; readonly atMs: number };
+  /** X47: only while a failed check keeps the market in `cancelsOnly`. */
+  readonly isHalted?: true;
 }
 
 export type MarketEvent = FillEvent | RestedEvent | GoneEvent | MarketStateEvent;
@@ -104,6 +108,9 @@ export const EVENT = {
   quote: 5,
   lot: 6,
   tickValue: 8,
+  auctionAtMs: 10,
+  batchMs: 12,
+  isHalted: 13,
   words: MARKET_EVENT_BYTES / 4,
 } as const;
 
@@ -133,6 +140,9 @@ export function encodeMarketEvent(event: MarketEvent): Uint8Array {
     put(EVENT.quote, event.quote);
     putLong(EVENT.lot, event.lot);
     putLong(EVENT.tickValue, event.tickValue);
+    putLong(EVENT.auctionAtMs, event.auction?.atMs ?? 0);
+    put(EVENT.batchMs, event.auction?.batchMs ?? 0);
+    put(EVENT.isHalted, event.isHalted === true ? 1 : 0);
     return new Uint8Array(view.buffer);
   }
   put(EVENT.price, event.price);
@@ -168,7 +178,9 @@ function decodeEvent(view: DataView): MarketEvent | undefined {
   if (type === MARKET_EVENT_TYPES.market) {
     const state = nameOf(MARKET_STATES, third);
     const terms = { base: get(EVENT.base), quote: get(EVENT.quote), lot: getLong(EVENT.lot), tickValue: getLong(EVENT.tickValue) };
-    return state && { type: "market", market, state, ...terms };
+    const atMs = getLong(EVENT.auctionAtMs);
+    const auction = atMs === 0 ? {} : { auction: { batchMs: get(EVENT.batchMs), atMs } };
+    return state && { type: "market", market, state, ...terms, ...auction, ...(get(EVENT.isHalted) === 0 ? {} : { isHalted: true }) };
   }
   const traded = { market, price: get(EVENT.price), size: get(EVENT.size) };
   if (type === MARKET_EVENT_TYPES.fill) {

@@ -24,6 +24,9 @@ export const MARKET_OPERATION_KINDS = {
 } as const;
 export type MarketOperationKind = keyof typeof MARKET_OPERATION_KINDS;
 
+/** `orderLimitSet` is the kind of `cancelAfter` with this option, which version 1 of the markets refuses as a reserved field. */
+export const ORDER_LIMIT_OPTION = 1;
+
 /** limit: takes what it can, and the rest waits in the book. The next two never rest; postOnly never takes. */
 export type OrderMode = "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly";
 
@@ -55,8 +58,10 @@ export type MarketOperation =
     } & OfMarket)
   /** Cancels only if exactly `openSize` is still open; 0 cancels unconditionally. */
   | ({ readonly type: "cancel"; readonly id: number; readonly openSize: number } & OfMarket)
-  /** `market`: one, or ALL_MARKETS. */
-  | ({ readonly type: "cancelAll"; readonly sides: Side | "both" } & OfMarket)
+  /** `market`: one, or ALL_MARKETS. From version 2 on, quotes with a number below `number` are refused there afterwards (X75). */
+  | ({ readonly type: "cancelAll"; readonly sides: Side | "both"; readonly number?: number } & OfMarket)
+  /** From version 2 on: the owner limits the value of one order, in units of its quote asset; 0: no limit (X54). */
+  | ({ readonly type: "orderLimitSet"; readonly units: number } & OfSubaccount)
   /** Above this height all orders of the subaccount are cancelled; 0: never. */
   | ({ readonly type: "cancelAfter"; readonly height: number } & OfSubaccount)
   /** Replaces both sides of one layer; a size of 0 leaves a side empty. */
@@ -71,7 +76,14 @@ export type MarketOperation =
       readonly number: number;
     } & OfMarket)
   | { readonly type: "assetAdmit"; readonly asset: number; readonly grainDigits: number; readonly unit: number }
-  | { readonly type: "marketSet"; readonly market: number; readonly state: MarketState }
+  | {
+      readonly type: "marketSet";
+      readonly market: number;
+      readonly state: MarketState;
+      /** From version 2 on (X71): an auction every `batchMs`, the first at `auctionAtMs`. `auctionAtMs` alone is an opening auction. */
+      readonly batchMs?: number;
+      readonly auctionAtMs?: number;
+    }
   | {
       readonly type: "marketOpen";
       readonly market: number;
@@ -104,7 +116,8 @@ export function isEncodable(operation: MarketOperation): boolean {
 export function encodeMarketOperation(operation: MarketOperation): Operation {
   const { view, bytes } = scratch;
   bytes.fill(0);
-  view.setUint8(0, MARKET_OPERATION_KINDS[operation.type]);
+  if (operation.type === "orderLimitSet") view.setUint8(8, ORDER_LIMIT_OPTION);
+  view.setUint8(0, MARKET_OPERATION_KINDS[operation.type === "orderLimitSet" ? "cancelAfter" : operation.type]);
   const values: Readonly<Record<string, unknown>> = { ...operation };
   const fields = FIELDS[operation.type];
   for (const name of Object.keys(fields)) (fields[name] as Field).write(view, values[name]);
@@ -121,11 +134,13 @@ export function encodeMarketOperation(operation: MarketOperation): Operation {
 
 /** Returns undefined for another kind, or for invalid bytes. Flags are ignored. */
 export function decodeMarketOperation(operation: Operation): MarketOperation | undefined {
-  const type = TYPES.get(operation.kind);
-  if (type === undefined) return undefined;
+  const kind = TYPES.get(operation.kind);
+  if (kind === undefined) return undefined;
   const bytes = bytesOf(operation);
   const view = new DataView(bytes.buffer);
-  const fields = Object.entries(FIELDS[type]).map(([name, field]) => [name, field.read(view)] as const);
+  const type = kind === "cancelAfter" && bytes[8] === ORDER_LIMIT_OPTION ? "orderLimitSet" : kind;
+  const present = Object.entries(FIELDS[type]).filter(([, field]) => field.isOptional !== true || field.read(view) !== 0);
+  const fields = present.map(([name, field]) => [name, field.read(view)] as const);
   if (fields.some(([, value]) => value === undefined)) return undefined;
   const decoded = { type, ...Object.fromEntries(fields) } as MarketOperation;
   return bytesEqual(bytesOf(encodeMarketOperation(decoded)), bytes) ? decoded : undefined;
@@ -145,6 +160,8 @@ function bytesOf({ kind, index, asset, account, amount, reference }: Operation):
 }
 
 interface Field {
+  /** The field is left out where it is 0. */
+  readonly isOptional?: boolean;
   canCarry(value: unknown): boolean;
   write(view: DataView, value: unknown): void;
   /** Returns undefined if the bytes encode no value. */
@@ -176,6 +193,12 @@ const uint53 = (at: number): Field => ({
     return Number.isSafeInteger(value) ? value : undefined;
   },
 });
+const optional = (field: Field): Field => ({
+  isOptional: true,
+  canCarry: (value) => field.canCarry(value ?? 0),
+  write: (view, value) => field.write(view, value ?? 0),
+  read: field.read,
+});
 const account = (at: number): Field => ({
   canCarry: (value) => typeof value === "string" && /^[0-9a-f]{64}$/.test(value),
   write: (view, value) => new Uint8Array(view.buffer).set(fromHex((value ?? ZERO_HASH) as string), at),
@@ -193,7 +216,7 @@ const ofSubaccount = { subaccount: uint16(2) };
 const ofMarket = { ...ofSubaccount, market: uint32(4) };
 const money = { ...ofSubaccount, asset: uint32(4), grains: uint53(56) };
 
-const FIELDS: Readonly<Record<MarketOperationKind, Readonly<Record<string, Field>>>> = {
+const FIELDS: Readonly<Record<MarketOperation["type"], Readonly<Record<string, Field>>>> = {
   subaccountOpen: ofSubaccount,
   subaccountClose: ofSubaccount,
   deposit: money,
@@ -210,7 +233,8 @@ const FIELDS: Readonly<Record<MarketOperationKind, Readonly<Record<string, Field
     id: uint53(56),
   },
   cancel: { ...ofMarket, openSize: uint32(16), id: uint53(56) },
-  cancelAll: { ...ofMarket, sides: choice(8, 0xff, CANCEL_SIDES) },
+  cancelAll: { ...ofMarket, sides: choice(8, 0xff, CANCEL_SIDES), number: optional(uint53(56)) },
+  orderLimitSet: { ...ofSubaccount, units: uint53(56) },
   cancelAfter: { ...ofSubaccount, height: uint53(56) },
   quote: {
     ...ofMarket,
@@ -223,7 +247,7 @@ const FIELDS: Readonly<Record<MarketOperationKind, Readonly<Record<string, Field
     number: uint53(56),
   },
   assetAdmit: { asset: uint32(4), grainDigits: uint8(8), unit: uint53(56) },
-  marketSet: { market: uint32(4), state: choice(8, 0xff, MARKET_STATES) },
+  marketSet: { market: uint32(4), state: choice(8, 0xff, MARKET_STATES), batchMs: optional(uint32(12)), auctionAtMs: optional(uint53(24)) },
   marketOpen: { market: uint32(4), base: uint32(8), quote: uint32(12), lot: uint53(16), tickValue: uint53(24) },
 };
 

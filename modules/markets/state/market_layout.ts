@@ -7,8 +7,29 @@ import { POOLED, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 /** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings. */
 export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, ...POOLED, keyWords: 1 } as const;
 
-/** The slot is the market's number: there is no other key. */
-export const MARKET = { base: 0, quote: 1, lot: 2, tickValue: 4, state: 8, ...POOLED, keyWords: 0 } as const;
+/** The slot is the market's number: there is no other key. The words from 9 on are zero in version 1. */
+export const MARKET = {
+  base: 0,
+  quote: 1,
+  lot: 2,
+  tickValue: 4,
+  state: 8,
+  /** X47: 1 from a failed check until the state is set again. */
+  isHalted: 11,
+  /** X71: the time between auctions, and the time of the next one. The market trades continuously while `auctionAtMs` is 0. */
+  batchMs: 12,
+  auctionAtMs: 14,
+  /** X54: the last minute with trades, their mean price, and the two sums of 128 bits that give it. */
+  minute: 16,
+  mean: 17,
+  weights: 18,
+  weighted: 22,
+  /** X54: the minute with trades before that one, and its mean price. */
+  minuteBefore: 26,
+  meanBefore: 27,
+  ...POOLED,
+  keyWords: 0,
+} as const;
 
 /** Key: owner and number. `holding` is the slot of its first holding. `agents` counts the agents that have rights. */
 export const SUBACCOUNT = {
@@ -17,10 +38,26 @@ export const SUBACCOUNT = {
   holding: 9,
   agents: 10,
   cancelAfter: 12,
+  /** In version 2, the least number of a quote in any market (X75). The words behind it are zero in version 1. */
   quoteNumber: 14,
+  /** X78: the first height whose events mean this subaccount by its slot. */
+  fromHeight: 16,
+  /** X54: the greatest value of one order, in units; 0: no limit. */
+  orderUnitsMax: 18,
+  /** X76: the market and the sides of a `cancelAll` whose orders have not ended yet, and the end of a penalty. */
+  markedMarket: 20,
+  markedSides: 21,
+  penaltyTillMs: 22,
+  /** The slot of its first QUOTE_NUMBER record. */
+  quoteNumbers: 24,
   ...POOLED,
   keyWords: 9,
 } as const;
+
+/** X75: a record in the table of holdings. Key: QUOTE_NUMBER_TAG + slot of the subaccount, and market. `next` is the subaccount's next
+ *  such record. The words of a holding's balances stay zero. */
+export const QUOTE_NUMBER = { subaccount: 0, market: 1, next: 2, number: 4 } as const;
+export const QUOTE_NUMBER_TAG = 2 ** 31;
 
 /** Key: slot of the subaccount, and asset. `next` is the subaccount's next holding. `period` is the 30-day period that `volume` was
  *  traded in. */
@@ -69,6 +106,8 @@ export const STATUS = {
 
 /** An order's flags hold the options as signed (X14), and this bit if the order belongs to a quote. */
 export const ORDER_FLAG_QUOTE = 256;
+/** X77: the band has cut the limit of an order that never rests. */
+export const ORDER_FLAG_CUT = 512;
 
 /** The meta record. `parameters` is the hash of the parameters, and `place` is the next time priority. The other words are the heads of
  *  the free lists. Assets and markets are never freed. */
@@ -91,9 +130,11 @@ export const FIELD = {
   base: 2,
   quote: 3,
   price: 3,
+  batchMs: 3,
   size: 4,
   lot: 4,
   tillMs: 6,
+  auctionAtMs: 6,
   tickValue: 6,
   ask: 8,
   askSize: 9,

@@ -14,9 +14,10 @@ import { Arrivals } from "./arrivals.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
-import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
+import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
+import type { Clearing } from "./service.ts";
 
 export interface MarketsOptions {
   readonly parameters: MarketParameters;
@@ -40,10 +41,15 @@ export class MarketsState {
   readonly arrivals: Arrivals;
   /** X6: while transactions run, the book stays as it was before the block. */
   readonly book = new OrderBook();
+  /** X72: the version of the rules. The plan that the state holds decides it. */
+  version: number;
+  /** True from the first market's step to the end of the block. */
+  isMatching = false;
 
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;
     this.limits = limits;
+    this.version = limits.versionFirst;
     this.fees = new FeeSchedule(parameters.feeLevels);
     this.meta = new MetaRecord(undo, hashMarketParameters(parameters));
     const options = { batch, undo, seed, meta: this.meta };
@@ -76,10 +82,44 @@ export class MarketsState {
   }
 
   /** Opens the venue's subaccount. Call once, when the markets are activated. */
-  openVenue(): void {
+  openVenue(height = 0): void {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(this.parameters.venue));
-    this.subaccounts.add(key);
+    this.noteOpening(this.subaccounts.add(key), height);
+  }
+
+  /** X78: events from this height on mean this subaccount by its slot. No event has the height 0, which stands for "unknown". */
+  noteOpening(subaccount: number, height: number): void {
+    if (this.version > 1) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
+  }
+
+  /** X72: changes the records of version 1 into those of version 2, before the block of this height and time. The undo log covers it. */
+  upgrade({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
+    const { subaccounts } = this;
+    for (let slot = 1; slot < subaccounts.table.count; slot++) {
+      if (subaccounts.get(slot, SUBACCOUNT.status) !== STATUS.open) continue;
+      subaccounts.setInteger(slot, SUBACCOUNT.fromHeight, Math.max(1, height));
+      subaccounts.setInteger(slot, SUBACCOUNT.quoteNumber, Math.min(subaccounts.getInteger(slot, SUBACCOUNT.quoteNumber), timeMs * 1_000));
+    }
+  }
+
+  isContract(market: number): boolean {
+    return this.markets.get(market, MARKET.base) === this.markets.get(market, MARKET.quote);
+  }
+
+  /** Undefined for a spot market. */
+  clearingOf(_market: number): Clearing | undefined {
+    return undefined;
+  }
+
+  /** The code that keeps a subaccount from placing orders in a market, or `ok`. */
+  mayOrder(_subaccount: number, _market: number): number {
+    return 0;
+  }
+
+  /** Runs after the last transaction of a block, before any market trades. */
+  beforeTrading(): void {
+    return;
   }
 
   /** X12: a subaccount costs a refundable deposit where accounts cost one, and a fee otherwise. */
@@ -93,6 +133,7 @@ export class MarketsState {
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
       const height = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
       if (height !== 0) subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, Math.max(1, height - lastHeight));
+      if (subaccounts.getInteger(slot, SUBACCOUNT.fromHeight) !== 0) subaccounts.setInteger(slot, SUBACCOUNT.fromHeight, 1);
     }
   }
 
