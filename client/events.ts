@@ -8,7 +8,7 @@ import { type Infer, select } from "../types/schema/index.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
 import { type Answer, BAD_ADDRESS, canRetry, type Fetch, malformed, type RpcFailure, refusalOf, request, retryAfterMsOf } from "./http.ts";
 import { integerOf, type JsonObject, objectOf } from "./json.ts";
-import { type MarketChange, marketChangeOf } from "./market_answers.ts";
+import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 
 const BLOCK = ["type", "height", "hash", "timeMs", "transactionCount"] as const;
@@ -22,6 +22,8 @@ export type ChainEvent =
   | (Streamed<"receipt"> & { readonly codeName: string })
   /** `verifyFill` and `verifyMarketEvent` prove it without trust in the node. */
   | MarketChange
+  /** Continues a book of known height. A node keeps these for its latest blocks only. */
+  | DepthChange
   /** An encoded header and its commit certificate, for `verify` of a light client. */
   | Streamed<"finality">
   /** The last event, for failures that a retry would not fix, such as a wrong address or password, or pruned blocks. */
@@ -193,7 +195,7 @@ function orderOf(event: ChainEvent): number {
 function eventOf(json: JsonObject): ChainEvent | undefined {
   const event = streamed.read(json);
   if (event?.type === "receipt") return { ...event, codeName: event.codeName ?? `code ${event.code}` };
-  return event ?? marketChangeOf(json.type, json);
+  return event ?? marketChangeOf(json.type, json) ?? depthChangeOf(json);
 }
 
 function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {

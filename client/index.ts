@@ -95,8 +95,10 @@ export {
   verifyReceipt,
   verifySlot,
 } from "./market_proof.ts";
+export type { IcebergProgress, IcebergRequest } from "./markets/iceberg.ts";
 export { type MarketsClient, markets } from "./markets/index.ts";
 export type { OrderRequest, OrderResult } from "./markets/orders.ts";
+export type { QuoteRequest, QuoteResult } from "./markets/quotes.ts";
 export type { NewAsset, NewMarket } from "./markets/venue.ts";
 export type { BookView, CandleView, FillView, HoldingView, MarketView, OpenOrderView, OrderView, TickerView } from "./markets/views.ts";
 export type { Asset } from "./modules/assets.ts";

@@ -5,6 +5,7 @@ import type { Height } from "../types/ids.ts";
 import {
   bookRoute,
   candlesRoute,
+  depthEvent,
   fillsRoute,
   marketEvent,
   marketsRoute,
@@ -58,6 +59,8 @@ export type TradeParty = Fill["buyer"];
 /** Whose order it is. Only an order that belongs to a quote has a `layer`. */
 export type OrderOwner = Omit<TradeParty, "fee" | "left">;
 export type MarketChange = Infer<typeof marketChange>;
+/** The levels of a book that one block changed. A level of size 0 is empty now. */
+export type DepthChange = Infer<typeof depthEvent>;
 export type OrderChange = Omit<Extract<MarketChange, { type: "rested" }>, "type">;
 
 export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter"> {
@@ -75,6 +78,7 @@ export const fillsPageOf = fillsPage.read;
 export const marketProofOf = certifiedOf;
 /** An event of the stream. */
 export const marketChangeOf = (type: unknown, json: JsonObject): MarketChange | undefined => marketChange.read({ ...json, type });
+export const depthChangeOf = depthEvent.read;
 
 export function subaccountOf(json: unknown): SubaccountAnswer | undefined {
   const response = subaccount.read(json);

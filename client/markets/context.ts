@@ -30,6 +30,7 @@ const CODES = Object.fromEntries(
 export class MarketsContext {
   readonly client: Client;
   #catalog: Catalog | undefined;
+  #quoteNumber = 0;
 
   constructor(client: Client) {
     this.client = client;
@@ -74,6 +75,12 @@ export class MarketsContext {
     const own = this.own(given);
     const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)));
     return agent?.serves ?? own;
+  }
+
+  /** X17: the time in microseconds, and higher at each call. */
+  nextQuoteNumber(): number {
+    this.#quoteNumber = Math.max(this.#quoteNumber + 1, Date.now() * 1_000);
+    return this.#quoteNumber;
   }
 
   own({ subaccount = 0 }: OfSubaccount): SubaccountId {

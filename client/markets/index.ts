@@ -8,7 +8,10 @@ import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
+import { type DepthOptions, followDepth } from "./depth.ts";
+import { type IcebergProgress, type IcebergRequest, runIceberg } from "./iceberg.ts";
 import * as orders from "./orders.ts";
+import { type QuoteRequest, type QuoteResult, quote } from "./quotes.ts";
 import * as venue from "./venue.ts";
 import * as views from "./views.ts";
 
@@ -17,6 +20,8 @@ export interface MarketsClient {
   list(): Promise<readonly views.MarketView[]>;
   /** `depth` is the number of prices on each side; default: 20. */
   book(market: MarketName, options?: { readonly depth?: number | undefined }): Promise<views.BookView>;
+  /** Yields the book now, and after each block that changes its best `depth` prices, until the loop is left or `signal` aborts. */
+  depth(market: MarketName, options?: DepthOptions): AsyncGenerator<views.BookView, void>;
   ticker(market: MarketName): Promise<views.TickerView>;
   /** The latest candles, the oldest first. `span` defaults to "1m". An interval without a trade has no candle. */
   candles(
@@ -29,6 +34,10 @@ export interface MarketsClient {
   /** Places an order, and returns what became of it in its block. */
   buy(order: orders.OrderRequest): Promise<orders.OrderResult>;
   sell(order: orders.OrderRequest): Promise<orders.OrderResult>;
+  /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
+  iceberg(order: IcebergRequest): AsyncGenerator<IcebergProgress, void>;
+  /** Replaces the bid and the ask of one layer. It deposits nothing: what the subaccount's money does not cover is cut off. */
+  quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one market, or all. */
   cancel(orders?: orders.CancelRequest): Promise<Receipt>;
   /** Moves money from the account into its subaccount, and opens that if it is new. */
@@ -68,6 +77,8 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
       preview: (order) => orders.preview(context, order),
       buy: (order) => orders.placeDecimalOrder(context, "buy", order),
       sell: (order) => orders.placeDecimalOrder(context, "sell", order),
+      iceberg: (request) => runIceberg(context, request, (side, order) => orders.placeDecimalOrder(context, side, order)),
+      quote: (request) => quote(context, request),
       cancel: (request) => orders.cancel(context, request),
       deposit: (movement) => orders.move(context, "deposit", movement),
       withdraw: (movement) => orders.move(context, "withdraw", movement),
@@ -80,7 +91,7 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
   },
 };
 
-function marketReadsOf(context: MarketsContext): Pick<MarketsClient, "list" | "book" | "ticker" | "candles"> {
+function marketReadsOf(context: MarketsContext): Pick<MarketsClient, "list" | "book" | "depth" | "ticker" | "candles"> {
   const { client } = context;
   return {
     list: async () => (await context.readCatalog()).markets.map(views.marketViewOf),
@@ -88,6 +99,7 @@ function marketReadsOf(context: MarketsContext): Pick<MarketsClient, "list" | "b
       const market = await context.market(name);
       return views.bookViewOf(market, await client.read((rpc) => rpc.book({ market: market.market, depth })));
     },
+    depth: (name, options) => followDepth(context, name, options),
     async ticker(name) {
       const market = await context.market(name);
       return views.tickerViewOf(market, await client.read((rpc) => rpc.ticker(market)));

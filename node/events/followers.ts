@@ -27,6 +27,8 @@ export interface Connection {
 export interface Follower {
   readonly from: Height;
   readonly filter: EventFilter;
+  /** For events that the node keeps for a shorter time than blocks: whether it still has those of a height. */
+  readonly isHeld?: ((height: Height) => boolean) | undefined;
   readonly format: Format;
   readonly connection: Connection;
 }
@@ -120,7 +122,7 @@ export function createFollowers(options: {
       if (silentMs > SLOW_MS_MAX) leave(subscription, "ended");
       return false;
     }
-    if (subscription.next < oldestHeight) {
+    if (subscription.next < oldestHeight || subscription.isHeld?.(subscription.next) === false) {
       leave(subscription, "ended");
       return false;
     }

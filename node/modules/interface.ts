@@ -41,8 +41,9 @@ export interface EventTopics<Service extends ModuleService = ModuleService> {
   readonly types: readonly string[];
   /** Query parameters. Each keeps the events whose field of that name has the given value. */
   readonly filters?: Readonly<Record<string, Parameter<unknown>>>;
-  /** The first height whose events this node knows, or the response that says why it knows none. */
-  firstHeight(service: Service | undefined): Height | Response;
+  /** The first height whose events of these types this node knows, or the response that says why it knows none. A follower that falls
+   *  behind it is disconnected. */
+  firstHeight(service: Service | undefined, types: readonly string[]): Height | Response;
   eventsAt(service: Service | undefined, height: Height, type: string): readonly TopicEvent[];
 }
 

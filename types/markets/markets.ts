@@ -166,6 +166,8 @@ export interface MarketsReader {
   market(market: number): Market | undefined;
   /** At most `depth` prices of each side. */
   book(query: { readonly market: number; readonly depth: number }): Book | undefined;
+  /** X61: visits the levels that the last executed block changed, some more than once. One that is empty now has size 0. */
+  forEachChangedLevel(visit: (market: number, isSell: boolean, level: BookLevel) => void): void;
   subaccount(id: SubaccountId): Subaccount | undefined;
   /** The subaccount that events mean by this slot. A closed one still resolves until the next block. */
   subaccountAt(slot: number): SubaccountId | undefined;

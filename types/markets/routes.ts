@@ -98,7 +98,8 @@ export const marketsRoute = defineRoute({
   errors: { notFound: "the chain has no markets" },
 });
 
-const levels = t.list(t.object({ price: ticks, size: lots, orders: count }), LIST_MAX).describe("the best price first");
+const level = t.object({ price: ticks, size: lots, orders: count });
+const levels = t.list(level, LIST_MAX).describe("the best price first");
 
 export const bookRoute = defineRoute({
   method: "GET",
@@ -179,6 +180,12 @@ export const marketEvent = t.union(
   t.object({ type: t.literal("gone"), ...orderChange, why }),
   t.object({ type: t.literal("market"), ...position, ...terms }),
 );
+
+/** More than the chain has orders, and a block new ones. */
+const changedLevels = t.list(level, 2 ** 22);
+
+/** X61: the levels of one book that a block changed, in the event stream only. A level of size 0 is empty now. */
+export const depthEvent = t.object({ type: t.literal("depth"), ...position, market, bids: changedLevels, asks: changedLevels });
 
 export const latestFillsRoute = defineRoute({
   method: "GET",

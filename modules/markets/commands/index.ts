@@ -18,11 +18,11 @@ export const commands: ModuleCommands = {
   examples: {
     markets: ["markets", "markets --json"],
     ticker: ["ticker ETH/USD"],
-    book: ["book ETH/USD --depth 5"],
+    book: ["book ETH/USD --depth 5", "book ETH/USD --follow"],
     orders: ["orders --from 1"],
     fills: ["fills ACCOUNT --count 50", "fills --seed-file alice.seed --prove"],
     buy: ["buy 0.5 ETH/USD --from 1", "buy 0.5 ETH/USD --price 99.50 --seed-file alice.seed --dry-run"],
-    sell: ["sell 0.5 ETH/USD --price 101 --mode postOnly --from 1"],
+    sell: ["sell 0.5 ETH/USD --price 101 --mode postOnly --from 1", "sell 50 ETH/USD --price 101 --visible 2 --from 1"],
     cancel: ["cancel --from 1", "cancel 7 --seed-file alice.seed"],
     deposit: ["deposit 500 USD --from 1"],
     withdraw: ["withdraw 0.5 ETH --from 1"],

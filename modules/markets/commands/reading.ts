@@ -1,5 +1,6 @@
 /** `sealstone markets`, `ticker`, `book`, `orders` and `fills` read the markets. */
 
+import process from "node:process";
 import type { Command } from "commander";
 import { type Fill, findMarket, markets, type Rpc, verifyFill } from "../../../client/index.ts";
 import { bookViewOf, marketViewOf } from "../../../client/markets/views.ts";
@@ -40,6 +41,7 @@ export function addReading(program: Command): void {
   withRaw(program.command("book").description("show a market's order book"))
     .argument("<market>", "a symbol such as ETH/USD, or a number")
     .option("--depth <prices>", "price levels on each side; default: 10")
+    .option("--follow", "print the book again whenever it changes, in decimals; with --json, one line each")
     .action(book);
   withRaw(withSubaccount(program.command("orders").description("show your balances in the markets, and your open orders"))).action(orders);
   withRaw(withSigner(program.command("fills").description("list the trades of an account, the newest first")))
@@ -59,13 +61,20 @@ async function ticker(name: string | undefined, options: Reading): Promise<void>
   print(options, tickers, text.describeTickers(tickers));
 }
 
-async function book(name: string, options: Reading & { readonly depth?: string }): Promise<void> {
+async function book(name: string, options: Reading & { readonly depth?: string; readonly follow?: true }): Promise<void> {
   const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
+  if (options.follow === true) return orFail(followBook(name, { ...options, depth }));
   const market = await marketNumberOf(name, { name: "the market", node: options.node });
   const levels = answered(await rpcOf(options).book({ market, depth }), options);
   const catalog = await catalogToShow(options, name);
   const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
   print(options, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view));
+}
+
+async function followBook(name: string, options: Reading & { readonly depth: number }): Promise<void> {
+  if (options.raw === true) throw usageFailure("--follow prints decimals; for ticks and lots, read /v1/events?types=depth");
+  for await (const view of clientOf(options).use(markets).markets.depth(name, { depth: options.depth }))
+    process.stdout.write(`${options.json === true ? JSON.stringify(view) : `${text.describeBook(view)}\n`}\n`);
 }
 
 async function orders(options: Trading): Promise<void> {

@@ -1,12 +1,12 @@
 /** The output of the market commands in symbols and decimals. */
 
 import { type Catalog, findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
-import type { Fill, OrderPreview, OrderResult, SubaccountAnswer } from "../../../client/index.ts";
+import type { Fill, IcebergProgress, OrderPreview, OrderResult, SubaccountAnswer } from "../../../client/index.ts";
 import * as views from "../../../client/markets/views.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
-import type { MarketState } from "../../../types/markets/markets.ts";
+import type { MarketState, Side } from "../../../types/markets/markets.ts";
 
 export const STATE_WORDS: Readonly<Record<MarketState, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 export const NO_MARKETS =
@@ -88,6 +88,14 @@ export function describeOutcome(market: MarketInfo, order: Omit<OrderResult, "re
   if (status === "filled") return `order ${id} is filled: ${traded}`;
   if (status === "open") return `order ${id} is open: ${[...traded, `${rest} rests in the book`].join("; ")}`;
   return `order ${id} has ended: ${[...traded, `${rest} did not trade${why === undefined ? "" : `, because ${WHY_GONE[why]}`}`].join("; ")}`;
+}
+
+/** Such as "slice 3, order 7: bought 4 ETH at 99.43 USD, fee 0.18 USD; 6 ETH remain". */
+export function describeIceberg(market: MarketInfo, side: Side, progress: IcebergProgress): string {
+  const { slices, id, status, why, filled, remaining, averagePrice, fee } = progress;
+  const traded = averagePrice === undefined ? [] : [describeTrade(market, { side, size: filled, price: averagePrice, fee })];
+  const rest = `${remaining} ${market.base.symbol} ${why === undefined ? "remain" : `did not trade, because ${WHY_GONE[why]}`}`;
+  return `slice ${slices}, order ${id}: ${[...traded, status === "filled" ? "all is filled" : rest].join("; ")}`;
 }
 
 export function describePreview(

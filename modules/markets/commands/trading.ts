@@ -7,6 +7,7 @@ import {
   cancelOrder,
   deposit,
   findMarket,
+  type IcebergRequest,
   linked,
   markets,
   openSubaccount,
@@ -23,6 +24,7 @@ import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
+import { followIceberg } from "./iceberg.ts";
 import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "./options.ts";
 import { findSubaccount, send, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
@@ -36,6 +38,7 @@ interface OrderOptions extends Trading {
 
 interface TradeOptions extends OrderOptions {
   readonly slippage?: string;
+  readonly visible?: string;
   readonly dryRun?: true;
   readonly deposit: boolean;
 }
@@ -72,7 +75,8 @@ export function addTrading(program: Command, ending: Ending): void {
       .argument("<size>", "in the base asset, such as 0.5")
       .argument("<market>", "a symbol such as ETH/USD, or a number")
       .option("--price <price>", "the limit price, such as 99.50; without it the order takes what the book has")
-      .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%");
+      .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%")
+      .option("--visible <size>", "an iceberg: show only this size, and keep running to place the next slice; Ctrl-C cancels the rest");
     withOrderOptions(command)
       .option("--no-deposit", "fail if the subaccount holds too little")
       .option("--dry-run", "show the cost and the fee, and send nothing")
@@ -123,6 +127,12 @@ async function trade(
     return print(options, preview, describePreview(market, preview));
   }
   const how = { deposit: options.deposit, prove: false, sealed: options.open === true ? false : undefined };
+  if (options.visible !== undefined) {
+    if (price === undefined || slippage !== undefined || id !== undefined)
+      throw usageFailure("--visible needs a --price, and takes no --slippage or --id");
+    const slices = { side, price, visible: options.visible, mode: mode as IcebergRequest["mode"], subaccount: terms.subaccount };
+    return followIceberg((signal) => client.markets.iceberg({ ...words, ...how, ...slices, signal }), { market, side, ...options });
+  }
   const { receipt, ...order } = await sent(client.markets[side]({ ...terms, mode, id, ...how }));
   const lines = [
     ...(order.deposited === undefined ? [] : [`Deposited ${order.deposited}.`]),

@@ -2,7 +2,8 @@
 
 import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
-import type { MarketEvent } from "../../../types/markets/market_event.ts";
+import { Height } from "../../../types/ids.ts";
+import { MARKET_EVENT_TYPES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES } from "../../../types/markets/markets_plan.ts";
 import { marketParameter } from "../../../types/markets/routes.ts";
 import { parameter } from "../../../types/rpc/route.ts";
@@ -34,10 +35,17 @@ export const node: NodeModule<MarketsService> = {
     gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
   },
   topics: {
-    types: ["fill", "rested", "gone", "market"],
+    types: ["fill", "rested", "gone", "market", "depth"],
     filters: { market: parameter(marketParameter, { isOptional: true }) },
-    firstHeight: (service) => service?.current?.history?.first ?? failureResponse(NO_HISTORY),
-    eventsAt(service, height, type: MarketEvent["type"]) {
+    firstHeight(service, types) {
+      const { history, depth } = service?.current ?? {};
+      const needsHistory = types.some((type) => type in MARKET_EVENT_TYPES);
+      if (depth === undefined || (needsHistory && history === undefined)) return failureResponse(NO_HISTORY);
+      return Height.of(Math.max(needsHistory ? (history?.first ?? 0) : 0, types.includes("depth") ? depth.first : 0));
+    },
+    eventsAt(service, height, type: MarketEvent["type"] | "depth") {
+      if (type === "depth")
+        return service?.current?.depth.at(height).map((fields) => ({ index: fields.index, fields, accounts: [] })) ?? [];
       const events = service?.current?.history?.eventsAt(height, type) ?? [];
       return events.map((event) => ({ index: event.index, fields: eventJson(event), accounts: ownersOf(event) }));
     },

@@ -17,6 +17,7 @@ import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
+import { DepthLog } from "./depth_log.ts";
 import { MARKETS_FILE, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
@@ -24,6 +25,8 @@ import { createMarketRecorder } from "./recorder.ts";
 
 /** Some hundred full blocks, or a day of quiet ones. */
 const WAITING_BYTES_MAX = 2 ** 26;
+/** X61: enough for a client to read a book and subscribe, or to reconnect. The levels take at most 10 MB, or one block's. */
+const DEPTH_LIMITS = { heightsMax: 4_096, levelsMax: 2 ** 18 };
 
 export interface MarketsService extends ModuleService {
   /** X8: what genesis or the configuration says. Validators compare it, because nothing else makes their configurations agree. */
@@ -47,6 +50,7 @@ export interface CurrentMarkets extends ReceiptHistory {
   readonly reader: MarketsReader;
   /** The time of that block. */
   readonly timeMs: number;
+  readonly depth: DepthLog;
   /** Undefined: no header has named a state with markets since the start. */
   readonly certified: (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
@@ -70,6 +74,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       { fromHeight: configured.fromHeight, parameters: configuredPlan?.parametersHash },
       "this chain gets markets; all nodes must say the same",
     );
+  const depth = new DepthLog(ledger, DEPTH_LIMITS);
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
 
@@ -83,7 +88,11 @@ export function startMarkets(context: ServiceContext): MarketsService {
   openIfDue();
   return {
     beforeBlock: (height) => openIfDue()?.recorder.prepare(height, () => ledger.query("historyEdge")),
-    onExecuted: (block, result) => kept?.recorder.note(block, result, marketsOf(ledger)),
+    onExecuted(block, result) {
+      const reader = marketsOf(ledger);
+      kept?.recorder.note(block, result, reader);
+      if (reader !== undefined) depth.note(block, reader);
+    },
     beforeSnapshot: () => kept?.recorder.flush(),
     onFinal: () => kept?.index.noteFinal(),
     stop() {
@@ -106,7 +115,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       const state = context.certified();
       const markets = state && frozenMarketsOf(state.frozen);
       const certified = state && markets && { ...state, markets };
-      return reader && { reader, timeMs: ledger.query("timeMs"), certified, history: openIfDue()?.history };
+      return reader && { reader, timeMs: ledger.query("timeMs"), depth, certified, history: openIfDue()?.history };
     },
   };
 }

@@ -51,6 +51,7 @@ export class MarketBlock {
   /** Runs before the first transaction. It evicts orders if the table is crowded (X11) and cancels those that are due (X18, X26). */
   begin(context: MarketBlockContext): void {
     this.#context = context;
+    this.book.forgetChanges();
     const { orders, subaccounts, limits } = this.#state;
     let left = limits.expiriesMax - this.#makeRoom();
     const isExpired = (slot: number): boolean =>

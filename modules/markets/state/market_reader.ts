@@ -112,6 +112,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
     market: (market) => (isMarket(market) ? describeMarket(market) : undefined),
     book: ({ market, depth }): Book | undefined =>
       isMarket(market) ? { market, bids: levelsOf(market, false, depth), asks: levelsOf(market, true, depth) } : undefined,
+    forEachChangedLevel: (visit) =>
+      book.forEachChange((market, isSell, price) => visit(market, isSell, { price, ...book.totalAt(market, isSell, price) })),
     subaccount(id) {
       const slot = findSubaccount(id);
       return slot === 0 ? undefined : describeSubaccount(slot);

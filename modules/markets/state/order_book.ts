@@ -24,6 +24,11 @@ export class OrderBook {
   #lots = new Float64Array(256);
   #prices = new Uint32Array(256);
   #sides = new Uint32Array(256);
+  /** By level: whether it is in `#changed`. */
+  #isChanged = new Uint32Array(256);
+  /** X61: the levels that changed since `forgetChanges`, as triples of level, side and price. A level that was emptied and filled again
+   *  appears twice. */
+  readonly #changed: number[] = [];
   #levelCount = 1;
   #freeLevel: Level = 0;
 
@@ -75,6 +80,21 @@ export class OrderBook {
     return better === 0 ? 0 : this.#lastAt(root, better);
   }
 
+  /** X61: visits each level that has changed since `forgetChanges`, some more than once. */
+  forEachChange(visit: (market: number, isSell: boolean, price: number) => void): void {
+    const changed = this.#changed;
+    for (let at = 0; at < changed.length; at += 3) {
+      const side = changed[at + 1] as number;
+      visit(side >>> 1, isSale(side), changed[at + 2] as number);
+    }
+  }
+
+  forgetChanges(): void {
+    const changed = this.#changed;
+    for (let at = 0; at < changed.length; at += 3) this.#isChanged[changed[at] as Level] = 0;
+    changed.length = 0;
+  }
+
   /** Appends an order to the queue of its price. */
   add(order: number, market: number, isSell: boolean, price: number, size: number): void {
     if (order >= this.#next.length) {
@@ -100,6 +120,7 @@ export class OrderBook {
       this.#next[order] = first;
       this.#previous[first] = order;
     }
+    this.#noteChange(level);
     this.#levels[order] = level;
     this.#orders[level] = (this.#orders[level] as number) + 1;
     this.#lots[level] = (this.#lots[level] as number) + size;
@@ -109,6 +130,7 @@ export class OrderBook {
   /** Reduces the resting size of an order. */
   reduce(order: number, size: number): void {
     const level = this.#levels[order] as Level;
+    this.#noteChange(level);
     this.#lots[level] = (this.#lots[level] as number) - size;
   }
 
@@ -116,6 +138,7 @@ export class OrderBook {
   remove(order: number, size: number): void {
     const level = this.#levels[order] as Level;
     const side = this.#sides[level] as number;
+    this.#noteChange(level);
     this.#counts[side] = (this.#counts[side] as number) - 1;
     const next = this.#next[order] as number;
     if (next === order) {
@@ -131,6 +154,12 @@ export class OrderBook {
     if (this.#first[level] === order) this.#first[level] = next;
     this.#orders[level] = (this.#orders[level] as number) - 1;
     this.#lots[level] = (this.#lots[level] as number) - size;
+  }
+
+  #noteChange(level: Level): void {
+    if (this.#isChanged[level] === 1) return;
+    this.#isChanged[level] = 1;
+    this.#changed.push(level, this.#sides[level] as number, this.#prices[level] as number);
   }
 
   #findBest(side: number): void {
@@ -154,6 +183,7 @@ export class OrderBook {
       level = this.#levelCount++;
       if (level === this.#first.length) this.#growLevels();
     }
+    this.#isChanged[level] = 0;
     this.#orders[level] = 0;
     this.#lots[level] = 0;
     this.#prices[level] = price;
@@ -167,6 +197,7 @@ export class OrderBook {
     this.#orders = grow(this.#orders, level);
     this.#prices = grow(this.#prices, level);
     this.#sides = grow(this.#sides, level);
+    this.#isChanged = grow(this.#isChanged, level);
     const lots = new Float64Array(this.#first.length);
     lots.set(this.#lots);
     this.#lots = lots;

@@ -9,6 +9,7 @@ import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
+import { DepthLog } from "../node/depth_log.ts";
 import { MarketEvents } from "../node/event_store.ts";
 import { createMarketHistory, type MarketHistory } from "../node/market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "../node/order_index.ts";
@@ -28,6 +29,7 @@ export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperat
 export class TradedNode {
   readonly world: MarketWorld;
   readonly history: MarketHistory;
+  readonly depth: DepthLog;
   readonly trust: { readonly chainId: MarketWorld["ledger"]["chainId"]; readonly validators: ReturnType<typeof validatorsOf> };
   readonly #events: MarketEvents;
   readonly #recorder: ReturnType<typeof createMarketRecorder>;
@@ -36,6 +38,7 @@ export class TradedNode {
   constructor(t: Test, { folder = t.testdir(), world }: { readonly folder?: string; readonly world?: MarketWorld } = {}) {
     this.world = world ?? new MarketWorld({ genesis });
     const { chainId } = this.world.ledger;
+    this.depth = new DepthLog(this.world.ledger, { heightsMax: 8, levelsMax: 1_000 });
     this.trust = { chainId, validators: validatorsOf(genesis) };
     const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
     const blockHashAt = (height: Height) => height.toString(16).padStart(64, "0") as BlockHash;
@@ -55,6 +58,7 @@ export class TradedNode {
     this.#recorder.prepare(block.height, () => this.world.ledger.query("historyEdge"));
     const result = this.world.ledger.execute(block);
     this.#recorder.note(block, result, marketsOf(this.world.ledger));
+    this.depth.note(block, marketsOf(this.world.ledger));
     this.world.results.push(result);
     this.#index.noteFinal();
     return block.height;
@@ -81,7 +85,7 @@ export class TradedNode {
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
     const certified = { frozen, markets, header: blockHeaderCodec.encode(named), certificate };
-    return { reader, timeMs: ledger.query("timeMs"), certified, history: this.history };
+    return { reader, timeMs: ledger.query("timeMs"), depth: this.depth, certified, history: this.history };
   }
 
   /** As `appOf` takes them. */

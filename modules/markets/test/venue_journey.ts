@@ -23,6 +23,7 @@ export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<vo
   };
   await checkOpening(t, world);
   await checkTrades(t, world);
+  await checkMaking(t, world);
 }
 
 async function checkOpening(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
@@ -111,4 +112,43 @@ async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: Wor
     (await maker.markets.list()).map(({ symbol }) => symbol),
     ["ETH/USD", "SOL/EUR#2", "SOL/EUR"],
   );
+}
+
+async function checkMaking(t: Test, { maker, taker, refuses }: World): Promise<void> {
+  // The symbol names a new market now.
+  await taker.markets.list();
+  const depth = taker.markets.depth(market, { depth: 2 });
+  const nextAsks = async () => (await depth.next()).value.asks.map(({ size, price }) => `${size} at ${price}`);
+  t.same(await nextAsks(), []);
+  const hidden = { market, side: "sell", size: "0.23", visible: "0.1", price: "100", ...FAST } as const;
+  await refuses(maker.markets.iceberg({ ...hidden, mode: "fillOrKill" }).next(), "badInput", /must rest/);
+  const [shown, progress] = [[], []];
+  for await (const step of maker.markets.iceberg(hidden)) {
+    progress.push(`${step.slices} ${step.status} ${step.filled}`);
+    if (step.slices === shown.length) continue;
+    let asks = await nextAsks();
+    while (asks.length === 0) asks = await nextAsks();
+    shown.push(...asks);
+    await taker.markets.buy({ market, size: asks[0].split(" ")[0], price: "100", sealed: false, ...FAST });
+  }
+  await depth.return();
+  t.same(shown, ["0.100 at 100.00", "0.130 at 100.00"], "X61, X66: the rest below the minimum joins the last slice");
+  t.same(progress, ["1 open 0.000", "1 open 0.100", "2 open 0.100", "2 filled 0.230"]);
+
+  const ending = new AbortController();
+  const steps = maker.markets.iceberg({ ...hidden, size: "0.16", signal: ending.signal });
+  await steps.next();
+  ending.abort();
+  const [last] = await Array.fromAsync(steps);
+  t.match(last, { status: "gone", why: "cancelled", remaining: "0.160" }, "X66: an abort cancels the slice");
+  for await (const _ of maker.markets.iceberg({ ...hidden, size: "0.16" })) break;
+  t.same(await maker.markets.orders(), [], "and so does leaving the loop");
+
+  const crossing = await taker.markets.buy({ market, size: "0.1", price: "101", mode: "postOnly", ...FAST });
+  const ask = { price: "100", size: "0.1" };
+  t.match(await maker.markets.quote({ market, ask, renewals: 0, ...FAST }), { bid: undefined, ask: { price: "101.05" } }, "X17");
+  let signed = 0;
+  const onSigned = async () => ++signed === 2 && (await taker.markets.cancel({ id: crossing.id, ...FAST }));
+  const renewed = await maker.markets.quote({ market, ask, onSigned, ...FAST });
+  t.same([renewed.ask.price, signed], ["100.00", 2], "X22: a quote that slid is sent again until it rests at its price");
 }

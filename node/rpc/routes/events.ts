@@ -6,9 +6,9 @@ import { type AccountId, Height } from "../../../types/ids.ts";
 import { eventsRouteOf } from "../../../types/rpc/events.ts";
 import { parameter } from "../../../types/rpc/route.ts";
 import { eventPositionParameter, parseEventPosition } from "../../../types/rpc/values.ts";
-import { type Connection, createFollowers, type Following, type Format } from "../../events/followers.ts";
+import { type Connection, createFollowers, type Follower, type Following, type Format } from "../../events/followers.ts";
 import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
-import { CHAIN_EVENT_TYPES, createEventSource, type EventFilter } from "../../events/source.ts";
+import { CHAIN_EVENT_TYPES, createEventSource } from "../../events/source.ts";
 import { openStream, STREAM_FORMAT } from "../../events/stream.ts";
 import type { HostedModule } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
@@ -41,10 +41,7 @@ interface Query {
   readonly account?: AccountId | undefined;
 }
 
-interface Beginning {
-  readonly from: Height;
-  readonly filter: EventFilter;
-}
+type Beginning = Pick<Follower, "from" | "filter" | "isHeld">;
 
 export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
   const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
@@ -86,10 +83,15 @@ function beginningOf(
   const types = typesText.split(",");
   const [owner, second] = modules.filter(({ node }) => node.topics?.types.some((type) => types.includes(type)));
   if (second !== undefined) return failureResponse(TWO_MODULES);
-  const first = owner?.node.topics?.firstHeight(owner.service) ?? from;
+  const firstHeight = () => owner?.node.topics?.firstHeight(owner.service, types) ?? from;
+  const first = firstHeight();
   if (first instanceof Response) return first;
   if (from < core.oldestHeight && core.oldestHeight > 1) return failureResponse(pruned(from, core));
   if (from < first)
     return failureResponse(notFound(`this node knows ${owner?.name} from height ${first} on`, "begin there, or ask another node"));
-  return { from, filter: { types, account, filters: Object.entries(ofModules), after } };
+  const isHeld = (height: Height): boolean => {
+    const held = firstHeight();
+    return !(held instanceof Response) && height >= held;
+  };
+  return { from, isHeld, filter: { types, account, filters: Object.entries(ofModules), after } };
 }

@@ -1,0 +1,24 @@
+/** X66: runs an iceberg for `sealstone buy` and `sell`, and prints its progress. The first Ctrl-C cancels the open slice, the second ends
+ *  the command. */
+
+import process from "node:process";
+import type { IcebergProgress, MarketInfo } from "../../../client/index.ts";
+import { sent } from "../../../node/cli/client.ts";
+import type { JsonChoice } from "../../../node/command/result.ts";
+import { END_SIGNALS } from "../../../node/command/run.ts";
+import type { Side } from "../../../types/markets/markets.ts";
+import { describeIceberg } from "./text.ts";
+
+export async function followIceberg(
+  start: (signal: AbortSignal) => AsyncIterator<IcebergProgress, void>,
+  { market, side, json }: JsonChoice & { readonly market: MarketInfo; readonly side: Side },
+): Promise<void> {
+  const ending = new AbortController();
+  const abort = (): void => ending.abort();
+  for (const signal of END_SIGNALS) process.once(signal, abort);
+  // A closed pipe must not leave a slice behind.
+  process.stdout.on("error", abort);
+  const steps = start(ending.signal);
+  for (let step = await sent(steps.next()); step.done !== true; step = await sent(steps.next()))
+    process.stdout.write(`${json === true ? JSON.stringify(step.value) : describeIceberg(market, side, step.value)}\n`);
+}
