@@ -1,0 +1,126 @@
+/** X89: runs a reporter's sources, and sends one report a second. A slow chain never delays the next report. */
+
+import type { OraclesClient } from "../../../client/oracles/index.ts";
+import { ClientError } from "../../../client/modules/errors.ts";
+import { formatUnits } from "../../../types/assets/units.ts";
+import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import type { ReporterConfig } from "../node/reporter/config.ts";
+import { createPriceBoard, type FeedReading, type PriceBoard } from "../node/reporter/price_board.ts";
+import { pause, SOURCE_TIMES } from "../node/reporter/source.ts";
+
+export interface Reporting {
+  readonly config: ReporterConfig;
+  readonly signal: AbortSignal;
+  /** Gets a line when something begins to fail, when that goes on for a minute, and when it works again. */
+  readonly log: (line: string) => void;
+  /** Called once a second. */
+  readonly publish: (readings: ReadonlyMap<string, FeedReading>, problems: Problems) => Promise<void>;
+}
+
+export interface Problems {
+  note(subject: string, text: string): void;
+  clear(subject: string): void;
+}
+
+export interface ReportCounts {
+  accepted: number;
+  failed: number;
+}
+
+/** Reports leave so long after a full second, to be final shortly before the next index is computed. */
+export const REPORT_PHASE_MS = 600;
+const REPEAT_MS = 60_000;
+/** A source that fails in part, or now and then, is not announced as working between its failures. */
+const RECOVERY_MS = 5_000;
+
+/** Returns when the signal has aborted and everything has ended. */
+export async function runReporter({ config, signal: stop, log, publish }: Reporting): Promise<void> {
+  const board = createPriceBoard(config);
+  const problems = createProblems(log);
+  const failing = new AbortController();
+  const signal = AbortSignal.any([stop, failing.signal]);
+  const running = new Set<Promise<unknown>>();
+  const own = (work: Promise<void>): void => {
+    const owned: Promise<unknown> = work.catch((error: unknown) => failing.abort(error)).finally(() => running.delete(owned));
+    running.add(owned);
+  };
+  for (const [source, run] of config.sources) {
+    own(
+      run({
+        // A signal of its own, because runtimes warn about many listeners on one.
+        signal: AbortSignal.any([signal]),
+        times: SOURCE_TIMES,
+        onPrice(observed) {
+          board.note({ source, ...observed });
+          problems.clear(`source ${source}`);
+        },
+        onFailure({ reason, retryMs }) {
+          problems.note(`source ${source}`, retryMs === undefined ? reason : `${reason}; next try in ${Math.ceil(retryMs / 1_000)} s`);
+        },
+      }),
+    );
+  }
+  const patientUntilMs = performance.now() + SOURCE_TIMES.deadlineMs;
+  for (await untilPhase(signal); !signal.aborted; await untilPhase(signal))
+    own(publish(readAll(board, config, performance.now() < patientUntilMs ? undefined : problems), problems));
+  await Promise.all(running);
+  failing.signal.throwIfAborted();
+}
+
+/** Waits for the next time to report. A timer that fires a little early does not cause two reports. */
+export const untilPhase = (signal: AbortSignal): Promise<void> => pause(1_050 - ((Date.now() - REPORT_PHASE_MS + 50) % 1_000), signal);
+
+/** The `publish` that sends the prices to the chain. `decimals` has each feed's. */
+export function sendReports(
+  { oracles, decimals }: { readonly oracles: Pick<OraclesClient, "report">; readonly decimals: ReadonlyMap<string, number> },
+  counts: ReportCounts,
+): Reporting["publish"] {
+  return async (readings, problems) => {
+    const prices: Record<string, string> = {};
+    for (const [symbol, { price }] of readings) {
+      if (price === undefined) continue;
+      const digits = decimals.get(symbol) ?? 0;
+      const units = Math.round(price * 10 ** digits);
+      if (units >= 1 && units < PRICE_LIMIT) prices[symbol] = formatUnits(units, digits);
+      else problems.note(`feed ${symbol}`, `the price ${price} does not fit the feed, which has ${digits} decimals`);
+    }
+    if (Object.keys(prices).length === 0) return;
+    try {
+      // An older report is of no use, so at most five are under way.
+      await oracles.report(prices, { prove: false, signal: AbortSignal.timeout(REPORT_AGE_MS_MAX) });
+      counts.accepted++;
+      problems.clear("report");
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      counts.failed++;
+      problems.note("report", error.reason === "aborted" ? "not final in time; are the node and the chain running?" : `${error.reason}: ${error.advice}`);
+    }
+  };
+}
+
+function readAll(board: PriceBoard, { symbols, sourcesMin }: ReporterConfig, problems?: Problems): ReadonlyMap<string, FeedReading> {
+  const readings = new Map(symbols.map((symbol) => [symbol, board.read(symbol, performance.now())]));
+  for (const [symbol, { price, sources }] of readings) {
+    if (price !== undefined) problems?.clear(`feed ${symbol}`);
+    else problems?.note(`feed ${symbol}`, `not reported: ${Object.keys(sources).length} sources have a price, and it needs ${sourcesMin}`);
+  }
+  return readings;
+}
+
+function createProblems(log: (line: string) => void): Problems {
+  const open = new Map<string, { readonly loggedMs: number; readonly notedMs: number }>();
+  return {
+    note(subject, text) {
+      const notedMs = performance.now();
+      const loggedMs = open.get(subject)?.loggedMs ?? -Infinity;
+      const isDue = notedMs - loggedMs >= REPEAT_MS;
+      if (isDue) log(`${subject}: ${text}`);
+      open.set(subject, { loggedMs: isDue ? notedMs : loggedMs, notedMs });
+    },
+    clear(subject) {
+      if (performance.now() - (open.get(subject)?.notedMs ?? Infinity) < RECOVERY_MS) return;
+      open.delete(subject);
+      log(`${subject}: works again`);
+    },
+  };
+}

@@ -1,0 +1,65 @@
+/** A source that polls an HTTP address for JSON (X89). */
+
+import { Buffer } from "node:buffer";
+import { type PathStep, priceAt } from "./json_path.ts";
+import type { Failed, Source, SourceContext } from "./source.ts";
+import { jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, repeatWithBackoff, statusReasonOf, TOO_LARGE } from "./source.ts";
+
+export interface HttpOptions {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** By the symbol of the feed. */
+  readonly paths: ReadonlyMap<string, readonly PathStep[]>;
+  readonly everyMs: number;
+}
+
+export const httpSource =
+  (options: HttpOptions): Source =>
+  (context) =>
+    repeatWithBackoff(context, { everyMs: options.everyMs, attempt: () => poll(options, context) });
+
+async function poll(options: HttpOptions, context: SourceContext): Promise<Failed | undefined> {
+  // A slow response holds a price of the time of its request.
+  const atMs = performance.now();
+  const body = await download(options, context);
+  if ("reason" in body) return body;
+  const json = jsonOf(body);
+  if (json === undefined) return { reason: body.length === 0 ? "sent an empty response" : "sent no JSON" };
+  const missing: string[] = [];
+  for (const [symbol, path] of options.paths) {
+    const price = priceAt(json, path);
+    if (price === undefined) missing.push(symbol);
+    else context.onPrice({ symbol, price, atMs });
+  }
+  const failed = { reason: `has no price above 0 at the path of ${missing.join(", ")}` };
+  if (missing.length === options.paths.size) return failed;
+  // The other feeds must not wait for one that is missing.
+  if (missing.length > 0) context.onFailure(failed);
+  return undefined;
+}
+
+async function download({ url, headers }: HttpOptions, { signal, times }: SourceContext): Promise<Uint8Array | Failed> {
+  const request = new AbortController();
+  const abort = (): void => request.abort();
+  const timer = setTimeout(abort, times.deadlineMs);
+  signal.addEventListener("abort", abort);
+  try {
+    // A redirect would carry the headers, which may hold a key, to an address that the operator has not named.
+    const response = await fetch(url, { headers, redirect: "manual", signal: request.signal });
+    if (!response.ok) return { reason: statusReasonOf(response.status), retryAfter: response.headers.get("retry-after") };
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+      length += chunk.length;
+      if (length > RESPONSE_BYTES_MAX) return { reason: TOO_LARGE };
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  } catch (error) {
+    return { reason: request.signal.aborted ? `did not respond within ${times.deadlineMs} ms` : networkReasonOf(error) };
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", abort);
+    abort();
+  }
+}

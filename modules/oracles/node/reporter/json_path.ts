@@ -1,0 +1,38 @@
+/** Finds a price in a JSON value by a path such as `data[0].last` or `[symbol=BTCUSD].price`. */
+
+export type PathStep = { readonly key: string } | { readonly field: string; readonly equals: string };
+
+export const PATH_RULE = 'a path such as "data[0].last" or "[symbol=BTCUSD].price"';
+
+/** Undefined if the text is no path. `$` alone names the whole value. */
+export function parsePath(text: string): readonly PathStep[] | undefined {
+  const rest = text.replace(/^\$(?=$|[.[])/, "");
+  const step = /(?:^|\.)([^.[\]]+)|\[(?:(-?\d+)|"([^"]*)"|'([^']*)'|([^=\]]+)=([^\]]*))\]/y;
+  const steps: PathStep[] = [];
+  while (step.lastIndex < rest.length) {
+    const match = step.exec(rest);
+    if (match === null) return undefined;
+    const [, name, index, quoted, singleQuoted, field, equals = ""] = match;
+    steps.push(field === undefined ? { key: name ?? index ?? quoted ?? singleQuoted ?? "" } : { field, equals });
+  }
+  return text === "" ? undefined : steps;
+}
+
+/** A number above 0, or text that is one. `[field=value]` takes the first such item of a list, or lets such an object pass. */
+export function priceAt(json: unknown, path: readonly PathStep[]): number | undefined {
+  let value = json;
+  for (const step of path) {
+    if ("key" in step) value = memberOf(value, step.key);
+    else value = (Array.isArray(value) ? value : [value]).find((item) => textOf(memberOf(item, step.field)) === step.equals);
+  }
+  const text = textOf(value) ?? "";
+  const price = /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text) ? Number(text) : 0;
+  return price > 0 && price < Infinity ? price : undefined;
+}
+
+const textOf = (value: unknown): string | undefined => (["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined);
+
+function memberOf(value: unknown, key: string): unknown {
+  if (Array.isArray(value)) return /^-?\d+$/.test(key) ? value.at(Number(key)) : undefined;
+  return typeof value === "object" && value !== null && Object.hasOwn(value, key) ? (value as Record<string, unknown>)[key] : undefined;
+}

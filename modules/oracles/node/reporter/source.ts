@@ -1,0 +1,90 @@
+/** What all sources of a reporter share. X89: a source that fails is asked again after a growing pause, and what it reports about a
+ *  failure is our own text, never its address or response. */
+
+import { setTimeout as wait } from "node:timers/promises";
+import { systemCodeOf } from "../../../../node/command/failure.ts";
+
+export const RESPONSE_BYTES_MAX = 1024 * 1024;
+export const TOO_LARGE = "sent more than 1 MiB at once";
+const RETRY_AFTER_MS_MAX = 600_000;
+
+export interface SourceTimes {
+  /** For a response, or for the handshake of a WebSocket. */
+  readonly deadlineMs: number;
+  /** A WebSocket without a price for so long is opened again. */
+  readonly silenceMs: number;
+  readonly backoffMsMin: number;
+  readonly backoffMsMax: number;
+}
+
+export const SOURCE_TIMES: SourceTimes = { deadlineMs: 3_000, silenceMs: 30_000, backoffMsMin: 500, backoffMsMax: 30_000 };
+
+export interface SourceContext {
+  readonly signal: AbortSignal;
+  readonly times: SourceTimes;
+  /** `atMs` is on the clock of `performance.now`. */
+  onPrice(observed: { readonly symbol: string; readonly price: number; readonly atMs: number }): void;
+  /** `retryMs` is undefined if the source goes on without a pause, or has ended. */
+  onFailure(failure: { readonly reason: string; readonly retryMs?: number | undefined }): void;
+}
+
+/** Runs until the signal aborts, or until it has no more prices. It never rejects because of what the other side does. */
+export type Source = (context: SourceContext) => Promise<void>;
+
+export interface Failed {
+  readonly reason: string;
+  /** The header of the response, if there was one. */
+  readonly retryAfter?: string | null | undefined;
+  /** The attempt worked for so long before it failed that earlier failures are forgotten. */
+  readonly hasWorked?: boolean;
+}
+
+/** Repeats an attempt, which returns undefined if it succeeded. Successful attempts begin `everyMs` apart. */
+export async function repeatWithBackoff(
+  { signal, times, onFailure }: SourceContext,
+  { everyMs, attempt }: { readonly everyMs: number; readonly attempt: () => Promise<Failed | undefined> },
+): Promise<void> {
+  for (let failures = 0; !signal.aborted; ) {
+    const dueMs = performance.now() + everyMs;
+    const failed = await attempt();
+    if (signal.aborted) return;
+    failures = failed === undefined ? 0 : failed.hasWorked === true ? 1 : failures + 1;
+    const backoffMs = Math.min(times.backoffMsMax, Math.max(everyMs, times.backoffMsMin) * 2 ** (failures - 1));
+    const retryMs = failed === undefined ? dueMs - performance.now() : Math.max(backoffMs, retryAfterMsOf(failed.retryAfter ?? ""));
+    if (failed !== undefined) onFailure({ reason: failed.reason, retryMs });
+    await pause(retryMs, signal);
+  }
+}
+
+/** Returns early when the signal aborts. */
+export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  try {
+    await wait(Math.max(0, ms), undefined, { signal });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
+/** RFC 9110: seconds, or a date. */
+function retryAfterMsOf(header: string): number {
+  const ms = /^\d+(\.\d+)?$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - Date.now();
+  return Number.isNaN(ms) ? 0 : Math.min(ms, RETRY_AFTER_MS_MAX);
+}
+
+export const statusReasonOf = (status: number): string =>
+  `responded with HTTP ${status}${status === 429 ? " (too many requests)" : status >= 300 && status < 400 ? " (redirects are not followed)" : ""}`;
+
+/** A runtime's message may repeat the address, so only the code is kept. */
+export function networkReasonOf(error: unknown): string {
+  const code = systemCodeOf(error) ?? (error instanceof Error ? systemCodeOf(error.cause) : undefined);
+  return `the connection failed${code !== undefined && /^[A-Z_0-9]{1,40}$/.test(code) ? ` (${code})` : ""}`;
+}
+
+/** Undefined if the bytes are no JSON. The parser's message is dropped, because it quotes them. */
+export function jsonOf(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes));
+  } catch {
+    return undefined;
+  }
+}

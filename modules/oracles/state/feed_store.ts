@@ -1,0 +1,76 @@
+/** The tables of the oracles: sets feeds (X88), stores reports (X48), and computes the indices of a second (X49). */
+
+import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { assert } from "../../../types/assert.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import * as limits from "../../../types/oracles/feeds.ts";
+import type { oracles } from "../api.ts";
+import { isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
+
+type Context = ModuleContext<typeof oracles>;
+export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
+type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "tooManyFeeds";
+
+const LOWEST_ID = "0".repeat(64) as AccountId;
+
+export function findChangeError({ tables }: Context, { symbol, decimals, jumpPpm, reporters }: FeedChange): ChangeError | undefined {
+  if (!limits.isFeedSymbol(symbol)) return "badFeedSymbol";
+  if (decimals > limits.FEED_DECIMALS_MAX || jumpPpm < limits.JUMP_PPM_MIN || jumpPpm > limits.JUMP_PPM_MAX) return "badTerms";
+  if (limits.decodeReporters(reporters) === undefined) return "badReporters";
+  const known = tables.numbers.get({ symbol });
+  if (known === undefined) return tables.terms.count < limits.FEEDS_MAX ? undefined : "tooManyFeeds";
+  return tables.terms.get(known)?.decimals === decimals ? undefined : "decimalsFixed";
+}
+
+/** The change has passed `findChangeError`. */
+export function setFeed(context: Context, change: FeedChange): void {
+  const { tables, emit } = context;
+  const { symbol, decimals, jumpPpm } = change;
+  const reporters = limits.decodeReporters(change.reporters);
+  assert(reporters !== undefined, "the change was checked");
+  const feed = tables.numbers.get({ symbol })?.feed ?? tables.terms.count + 1;
+  tables.numbers.put({ symbol }, { feed });
+  tables.terms.put({ feed }, { symbol, decimals, jumpPpm });
+  if (!tables.indices.has({ feed })) tables.indices.put({ feed }, NO_INDEX);
+  for (const { reporter } of reportsOf(context, feed)) if (!reporters.includes(reporter)) tables.reports.delete({ feed, reporter });
+  for (const reporter of reporters) {
+    if (!tables.reports.has({ feed, reporter })) tables.reports.put({ feed, reporter }, { price: 0, timeMs: 0 });
+  }
+  emit.feedSet({ feed, ...change });
+}
+
+/** By ascending id of the reporter. */
+export function reportsOf({ tables }: Context, feed: number): readonly (Report & { readonly reporter: AccountId })[] {
+  const { entries } = tables.reports.list({ limit: limits.REPORTERS_MAX, from: { feed, reporter: LOWEST_ID } });
+  return entries.filter(({ key }) => key.feed === feed).map(({ key, value }) => ({ reporter: key.reporter, ...value }));
+}
+
+/** X48: the prices of the sender's report that would be stored, or why there are none. It only reads. */
+export function newPricesOf(
+  { tables, sender }: Context,
+  { timeMs, prices }: { readonly timeMs: number; readonly prices: readonly limits.FeedPrice[] },
+): readonly limits.FeedPrice[] | "notReporter" | "notNewer" {
+  const reporter = sender.id;
+  const stored = prices.map(({ feed }) => tables.reports.get({ feed, reporter }));
+  const newer = prices.filter((_, at) => timeMs > (stored[at]?.timeMs ?? Infinity));
+  if (newer.length > 0) return newer;
+  return stored.some((report) => report !== undefined) ? "notNewer" : "notReporter";
+}
+
+export function computeIndex(context: Context, feed: number): void {
+  const { tables, emit } = context;
+  const { timeMs } = context.block;
+  const [terms, last] = [tables.terms.get({ feed }), tables.indices.get({ feed })];
+  assert(terms !== undefined && last !== undefined, "feeds are numbered without gaps");
+  const reports = reportsOf(context, feed);
+  const index = nextIndex(last, { reports, jumpPpm: terms.jumpPpm, timeMs });
+  const { status, counted, median, reportedMs } = index;
+  const staysStale = status === "stale" && last.status === "stale";
+  if (!staysStale || counted !== last.counted) tables.indices.put({ feed }, index);
+  if (staysStale) return;
+  for (const report of status === "stale" ? [] : reports) {
+    const { reporter, price } = report;
+    if (isCounting(report, timeMs) && isOutlier({ price, median })) emit.outlier({ feed, reporter, price, median });
+  }
+  emit.indexed({ feed, status, counted, median, reportedMs });
+}

@@ -1,0 +1,98 @@
+/** The handlers of the oracles. X48 reports. X49 the indices change only before the first block of a second. X88 only the venue or a
+ *  plan sets a feed. */
+
+import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
+import { decodePrices, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import type { VenueService } from "../../venue/state/service.ts";
+import { oracles } from "../api.ts";
+import { computeIndex, findChangeError, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
+import { secondOf } from "./median.ts";
+import type { OracleService } from "./service.ts";
+
+type Context = ModuleContext<typeof oracles> & { readonly venue: VenueService };
+
+export const state = implement(oracles, (context: Context) => {
+  const { tables, parameters, block, sender, venue } = context;
+
+  function describe(feed: number) {
+    const [terms, index] = [tables.terms.get({ feed }), tables.indices.get({ feed })];
+    return terms && index && { feed, ...terms, ...index, reporters: reportsOf(context, feed) };
+  }
+
+  return {
+    service: serviceOf(context),
+    activate() {
+      for (const listed of parseFeedList(parameters.feeds)) {
+        const change = { ...listed, reporters: parameters.reporters };
+        const error = findChangeError(context, change);
+        if (error !== undefined) throw new TypeError(`the feed ${listed.symbol} cannot be set: ${oracles.errors[error].advice}`);
+        setFeed(context, change);
+      }
+    },
+    beginBlock({ timeMs }) {
+      const second = secondOf(timeMs);
+      if (tables.terms.count === 0 || second <= (tables.clock.get({})?.second ?? 0)) return;
+      tables.clock.put({}, { second });
+      for (let feed = 1; feed <= tables.terms.count; feed++) computeIndex(context, feed);
+    },
+    operations: {
+      report: decoded(context, "report", ({ timeMs, prices: bytes }) => {
+        const prices = decodePrices(bytes);
+        if (prices === undefined) return "badPrices";
+        if (Math.abs(timeMs - block.timeMs) > REPORT_AGE_MS_MAX) return "reportTime";
+        const newer = newPricesOf(context, { timeMs, prices });
+        if (typeof newer === "string") return newer;
+        for (const { feed, price } of newer) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
+        return "ok";
+      }),
+      setFeed: decoded(context, "setFeed", (change) => {
+        const error = findChangeError(context, change);
+        if (error !== undefined) return error;
+        if (!venue.APPROVAL) return "notApproved";
+        setFeed(context, change);
+        return "ok";
+      }),
+    },
+    urgent: {
+      // The last block may be long ago, so a time after it is no reason to refuse.
+      report: (words, at) => {
+        const input = oracles.operations.report.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
+        const prices = input && decodePrices(input.prices);
+        if (input === undefined || prices === undefined || block.timeMs - input.timeMs > REPORT_AGE_MS_MAX) return undefined;
+        const newer = newPricesOf(context, { timeMs: input.timeMs, prices });
+        return typeof newer === "string" ? undefined : { key: `${sender.id} ${newer[0]?.feed}`, rank: input.timeMs };
+      },
+    },
+    queries: {
+      feeds: () => ({ timeMs: block.timeMs, feeds: Array.from({ length: tables.terms.count }, (_, at) => describe(at + 1) ?? []).flat() }),
+      feed({ symbol }) {
+        const described = describe(tables.numbers.get({ symbol })?.feed ?? 0);
+        return described && { timeMs: block.timeMs, ...described };
+      },
+    },
+  };
+});
+
+function serviceOf({ tables: { terms, numbers, indices } }: Context): OracleService {
+  const { offsets, fields } = oracles.tables.indices.value;
+  const valid = new Uint8Array(1);
+  fields.status.encode("valid", valid, 0);
+  const key = new Uint32Array(1);
+  const slotOf = (feed: number): number => {
+    key[0] = feed;
+    return indices.find(key, 0);
+  };
+  const readU64 = (slot: number, offset: number): number =>
+    slot === 0 ? 0 : indices.word(slot, offset / 4) + indices.word(slot, offset / 4 + 1) * 2 ** 32;
+  return {
+    feed: (feed) => terms.get({ feed }),
+    feedOf: (symbol) => (isFeedSymbol(symbol) ? (numbers.get({ symbol })?.feed ?? 0) : 0),
+    price: (feed) => readU64(slotOf(feed), offsets.price),
+    validMs: (feed) => readU64(slotOf(feed), offsets.validMs),
+    isValid(feed) {
+      const slot = slotOf(feed);
+      // The status is the first byte of the value.
+      return slot !== 0 && (indices.word(slot, 0) & 0xff) === valid[0];
+    },
+  };
+}
