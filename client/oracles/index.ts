@@ -99,7 +99,10 @@ async function report(
   const prices = await Promise.all(
     entries.map(async ([symbol, price]) => {
       const info = await feed(symbol);
-      return { ...info, price: asInput(() => parseCount(price, stepOfDecimals(info.decimals), `the price of ${info.symbol}`, PRICE_LIMIT)) };
+      return {
+        ...info,
+        price: asInput(() => parseCount(price, stepOfDecimals(info.decimals), `the price of ${info.symbol}`, PRICE_LIMIT)),
+      };
     }),
   );
   prices.sort((a, b) => a.feed - b.feed);
@@ -117,7 +120,11 @@ async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[
   return feeds.map((each) => ({
     ...indexViewOf(each, each, { height, timeMs }),
     jumpLimit: formatPercent(each.jumpPpm),
-    reporters: each.reporters.map(({ reporter, price, timeMs }) => ({ reporter, price: priceOf(price, each), timeMs: timeMs || undefined })),
+    reporters: each.reporters.map(({ reporter, price, timeMs }) => ({
+      reporter,
+      price: priceOf(price, each),
+      timeMs: timeMs || undefined,
+    })),
   }));
 }
 

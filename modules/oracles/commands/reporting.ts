@@ -1,7 +1,7 @@
 /** X89: runs a reporter's sources, and sends one report a second. A slow chain never delays the next report. */
 
-import type { OraclesClient } from "../../../client/oracles/index.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
+import type { OraclesClient } from "../../../client/oracles/index.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
 import type { ReporterConfig } from "../node/reporter/config.ts";
@@ -93,7 +93,10 @@ export function sendReports(
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       counts.failed++;
-      problems.note("report", error.reason === "aborted" ? "not final in time; are the node and the chain running?" : `${error.reason}: ${error.advice}`);
+      problems.note(
+        "report",
+        error.reason === "aborted" ? "not final in time; are the node and the chain running?" : `${error.reason}: ${error.advice}`,
+      );
     }
   };
 }

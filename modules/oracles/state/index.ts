@@ -48,7 +48,7 @@ export const state = implement(oracles, (context: Context) => {
       setFeed: decoded(context, "setFeed", (change) => {
         const error = findChangeError(context, change);
         if (error !== undefined) return error;
-        if (!venue.APPROVAL) return "notApproved";
+        if (!venue.isApproved()) return "notApproved";
         setFeed(context, change);
         return "ok";
       }),

@@ -74,7 +74,9 @@ export async function readReporterConfig(path: string, environment: Environment)
   }
   const sources = new Map<string, Source>();
   for (const [name, given] of Object.entries(config.sources)) {
-    const selectors = feeds.flatMap(({ symbol, selectors }) => (Object.hasOwn(selectors, name) ? [[symbol, selectors[name] ?? ""] as const] : []));
+    const selectors = feeds.flatMap(({ symbol, selectors }) =>
+      Object.hasOwn(selectors, name) ? [[symbol, selectors[name] ?? ""] as const] : [],
+    );
     const definition = { given, selectors, directory: dirname(path), environment };
     if (selectors.length > 0) sources.set(name, await sourceOf({ ...definition, refuse: (text) => refuse(`sources.${name}: ${text}`) }));
   }
@@ -104,8 +106,12 @@ async function sourceOf({ given, selectors, directory, environment, refuse }: De
     refuse("a header has a character that HTTP does not allow");
   const paths = new Map(selectors.map(([symbol, text]) => [symbol, parsePath(text) ?? refuse(`${symbol} needs ${PATH_RULE}`)]));
   if (kind === "http") return httpSource({ url: url.href, headers, paths, everyMs: given.everyMs ?? 1_000 });
-  const messages = [given.subscribe ?? []].flat().map((message) =>
-    typeof message === "string" ? expand(message) : JSON.stringify(message, (_, each: unknown) => (typeof each === "string" ? expand(each) : each)),
-  );
+  const messages = [given.subscribe ?? []]
+    .flat()
+    .map((message) =>
+      typeof message === "string"
+        ? expand(message)
+        : JSON.stringify(message, (_, each: unknown) => (typeof each === "string" ? expand(each) : each)),
+    );
   return webSocketSource({ url: url.href, headers, paths, messages });
 }

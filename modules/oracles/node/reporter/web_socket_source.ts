@@ -54,8 +54,12 @@ function listen({ url, headers, paths, messages }: WebSocketOptions, { signal, t
       onPrice({ symbol, price, atMs: pricedMs });
     }
   });
-  socket.on("unexpected-response", (_, { statusCode = 0, headers }) => end({ reason: statusReasonOf(statusCode), retryAfter: headers["retry-after"] }));
-  socket.on("error", (error) => end({ reason: systemCodeOf(error) === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH" ? TOO_LARGE : networkReasonOf(error) }));
+  socket.on("unexpected-response", (_, { statusCode = 0, headers }) =>
+    end({ reason: statusReasonOf(statusCode), retryAfter: headers["retry-after"] }),
+  );
+  socket.on("error", (error) =>
+    end({ reason: systemCodeOf(error) === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH" ? TOO_LARGE : networkReasonOf(error) }),
+  );
   socket.on("close", (code) => end({ reason: `closed the connection (code ${code})` }));
   return promise;
 }

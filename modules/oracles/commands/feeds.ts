@@ -1,0 +1,51 @@
+/** `sealstone feeds`: the indices, and the reporters of one feed. */
+
+import type { Command } from "commander";
+import { type FeedView, type IndexView, oracles } from "../../../client/oracles/index.ts";
+import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+
+type Options = TrustChoice & JsonChoice & { readonly prove?: true };
+
+export function addFeeds(program: Command): void {
+  withTrustOptions(program.command("feeds"))
+    .description("list the price feeds with their indices, or show the reporters of one")
+    .argument("[feed]", "a symbol such as BTC/USD")
+    .option("--prove", "verify the feed's index against the validators' signatures")
+    .action((symbol: string | undefined, options: Options) => orFail(show(symbol, options)));
+}
+
+async function show(symbol: string | undefined, options: Options): Promise<void> {
+  const client = clientOf(options).use(oracles).oracles;
+  const print = (value: unknown, text: string): void => printResult(value, { json: options.json, text, pipe: "text" });
+  if (symbol === undefined) {
+    if (options.prove === true) throw usageFailure("--prove needs a feed, as in: sealstone feeds BTC/USD --prove");
+    const feeds = await client.list();
+    return print({ feeds }, feeds.length === 0 ? "The chain has no feeds. The venue opens one with: sealstone feed set" : tableOf(feeds));
+  }
+  const index = await client.index(symbol, { prove: options.prove === true });
+  if (options.prove === true) return print(index, `${headlineOf(index)}, proven at block ${index.height}`);
+  const feed = (await client.list()).find((each) => each.feed === index.feed);
+  const rows = (feed?.reporters ?? []).map(({ reporter, price, timeMs }) => [reporter, price ?? "-", ageOf(timeMs, feed ?? index)]);
+  print(feed, `${headlineOf(feed ?? index)}\n${formatTable([["reporter", "price", "age"], ...rows], { right: [1, 2] })}`);
+}
+
+function tableOf(feeds: readonly FeedView[]): string {
+  const rows = feeds.map((each) => [
+    each.symbol,
+    each.price ?? "-",
+    statusOf(each),
+    ageOf(each.validMs, each),
+    `${each.counted} of ${each.reporters.length}`,
+    each.jumpLimit,
+  ]);
+  return formatTable([["feed", "index", "status", "age", "reporters", "jump limit"], ...rows], { right: [1, 3, 4, 5] });
+}
+
+const headlineOf = (index: IndexView): string => `${index.symbol} ${index.price ?? "has no index yet"} (${statusOf(index)})`;
+
+const statusOf = ({ status, median }: IndexView): string => (status === "jumping" ? `jumping to ${median}` : status);
+
+const ageOf = (atMs: number | undefined, { timeMs }: IndexView): string =>
+  atMs === undefined ? "-" : `${(Math.max(0, timeMs - atMs) / 1_000).toFixed(1)} s`;
