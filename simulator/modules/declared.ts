@@ -7,6 +7,7 @@ import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { ModuleChoice, ModulesPlan, Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
+import type { Ed25519Keys } from "../workload/genesis.ts";
 import { createDrawValues } from "./random_values.ts";
 
 /** The part of a loaded module that the kernel's model and workload use. */
@@ -16,10 +17,17 @@ export interface DeclaredHooks {
   readonly model?: ModuleState | undefined;
   /** For a plan that gives none. Left out: they are drawn from their field types. */
   readonly parameters?: Values | undefined;
+  /** In place of `parameters`, where they name accounts of the workload. */
+  parametersOf?(keys: WorkloadKeys): Values;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
   readonly file?: string | undefined;
+}
+
+export interface WorkloadKeys {
+  readonly scenario: Scenario;
+  readonly ed25519: Ed25519Keys;
 }
 
 /** One version of one module. */
@@ -56,17 +64,18 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
 }
 
 /** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */
-export function plannedModulesOf(choices: readonly ModuleChoice[], seed: number, modules: readonly DeclaredHooks[]): PlannedModule[] {
+export function plannedModulesOf(choices: readonly ModuleChoice[], { scenario, ed25519 }: Pick<WorkloadKeys, "scenario"> & Partial<WorkloadKeys>, modules: readonly DeclaredHooks[]): PlannedModule[] {
   const planned = choices.map((choice) => {
     const chosen = findChosen(modules, choice);
     const api = chosen?.state.api as ModuleApi;
     const source = {
-      stream: createStream(seed, `parameters/${api.name}`),
+      stream: createStream(scenario.seed, `parameters/${api.name}`),
       accounts: ["1".repeat(64)],
       now: () => ({ height: 0, timeMs: 0 }),
     };
     const given = choice.parameters && (api.parameters.schema.read(choice.parameters) as Values);
-    return plannedModuleOf(api, given ?? chosen?.parameters ?? createDrawValues(source)(api.parameters));
+    const own = (ed25519 && chosen?.parametersOf?.({ scenario, ed25519 })) ?? chosen?.parameters;
+    return plannedModuleOf(api, given ?? own ?? createDrawValues(source)(api.parameters));
   });
   return planned.sort((left, right) => left.id - right.id);
 }

@@ -44,7 +44,7 @@ export function startPlanTraffic(context: TrafficContext, { modules, operator, c
 
   function submit(step: UpgradeStep, atUs: number, heightsAhead: number): void {
     const { defect } = step;
-    const planned = plannedModulesOf(step.modules, scenario.seed, modules);
+    const planned = plannedModulesOf(step.modules, context, modules);
     const entries =
       defect === "badParameters" ? planned.map((each) => ({ ...each, parameters: Uint8Array.of(...each.parameters, 0) })) : planned;
     const height = simulatedClient.finalHeight + (defect === "tooLate" ? 0 : heightsAhead);

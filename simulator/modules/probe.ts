@@ -28,7 +28,7 @@ export function probeApplications(scenario: Scenario, modules: readonly Declared
   for (const choice of choicesOf(scenario.modules)) {
     const chosen = findChosen(modules, choice);
     if (chosen?.handlers === undefined) continue;
-    const plan = { name: "probe", sequence: 0, height: 0, modules: plannedModulesOf([choice], scenario.seed, modules) };
+    const plan = { name: "probe", sequence: 0, height: 0, modules: plannedModulesOf([choice], { scenario }, modules) };
     for (let chain = 0; chain < CHAINS; chain++) {
       const model = new LedgerModel({
         genesis: { ...genesisOf(scenario), plan },

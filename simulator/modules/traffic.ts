@@ -26,9 +26,9 @@ const SEALED_SLOTS_MAX = 256;
 const ANY_VERSION_CHANCE = 0.1;
 
 export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): ModuleGenesis | undefined {
-  const { modules: plan, seed } = keys.scenario;
+  const { modules: plan } = keys.scenario;
   if (plan === undefined) return undefined;
-  const first = { name: "genesis", sequence: 0, height: 0, modules: plannedModulesOf(plan.genesis, seed, modules) };
+  const first = { name: "genesis", sequence: 0, height: 0, modules: plannedModulesOf(plan.genesis, keys, modules) };
   return { spenders: actorsOf(keys), sections: plan.genesis.length === 0 ? {} : { plan: first } };
 }
 

@@ -1,0 +1,95 @@
+/** The price feeds with their indices, and the reporters of one of them. All of it is one node's word. */
+
+import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { amountText, shortHash, spanText } from "../../../client/dashboard/words.ts";
+import { type Infer, t } from "../../../types/schema/index.ts";
+
+const reporter = t.object({ reporter: t.account, price: t.u64, timeMs: t.u64 });
+const index = { status: t.string, counted: t.u8, price: t.u64, validMs: t.u64, median: t.u64 };
+const feed = t.object({ feed: t.u32, symbol: t.string, decimals: t.u8, jumpPpm: t.u32, ...index, reporters: t.list(reporter, 16) });
+const output = t.object({ timeMs: t.u64, feeds: t.list(feed, 256) });
+
+type Feed = Infer<typeof feed>;
+
+const priceText = (price: number, { decimals }: Feed): string => (price === 0 ? "–" : amountText(BigInt(price), decimals));
+const ageText = (atMs: number, timeMs: number): string => (atMs === 0 ? "–" : spanText(timeMs - atMs));
+
+export function Page({ node, route }: PageProps) {
+  const read = useQuery(node, "oracles/queries/feeds", output.read);
+  const { feeds = [], timeMs = 0 } = read ?? {};
+  const chosen = feeds.find((each) => `${each.feed}` === route.name) ?? feeds[0];
+  return (
+    <section class="panel">
+      <h1>Price feeds</h1>
+      {chosen === undefined ? (
+        <p role="status">{read === undefined ? "Loading…" : read === null ? "The node does not respond." : "The chain has no feeds."}</p>
+      ) : (
+        <>
+          <Table
+            heads={["Feed", "Index", "Status", "Age", "Reporters", "Jump limit"]}
+            rows={feeds.map((each) => ({
+              name: each.symbol,
+              link: `feeds/${each.feed}`,
+              isBad: each.status !== "valid",
+              cells: [
+                priceText(each.price, each),
+                each.status === "jumping" ? `jumping to ${priceText(each.median, each)}` : each.status,
+                ageText(each.validMs, timeMs),
+                `${each.counted} of ${each.reporters.length}`,
+                `${each.jumpPpm / 1e4} %`,
+              ],
+            }))}
+          />
+          <h2>Reporters of {chosen.symbol}</h2>
+          <Table heads={["Reporter", "Price", "From the median", "Age"]} rows={chosen.reporters.map((each) => rowOf(each, chosen, timeMs))} />
+        </>
+      )}
+    </section>
+  );
+}
+
+interface Row {
+  readonly name: string;
+  readonly link: string;
+  readonly isBad: boolean;
+  readonly cells: readonly string[];
+}
+
+function rowOf({ reporter: id, price, timeMs: atMs }: Infer<typeof reporter>, of: Feed, timeMs: number): Row {
+  const percent = price === 0 || of.median === 0 ? undefined : 100 * (price / of.median - 1);
+  const cells = [priceText(price, of), percent === undefined ? "–" : `${percent.toFixed(2)} %`, ageText(atMs, timeMs)];
+  return { name: shortHash(id), link: `account/${id}`, isBad: Math.abs(percent ?? 0) > 5 || timeMs - atMs > 5_000, cells };
+}
+
+function Table({ heads, rows }: { readonly heads: readonly string[]; readonly rows: readonly Row[] }) {
+  return (
+    <div class="wide">
+      <table>
+        <thead>
+          <tr>
+            {heads.map((head) => (
+              <th key={head} scope="col">
+                {head}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ name, link, isBad, cells }) => (
+            <tr key={link}>
+              <th scope="row">
+                <a href={`#/${link}`}>{name}</a>
+              </th>
+              {cells.map((cell, at) => (
+                <td key={heads[at + 1]} class={isBad ? "warn" : undefined}>
+                  {cell}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

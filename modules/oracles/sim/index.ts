@@ -1,0 +1,30 @@
+/** The oracles' part of the simulator: reporters, a model with invariants, and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import { createFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { namesModule, parametersOf, reportersOf, startReporters } from "./reporters.ts";
+
+export const sim: ModuleSim = {
+  parametersOf,
+  genesis: (keys) => (namesModule(keys.scenario, "oracles") ? { feePayers: reportersOf(keys) } : undefined),
+  startTraffic(context) {
+    const { scenario } = context;
+    // Margin's traffic starts the reporters itself, with the prices that it trades at.
+    const isOwn = namesModule(scenario, "oracles") && !namesModule(scenario, "margin");
+    return isOwn ? startReporters(context, (atUs) => pricesAt(scenario.seed, atUs)) : undefined;
+  },
+  createFollower,
+  mutants: MUTANTS,
+};
+
+/** Prices move a little each second, and every four seconds they may jump. */
+function pricesAt(seed: number, atUs: number): readonly FeedPrice[] {
+  const second = Math.floor(atUs / 1_000_000);
+  return [1, 2].map((feed) => {
+    const level = createStream(seed, `level/${feed}/${second >> 2}`).pick([8_000, 10_000, 10_000, 12_000]);
+    return { feed, price: level + createStream(seed, `noise/${feed}/${second}`).below(200) };
+  });
+}

@@ -1,0 +1,143 @@
+/** A second implementation of the oracles, from SPEC.md: BigInt, full scans and counting in place of sorting. It shares only the declaration
+ *  and the parser of the parameter `feeds` with the module. */
+
+import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { parseFeedList } from "../../../types/oracles/feeds.ts";
+import { oracles } from "../api.ts";
+
+type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean } };
+type Change = ValuesOf<typeof oracles.operations.setFeed>;
+
+const ALL = { limit: 1_000 } as const;
+
+export const model = implement(oracles, (context: Context) => {
+  const { tables, parameters, block, venue } = context;
+  const feeds = () => tables.terms.list(ALL).entries.map(({ key, value }) => ({ ...key, ...value }));
+  const describeAll = () =>
+    feeds().flatMap((terms) => {
+      const index = tables.indices.get({ feed: terms.feed });
+      return index === undefined ? [] : [{ ...terms, ...index, reporters: reportsOf(context, terms.feed) }];
+    });
+  return {
+    work: { beginBlock: 2 ** 24, operation: 2 ** 24, query: 2 ** 24 },
+    service: {
+      feed: (feed: number) => tables.terms.get({ feed }),
+      feedOf: (symbol: string) => feeds().find((each) => each.symbol === symbol)?.feed ?? 0,
+      price: (feed: number) => tables.indices.get({ feed })?.price ?? 0,
+      isValid: (feed: number) => tables.indices.get({ feed })?.status === "valid",
+      validMs: (feed: number) => tables.indices.get({ feed })?.validMs ?? 0,
+    },
+    activate() {
+      for (const listed of parseFeedList(parameters.feeds)) {
+        if (setFeed(context, { ...listed, reporters: parameters.reporters }, { isApproved: true }) !== "ok") throw new TypeError("refused");
+      }
+    },
+    beginBlock() {
+      const second = Number(BigInt(block.timeMs) / 1_000n);
+      if (feeds().length === 0 || tables.clock.get({})?.second === second) return;
+      tables.clock.put({}, { second });
+      for (const feed of feeds()) advance(context, feed, second);
+    },
+    operations: {
+      report: decoded(context, "report", (input) => report(context, input)),
+      setFeed: decoded(context, "setFeed", (change) => setFeed(context, change, { isApproved: venue.isApproved() })),
+    },
+    queries: {
+      feeds: () => ({ timeMs: block.timeMs, feeds: describeAll() }),
+      feed: ({ symbol }) => describeAll().flatMap((each) => (each.symbol === symbol ? [{ timeMs: block.timeMs, ...each }] : []))[0],
+    },
+  };
+});
+
+function reportsOf({ tables }: Context, feed: number) {
+  const found = [];
+  for (let cursor: string | undefined, isFirst = true; isFirst || cursor !== undefined; isFirst = false) {
+    const page = tables.reports.list({ ...ALL, cursor });
+    for (const { key, value } of page.entries) if (key.feed === feed) found.push({ reporter: key.reporter, ...value });
+    cursor = page.cursor;
+  }
+  return found;
+}
+
+const piecesOf = (bytes: Uint8Array, size: number): readonly Uint8Array[] =>
+  Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => bytes.subarray(size * at, size * (at + 1)));
+
+const littleEndian = (bytes: Uint8Array): number => Number(bytes.reduceRight((sum, byte) => sum * 256n + BigInt(byte), 0n));
+
+/** X88 */
+function setFeed(context: Context, change: Change, { isApproved }: { readonly isApproved: boolean }) {
+  const { tables, emit } = context;
+  const { symbol, decimals, jumpPpm } = change;
+  const halves = symbol.split("/");
+  const ids = piecesOf(change.reporters, 32).map((piece) => toHex<AccountId>(piece));
+  const all = tables.terms.list(ALL).entries;
+  const known = all.find(({ value }) => value.symbol === symbol);
+  if (halves.length !== 2 || halves.some((half) => half === "" || half.length > 12 || /[^0-9A-Z]/.test(half))) return "badFeedSymbol";
+  if (decimals > 18 || jumpPpm < 1_000 || jumpPpm >= 1_000_000) return "badTerms";
+  if (ids.length < 4 || ids.some((id, at) => id.length !== 64 || ids.indexOf(id) !== at)) return "badReporters";
+  if (known !== undefined && known.value.decimals !== decimals) return "decimalsFixed";
+  if (known === undefined && all.length === 256) return "tooManyFeeds";
+  if (!isApproved) return "notApproved";
+  const feed = known?.key.feed ?? all.length + 1;
+  tables.numbers.put({ symbol }, { feed });
+  tables.terms.put({ feed }, { symbol, decimals, jumpPpm });
+  if (known === undefined)
+    tables.indices.put({ feed }, { status: "stale", counted: 0, price: 0, validMs: 0, median: 0, reportedMs: 0, jumpSecond: 0 });
+  const before = reportsOf(context, feed).map(({ reporter }) => reporter);
+  for (const reporter of before.filter((id) => !ids.includes(id))) tables.reports.delete({ feed, reporter });
+  for (const reporter of ids.filter((id) => !before.includes(id))) tables.reports.put({ feed, reporter }, { price: 0, timeMs: 0 });
+  emit.feedSet({ feed, ...change });
+  return "ok";
+}
+
+/** X48 */
+function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.operations.report>) {
+  const { tables, block, sender } = context;
+  const entries = piecesOf(prices, 8).map((piece) => ({ feed: littleEndian(piece.subarray(0, 2)), price: littleEndian(piece.subarray(2)) }));
+  const isBad = entries.some(({ feed, price }, at) => price === 0 || feed === 0 || entries.slice(0, at).some((each) => each.feed >= feed));
+  if (isBad || entries.length === 0 || prices.length !== 8 * entries.length) return "badPrices";
+  if (timeMs < block.timeMs - 5_000 || timeMs > block.timeMs + 5_000) return "reportTime";
+  let result: "ok" | "notNewer" | "notReporter" = "notReporter";
+  for (const { feed, price } of entries) {
+    const own = reportsOf(context, feed).find(({ reporter }) => reporter === sender.id);
+    if (own === undefined) continue;
+    if (timeMs > own.timeMs) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
+    result = timeMs > own.timeMs || result === "ok" ? "ok" : "notNewer";
+  }
+  return result;
+}
+
+/** X49, X87 */
+function advance(context: Context, { feed, jumpPpm }: { readonly feed: number; readonly jumpPpm: number }, second: number): void {
+  const { tables, emit, block } = context;
+  const last = tables.indices.get({ feed });
+  if (last === undefined) throw new TypeError("a feed has an index");
+  const reports = reportsOf(context, feed);
+  const needed = Math.floor((2 * reports.length) / 3) + 1;
+  const counting = reports.filter(({ price, timeMs }) => price > 0 && timeMs >= block.timeMs - 5_000);
+  const counted = counting.length;
+  const notAbove = (one: (typeof counting)[number]): number =>
+    counting.filter(({ price, timeMs }) => price < one.price || (price === one.price && timeMs <= one.timeMs)).length;
+  const least = Math.min(...counting.map(notAbove).filter((count) => 2 * count >= counted));
+  const middle = counted < needed ? undefined : counting.find((each) => notAbove(each) === least);
+  if (middle === undefined) {
+    tables.indices.put({ feed }, { ...last, status: "stale", counted, median: 0, reportedMs: 0, jumpSecond: 0 });
+    if (last.status !== "stale") emit.indexed({ feed, status: "stale", counted, median: 0, reportedMs: 0 });
+    return;
+  }
+  const [median, reportedMs] = [middle.price, middle.timeMs];
+  const sideOf = (price: number, from: number, ppm: number): number => {
+    const scaled = BigInt(price) * 1_000_000n;
+    return scaled > BigInt(from) * BigInt(1_000_000 + ppm) ? 1 : scaled < BigInt(from) * BigInt(1_000_000 - ppm) ? -1 : 0;
+  };
+  const side = last.price === 0 ? 0 : sideOf(median, last.price, jumpPpm);
+  const began = last.status === "jumping" && Math.sign(last.median - last.price) === side ? last.jumpSecond : second;
+  const isConfirmed = second >= began + 2 && counting.filter(({ timeMs }) => timeMs >= 1_000 * began).length >= needed;
+  const status = side === 0 || isConfirmed ? "valid" : "jumping";
+  const held = status === "valid" ? { price: median, validMs: block.timeMs, jumpSecond: 0 } : { ...last, jumpSecond: began };
+  tables.indices.put({ feed }, { ...held, status, counted, median, reportedMs });
+  for (const { reporter, price } of counting) if (sideOf(price, median, 50_000) !== 0) emit.outlier({ feed, reporter, price, median });
+  emit.indexed({ feed, status, counted, median, reportedMs });
+}

@@ -1,0 +1,16 @@
+/** An operation of a declared module as the slots of a transaction. */
+
+import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+
+export function slotsOf<A extends ModuleApi, K extends keyof A["operations"] & string>(
+  api: A,
+  name: K,
+  input: Values<A["operations"][K]["fields"]>,
+): readonly Operation[] {
+  const layout = api.operations[name] as Layout;
+  const payload = new Uint8Array(layout.bytes);
+  layout.encode(input, payload, 0);
+  return encodeLongOperation({ module: api.id, operation: layout.number, payload });
+}
