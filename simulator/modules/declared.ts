@@ -64,7 +64,11 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
 }
 
 /** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */
-export function plannedModulesOf(choices: readonly ModuleChoice[], { scenario, ed25519 }: Pick<WorkloadKeys, "scenario"> & Partial<WorkloadKeys>, modules: readonly DeclaredHooks[]): PlannedModule[] {
+export function plannedModulesOf(
+  choices: readonly ModuleChoice[],
+  { scenario, ed25519 }: Pick<WorkloadKeys, "scenario"> & Partial<WorkloadKeys>,
+  modules: readonly DeclaredHooks[],
+): PlannedModule[] {
   const planned = choices.map((choice) => {
     const chosen = findChosen(modules, choice);
     const api = chosen?.state.api as ModuleApi;

@@ -13,7 +13,17 @@ export const node: NodeModule = {
       const feeds = ((result?.ok === true ? result.output?.feeds : undefined) ?? []) as readonly Feed[];
       return feeds.map((feed) => [{ feed: feed.symbol }, read(feed)] as const);
     };
-    gauge("feed_valid", "1 while a price feed has a valid index, otherwise 0.", byFeed(({ status }) => Number(status === "valid")), ["feed"]);
-    gauge("feed_reporters", "Reporters of a price feed whose price is recent.", byFeed(({ counted }) => counted), ["feed"]);
+    gauge(
+      "feed_valid",
+      "1 while a price feed has a valid index, otherwise 0.",
+      byFeed(({ status }) => Number(status === "valid")),
+      ["feed"],
+    );
+    gauge(
+      "feed_reporters",
+      "Reporters of a price feed whose price is recent.",
+      byFeed(({ counted }) => counted),
+      ["feed"],
+    );
   },
 };

@@ -42,7 +42,10 @@ export function Page({ node, route }: PageProps) {
             }))}
           />
           <h2>Reporters of {chosen.symbol}</h2>
-          <Table heads={["Reporter", "Price", "From the median", "Age"]} rows={chosen.reporters.map((each) => rowOf(each, chosen, timeMs))} />
+          <Table
+            heads={["Reporter", "Price", "From the median", "Age"]}
+            rows={chosen.reporters.map((each) => rowOf(each, chosen, timeMs))}
+          />
         </>
       )}
     </section>

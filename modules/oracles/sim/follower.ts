@@ -22,7 +22,9 @@ export function createFollower({ ledger, openLedger }: FollowerContext): Followe
       const { feeds: earlier, second: lastSecond } = before;
       const [feeds, second] = [feedsOf(ledger), Math.floor(block.timeMs / 1_000)];
       before = { feeds, second };
-      for (const [at, feed] of feeds.entries()) {
+      // The venue may have set a feed before the index was computed, and then `earlier` has other reporters.
+      const wasSet = result.moduleEvents?.some(({ module, event }) => module === oracles.id && event === oracles.events.feedSet.number);
+      for (const [at, feed] of wasSet === true ? [] : feeds.entries()) {
         const error = findIndexError(feed, earlier[at], { timeMs: block.timeMs, isFirstOfSecond: second > lastSecond });
         if (error !== undefined) return `the index of ${feed.symbol} ${error}`;
       }
@@ -41,7 +43,7 @@ function findIndexError(
   last: Feeds[number] | undefined,
   { timeMs, isFirstOfSecond }: { readonly timeMs: number; readonly isFirstOfSecond: boolean },
 ): string | undefined {
-  if (last === undefined) return feed.price === 0 ? undefined : "exists before any report (X49)";
+  if (last === undefined) return "belongs to a feed that nobody has set (X88)";
   const hasChanged = feed.price !== last.price || feed.status !== last.status;
   if (!isFirstOfSecond) return hasChanged ? "changed within a second (X49)" : undefined;
   if (feed.status !== "valid") return feed.price === last.price ? undefined : "changed while it was not valid (X49)";
@@ -49,6 +51,6 @@ function findIndexError(
   const liars = Math.ceil(last.reporters.length / 3) - 1;
   const sides = [recent.filter(({ price }) => price <= feed.price), recent.filter(({ price }) => price >= feed.price)];
   if (sides.some((side) => side.length <= liars)) return "could have been set by fewer than a third of its reporters (X49)";
-  const isJump = last.price > 0 && Math.abs(feed.price / last.price - 1) > (feed.jumpPpm + 1) / 1e6 && feed.jumpPpm === last.jumpPpm;
+  const isJump = last.price > 0 && Math.abs(feed.price / last.price - 1) > (feed.jumpPpm + 1) / 1e6;
   return isJump && last.status !== "jumping" ? "jumped without confirmation (X87)" : undefined;
 }

@@ -95,18 +95,19 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
 /** X48 */
 function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.operations.report>) {
   const { tables, block, sender } = context;
-  const entries = piecesOf(prices, 8).map((piece) => ({ feed: littleEndian(piece.subarray(0, 2)), price: littleEndian(piece.subarray(2)) }));
+  const entries = piecesOf(prices, 8).map((piece) => ({
+    feed: littleEndian(piece.subarray(0, 2)),
+    price: littleEndian(piece.subarray(2)),
+  }));
   const isBad = entries.some(({ feed, price }, at) => price === 0 || feed === 0 || entries.slice(0, at).some((each) => each.feed >= feed));
   if (isBad || entries.length === 0 || prices.length !== 8 * entries.length) return "badPrices";
   if (timeMs < block.timeMs - 5_000 || timeMs > block.timeMs + 5_000) return "reportTime";
-  let result: "ok" | "notNewer" | "notReporter" = "notReporter";
-  for (const { feed, price } of entries) {
-    const own = reportsOf(context, feed).find(({ reporter }) => reporter === sender.id);
-    if (own === undefined) continue;
-    if (timeMs > own.timeMs) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
-    result = timeMs > own.timeMs || result === "ok" ? "ok" : "notNewer";
-  }
-  return result;
+  const own = entries.flatMap((entry) => {
+    const stored = reportsOf(context, entry.feed).find(({ reporter }) => reporter === sender.id);
+    return stored === undefined ? [] : [{ ...entry, isNewer: timeMs > stored.timeMs }];
+  });
+  for (const { feed, price, isNewer } of own) if (isNewer) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
+  return own.length === 0 ? "notReporter" : own.some(({ isNewer }) => isNewer) ? "ok" : "notNewer";
 }
 
 /** X49, X87 */
