@@ -212,7 +212,7 @@ class LibP2pNetwork implements Network {
     if (message.type === "bid") this.#turnEnd.now(); // V9.
   }
 
-  readonly publishTransactions: Network["publishTransactions"] = (transactions, hashes) => this.#batcher.push(transactions, hashes);
+  readonly publishTransactions: Network["publishTransactions"] = (...published) => this.#batcher.push(...published);
 
   readonly request: Network["request"] = (peer, request, bounds) => this.#requests.request(peer, request, bounds);
 

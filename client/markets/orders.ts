@@ -124,7 +124,8 @@ async function sendAndProveRace(context: MarketsContext, operations: readonly Op
 
 export async function cancel(context: MarketsContext, request: CancelRequest = {}): Promise<Receipt> {
   checkKeys(request, ["id", "market", "subaccount", ...SEND_KEYS], "cancel({ id })");
-  const { id, market: name, subaccount: given, ...how } = request;
+  const { id, market: name, subaccount: given, ...options } = request;
+  const how = { ...options, urgent: true };
   // An `id` that is undefined by mistake must not cancel everything.
   if ("id" in request) wholeNumberOf(id as number, "id", ORDER_ID_MAX);
   const owner = await context.tradedFor({ subaccount: given });

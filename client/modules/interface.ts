@@ -17,6 +17,9 @@ export interface WaitOptions {
 export interface OperationOptions extends WaitOptions {
   /** Encrypts the transaction, so that nobody can read it before its position is final. Default: true if the chain supports it. */
   readonly sealed?: boolean | undefined;
+  /** For cancels, oracle reports and takeovers, which nodes admit even when they are overloaded. The transaction is not sealed, its
+   *  operations succeed or fail each alone, and it does not wait behind this client's other calls. */
+  readonly urgent?: boolean | undefined;
   /** A sealed transaction pays for at least three operations, so that its fee does not reveal how many it has. False pays only for those. */
   readonly padded?: boolean | undefined;
   /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300, and at random

@@ -24,6 +24,8 @@ export interface Transactions {
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
+/** CL22: urgent ones have turns of their own, since a busy node may keep all others waiting. */
+const URGENT_IN_FLIGHT_MAX = 32;
 
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
@@ -32,6 +34,7 @@ export function createTransactions(session: Session): Transactions {
   /** So that a transaction that is resumed is explained and proven as it was asked for. */
   const sentWith = new WeakMap<object, Naming & WaitOptions>();
   const inTurn = createLimiter(IN_FLIGHT_MAX);
+  const inUrgentTurn = createLimiter(URGENT_IN_FLIGHT_MAX);
 
   async function submit(encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
     const { prove, codes, signal } = options;
@@ -51,12 +54,12 @@ export function createTransactions(session: Session): Transactions {
 
   return {
     async send(operations, options = {}) {
-      const { atomic = true, expiresAfter = EXPIRES_AFTER } = options;
+      const { urgent = false, atomic = !urgent, expiresAfter = EXPIRES_AFTER } = options;
       if (session.signer === undefined) return notSent(fail("noAccount"));
       if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
         return notSent(fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
-      return encoded.ok ? inTurn(() => submit(encoded, options)) : notSent(encoded);
+      return encoded.ok ? (urgent ? inUrgentTurn : inTurn)(() => submit(encoded, options)) : notSent(encoded);
     },
     async resume(given, options) {
       const bytes = given instanceof Uint8Array ? given : given?.bytes;
@@ -87,7 +90,12 @@ async function draftAt(
   const { chainId, genesis } = node.chain;
   // The genesis decides, so that no node can talk the client out of sealing.
   const canSeal = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
-  const { sealed: isSealed = canSeal, expiresAfter = defaultLifetime(isSealed), padded: isPadded, signal } = options;
+  const {
+    sealed: isSealed = canSeal && options.urgent !== true,
+    expiresAfter = defaultLifetime(isSealed),
+    padded: isPadded,
+    signal,
+  } = options;
   if (isSealed && !canSeal) return fail("noSealing");
   const mismatch = await session.checkModules(node, [...new Set(encoded.parts.flatMap(({ api }) => api ?? []))], signal);
   if (mismatch !== undefined) return mismatch;

@@ -15,22 +15,25 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
   readonly isCarried: (pooled: Pooled) => boolean;
   /** Asked once at most for each transaction, in the order of the block. */
   readonly isWorthy: (pooled: Pooled) => boolean;
+  /** FE6: transactions of the open pool that come first. They fit the block, and are neither carried nor expired. */
+  readonly urgent?: readonly ParsedTransaction[];
 }
 
 /** Nothing is removed. */
 export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonly batches: BatchPool }, selection: Selection): Pooled[] {
-  const { bytesMax, countMax, height, isCarried, isWorthy } = selection;
+  const { bytesMax, countMax, height, isCarried, isWorthy, urgent = [] } = selection;
   const { rows } = batches;
   const parts = batches.waitingAuthorCount + (pool.count > 0 ? 1 : 0);
-  const selected: Pooled[] = [];
+  const first = new Set<Pooled>(urgent);
+  const selected: Pooled[] = urgent.filter((transaction) => isWorthy(transaction));
   const passedOver: Pooled[] = [];
-  let bytes = 0;
+  let bytes = selected.reduce<number>((sum, each) => sum + (each as ParsedTransaction).bytes.length, 0);
   let misfits = 0;
   const isFull = (): boolean => selected.length >= countMax || misfits === SELECT_MISFITS_MAX;
 
   /** `used` is what the transaction's author has had of its part; undefined once all have had theirs. */
   function consider(pooled: Pooled, used: Waiting | undefined): void {
-    if (isFull()) return;
+    if (isFull() || (first.size > 0 && first.has(pooled))) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
     if ((isRow ? rows.expiryOf(pooled) : pooled.expiryHeight) < height || isCarried(pooled)) return;

@@ -8,6 +8,7 @@ import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
+import type { UrgentPart } from "../mempool/urgent_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
@@ -20,23 +21,28 @@ import type { ReplicaInput } from "./interface.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
+import { claimsOf } from "./urgent_flow.ts";
 
 export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
   offerToBodies(context, transactions);
   drainFinalQueue(context);
   const accepted: ParsedTransaction[] = [];
+  const urgent: ParsedTransaction[] = [];
   for (const transaction of transactions) {
-    const refusal = admit(context, transaction);
+    const refusal = admit(context, transaction, source.type === "client" ? "self" : "relayed");
     if (source.type !== "client") continue;
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
-    accepted.push(transaction);
+    (context.urgent.mayOvertake(transaction) ? urgent : accepted).push(transaction);
     context.republisher.note(transaction.hash, context.nowMs);
   }
-  if (accepted.length === 0) return;
-  context.outbox.effects.push({ type: "gossipTransactions", transactions: accepted.map(({ bytes }) => bytes), hashes: hashesOf(accepted) });
-  armTimer(context, "republish", context.config.republishMs);
+  if (urgent.length > 0) context.outbox.effects.push({ ...gossipOf(urgent), isUrgent: true });
+  if (accepted.length > 0) context.outbox.effects.push(gossipOf(accepted));
+  if (urgent.length + accepted.length > 0) armTimer(context, "republish", context.config.republishMs);
 }
+
+const gossipOf = (accepted: readonly ParsedTransaction[]) =>
+  ({ type: "gossipTransactions", transactions: accepted.map(({ bytes }) => bytes), hashes: hashesOf(accepted) }) as const;
 
 export function republish(context: Context): void {
   const { republisher, batches, nowMs, config } = context;
@@ -56,7 +62,7 @@ export function republish(context: Context): void {
 export const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
 /** Puts a transaction into the pool of its kind, or says why not. */
-export function admit(context: Context, transaction: ParsedTransaction): Refusal | undefined {
+export function admit(context: Context, transaction: ParsedTransaction, part: UrgentPart = "relayed"): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
   if (early !== undefined) return early;
@@ -67,7 +73,7 @@ export function admit(context: Context, transaction: ParsedTransaction): Refusal
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
   if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
-  const added = transaction.sealed === undefined ? addOpen(context, transaction) : addSealed(context, transaction);
+  const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
@@ -77,13 +83,16 @@ export function admit(context: Context, transaction: ParsedTransaction): Refusal
 }
 
 /** M1 and M2 hold for the open pool and the batches together. */
-function addOpen({ pool, batches }: Context, transaction: ParsedTransaction): AddResult {
+function addOpen(context: Context, transaction: ParsedTransaction, part: UrgentPart): AddResult {
+  const { pool, batches, urgent, nowMs } = context;
   if (batches.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
   if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
   // M5: a transaction without a sender offers nothing for which another would be evicted.
   const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes);
   if (isFull) return { ok: false, refusal: pool.refusalOf(transaction) ?? POOL_REFUSALS.poolFull };
-  const added = pool.add(transaction);
+  const claims = claimsOf(context, transaction.bytes);
+  const added =
+    claims === undefined ? pool.add(transaction) : urgent.add({ transaction, part, sinceMs: nowMs }, claims, () => pool.add(transaction));
   batches.trim();
   return added;
 }

@@ -14,6 +14,7 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { armTimer, type Context } from "./context.ts";
 import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
+import { isUrgentBatch } from "./urgent_flow.ts";
 
 type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
 
@@ -46,13 +47,17 @@ function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor 
   return source.sender.type === "validator" ? source.sender.validator : undefined;
 }
 
-function offerOf({ plain, application, blocks }: Context, { source, transactions, hashes }: BatchInput): OfferedBatch {
+function offerOf({ plain, application, blocks }: Context, { source, transactions, hashes, attestedIn }: BatchInput): OfferedBatch {
+  // FE6: urgent transactions wait in the open pool, where their author's other batches cannot evict them. What came with them follows, to
+  // keep its order.
+  const isUrgent = attestedIn === undefined && isUrgentBatch({ plain }, transactions);
   const read = createPlainFields();
   const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
   return {
     transactions,
     hashes,
     isFit(position) {
+      if (isUrgent) return false;
       const bytes = transactions[position] as Uint8Array;
       if (!plain.read(bytes, 0, bytes.length, read) || read.expiryHeight <= application.height) return false;
       // M5, M6: only the open pool accounts for the senders among our own clients.
@@ -82,10 +87,10 @@ function admitAlone(context: Context, input: BatchInput, position: number): Refu
   offerToBodies(context, [parsed.transaction]);
   // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
   if (attestedIn !== undefined) return undefined;
-  const refusal = admit(context, parsed.transaction);
+  const author = authorOf(context, input);
+  const refusal = admit(context, parsed.transaction, source.type === "client" ? "self" : author);
   if (refusal !== undefined) return refusal;
   if (source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
-  const author = authorOf(context, input);
-  if (typeof author === "number") context.batches.notePooled(author, parsed.transaction);
+  if (typeof author === "number" && !context.urgent.has(parsed.transaction.hash)) context.batches.notePooled(author, parsed.transaction);
   return undefined;
 }

@@ -13,6 +13,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
+import type { UrgentPool } from "../mempool/urgent_pool.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
 import type { FinalPosition } from "./blocks/execution.ts";
@@ -44,6 +45,7 @@ export interface Context {
   readonly builders: Builders;
   readonly pool: OpenPool;
   readonly batches: BatchPool;
+  readonly urgent: UrgentPool;
   readonly blocks: Blocks;
   readonly republisher: Republisher;
   readonly consensus: Consensus;

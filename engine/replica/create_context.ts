@@ -9,8 +9,10 @@ import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { BatchPool } from "../mempool/batch_pool.ts";
-import { createOpenPool } from "../mempool/open_pool.ts";
+import { BatchPool, type BatchPoolOptions } from "../mempool/batch_pool.ts";
+import { createOpenPool, type OpenPool } from "../mempool/open_pool.ts";
+import type { SealedPool } from "../mempool/sealed_pool.ts";
+import { UrgentPool } from "../mempool/urgent_pool.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
@@ -65,17 +67,12 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const epochContext = createEpochContext(options, membership, recovered.consensus);
   const { config } = epochContext;
   const { finalHead } = recovered.consensus;
-  const pool = createOpenPool(
-    config.pool,
-    openPoolFees(application, () => sealing?.pool),
-  );
-  pool.expire(Height.next(finalHead.height));
-  const batches = new BatchPool({
+  const { pool, batches, urgent } = createPools(application, () => sealing?.pool, {
     limits: config.pool,
     authorCount: membership.validators.set.validators.length,
-    pool,
     onDropped: (hash, refusal) => context.outbox.effects.push({ type: "dropped", hash, refusal }),
   });
+  pool.expire(Height.next(finalHead.height));
   const bodies = createBodies(batches);
   const sealing = sealingOf({ ...options, ...membership });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
@@ -97,6 +94,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     plain: plainReaderOf(application),
     pool,
     batches,
+    urgent,
     blocks,
     sealing,
     builders,
@@ -114,6 +112,20 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     feed,
   };
   return context;
+}
+
+function createPools(
+  application: Application,
+  sealedPool: () => SealedPool | undefined,
+  options: Omit<BatchPoolOptions, "pool">,
+): Pick<Context, "pool" | "batches" | "urgent"> {
+  const urgent = new UrgentPool({
+    isPooled: (transaction) => pool.get(transaction.hash) === transaction,
+    noncesOf: (sender) => [...pool.noncesOf(sender), ...(batches.rows.noncesOf(sender) ?? [])],
+  });
+  const pool: OpenPool = createOpenPool(options.limits, openPoolFees(application, sealedPool, urgent));
+  const batches: BatchPool = new BatchPool({ ...options, pool });
+  return { pool, batches, urgent };
 }
 
 function firstMembershipOf({ epochs, domain, validators, self }: ReplicaOptions): EpochMembership {

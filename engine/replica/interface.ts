@@ -31,6 +31,7 @@ import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { HashedTransactions } from "../../types/transactions/batch.ts";
+import type { UrgentRoom } from "../../types/transactions/urgency.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -210,7 +211,12 @@ export type ReplicaEffect =
   /** SP15: run `findSeed` on each task, off this thread, and feed back `seedsFound` with a result for each. */
   | { readonly type: "findSeeds"; readonly blockHash: BlockHash; readonly tasks: readonly PositionedSeedTask[] }
   /** Publish transactions that a client gave us. Their hashes come along where they are at hand. */
-  | { readonly type: "gossipTransactions"; readonly transactions: readonly Uint8Array[]; readonly hashes?: HashColumn }
+  | {
+      readonly type: "gossipTransactions";
+      readonly transactions: readonly Uint8Array[];
+      readonly hashes?: HashColumn;
+      readonly isUrgent?: true;
+    }
   /** Raw transactions from a peer's answer: parse, check signatures on workers, feed back as `transactions`. */
   | { readonly type: "verifyTransactions"; readonly source: TransactionSource; readonly transactions: readonly Uint8Array[] }
   /** Ask one of `candidates` (best first; empty: any connected validator) and feed back `response` or `requestFailed`. */
@@ -262,6 +268,8 @@ export interface ReplicaStatus {
   readonly leader: ValidatorIndex;
   readonly poolTransactions: number;
   readonly poolBytes: number;
+  /** FE7: the urgent transactions that wait, and since the start those that became urgent and those that were demoted. */
+  readonly urgent: { readonly waiting: number; readonly admitted: number; readonly demoted: number };
   /** Votes, commit votes and timeouts that consensus keeps (R10). */
   readonly votesHeld: number;
   /** The blocks that we proposed without a bid since the start, by reason. */
@@ -349,6 +357,8 @@ export interface Replica {
   /** Would a sealed transaction or a key generation message be refused whatever its signature and seal are? Cheap; asked before they are
    *  checked. Undefined for open transactions. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
+  /** FE7: undefined unless a client's transaction would be admitted as urgent now. Asked before its signature is checked. */
+  urgentRoomFor(transaction: ParsedTransaction): UrgentRoom | undefined;
   /** T6: the block that may be built on a proposal that is not stepped yet. `current`: what the builder bids for now. */
   opportunityAfter(proposal: Proposal, current: Opportunity | undefined): Opportunity | undefined;
   /** The transactions available to `builder` for an announced opportunity; undefined when the parent is gone. Called outside of `step`. */

@@ -29,6 +29,7 @@ import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAga
 import { acceptOpeningMessage, advanceOpenings, onOpeningTimer, onSeedsFound } from "./sealing/opening_flow.ts";
 import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
+import { urgentRoomFor } from "./urgent_flow.ts";
 
 export type { ReplicaOptions } from "./create_context.ts";
 
@@ -110,6 +111,7 @@ class Machine implements Replica {
   };
   readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
   readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
+  readonly urgentRoomFor: Replica["urgentRoomFor"] = (transaction) => urgentRoomFor(this.#context, transaction);
   readonly opportunityAfter: Replica["opportunityAfter"] = (proposal, current) => opportunityAfter(this.#context, proposal, current);
   readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
 

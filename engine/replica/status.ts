@@ -36,6 +36,7 @@ export function statusOf(context: Context): ReplicaStatus {
     leader: status.leader,
     poolTransactions: context.batches.total.count,
     poolBytes: context.batches.total.bytes,
+    urgent: { waiting: context.urgent.count, ...context.urgent.totals },
     votesHeld: status.votesHeld,
     selfBuilt: { ...context.builders.selfBuilt },
     isCatchingUp,

@@ -122,7 +122,7 @@ export class ModuleRuntime {
     frame.transaction = undefined;
     const { key, rank = 0 } = urgency ?? {};
     if (frame.code !== 0 || typeof key !== "string" || key.length > URGENT_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
-    return { key: `${hook.module}/${key}`, rank };
+    return { group: hook.module, key: `${hook.module}/${key}`, rank };
   }
 
   /** L2: the fee of a transaction of so many slots, given the one that the chain's parameters ask. */

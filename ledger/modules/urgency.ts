@@ -62,6 +62,6 @@ export class UrgencyReader {
   #claimOfSlot(kind: number, at: number): UrgentClaim | undefined {
     const urgency = this.#dispatch.operations[kind]?.urgent?.of(kind, at);
     if (urgency === undefined || this.#long.isSlotVetoed(at)) return undefined;
-    return { key: `kind ${kind}/${urgency.key}`, rank: urgency.rank ?? 0 };
+    return { group: `kind ${kind}`, key: `kind ${kind}/${urgency.key}`, rank: urgency.rank ?? 0 };
   }
 }

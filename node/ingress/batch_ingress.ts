@@ -13,10 +13,13 @@ import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+import type { UrgentChecks } from "./urgent_checks.ts";
 
 export interface BatchIngressOptions {
   /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
   readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
+  /** W7. Without it, an urgent batch is checked like any other. */
+  readonly urgent?: Pick<UrgentChecks, "isBacklogged" | "track" | "passes"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   readonly isPending: (hashes: HashColumn, position: number) => boolean;
@@ -40,7 +43,7 @@ interface Sorted {
 }
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
-  const { plain, sharedChecks } = options;
+  const { plain, sharedChecks, urgent } = options;
   const fields = createPlainFields();
   /** With shared checks a pending transaction may be merely attested, and we attest only what we have checked. */
   const isChecked = sharedChecks === undefined ? options.isPending : () => false;
@@ -70,11 +73,18 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       return done(false);
     }
     const { open, checks, others, hashes } = sorted;
+    const named = { id: batchIdOf(hashes), author, hashes, signatureCount: checks.length };
+    // SP11: what is merely attested cannot become urgent, so with shared checks every validator checks an urgent batch.
+    const wouldWait = checks.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
+    if (wouldWait && author.type !== "self" && urgent?.passes(author.peer, transactions, checks) === true) {
+      options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
+      // Others may wait for our attestation.
+      sharedChecks?.take({ ...named, check: (onVerdict) => onVerdict("valid"), accept: () => undefined, drop: () => undefined });
+      return done(true);
+    }
+    const endTracking = urgent?.track(checks);
     const batch: UncheckedBatch = {
-      id: batchIdOf(hashes),
-      author,
-      hashes,
-      signatureCount: checks.length,
+      ...named,
       check(onVerdict) {
         if (checks.length === 0) return onVerdict("valid");
         const isTaken = options.verify(checks, (verdicts) => {
@@ -85,12 +95,16 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         if (!isTaken) onVerdict("busy");
       },
       accept(attestedIn) {
+        endTracking?.();
         if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open, attestedIn });
         const conclude = (isRight: boolean): void => done(isRight && attestedIn === undefined);
         if (others.length === 0) conclude(true);
         else options.fromGossip(author, others, conclude);
       },
-      drop: () => done(false),
+      drop() {
+        endTracking?.();
+        done(false);
+      },
     };
     if (sharedChecks === undefined) batch.check((verdict) => (verdict === "valid" ? batch.accept() : batch.drop()));
     else sharedChecks.take(batch);

@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import { isUrgentBatch } from "../../engine/replica/urgent_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
@@ -36,6 +37,8 @@ import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
+import { UrgentAdmission } from "./urgent_admission.ts";
+import { UrgentChecks } from "./urgent_checks.ts";
 
 export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity, log: Logger): SignatureWorkers {
   return createSignatureWorkers({
@@ -75,6 +78,16 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
+function createUrgentAdmission({ replica, application }: Machine): UrgentAdmission {
+  const plain = plainReaderOf(application.application);
+  const checks = new UrgentChecks({
+    verifyEd25519,
+    isUrgentBatch: (transactions) => isUrgentBatch({ plain }, transactions),
+    nowMs: () => performance.now(),
+  });
+  return new UrgentAdmission(checks, (transaction) => replica.urgentRoomFor(transaction));
+}
+
 export function createNodeIngress(parts: {
   readonly config: Pick<NodeConfig, "signatures">;
   readonly machine: Machine;
@@ -98,6 +111,7 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
+    urgent: createUrgentAdmission(machine),
     submissionOf: (transaction, connection) => submissionOf(machine, transaction, connection),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
@@ -151,6 +165,7 @@ export function createNodeBatchIngress(parts: {
   const sharedChecks = startSharedChecks({ ...parts, replica: machine.replica });
   const fromBatch = createBatchIngress({
     sharedChecks,
+    urgent: ingress.urgent?.checks,
     parse: (bytes) => machine.replica.parse(bytes),
     plain: plainReaderOf(machine.application.application),
     isPending: (hashes, position) => machine.replica.isPendingAt(hashes, position),

@@ -11,10 +11,9 @@
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { ReplicaInput, TransactionSource } from "../../engine/replica/interface.ts";
-import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
+import type { ParsedTransaction, ParseResult, Refusal, SignatureCheck } from "../../types/application.ts";
 import { createRecentHashes } from "../../types/collections/hash_list.ts";
-import type { Height, TransactionHash } from "../../types/ids.ts";
-import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { TransactionIngressLimits } from "../limits.ts";
@@ -22,27 +21,26 @@ import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { AdmissionControl } from "./admission_control.ts";
 import type { ClientRequest } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
+import { isPeersFault, type PeerContext, type PeerVerdict, together } from "./peer_verdict.ts";
+import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { createSeedFinder, type SeedFinder } from "./seed_finder.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
 import type { Arrival } from "./transaction_tracker.ts";
+import type { UrgentAdmission, UrgentRequest } from "./urgent_admission.ts";
 
-export interface TransactionIngressOptions {
+export interface TransactionIngressOptions extends PeerContext {
   /** Parses a transaction of any kind. */
   readonly parse: (bytes: Uint8Array) => ParseResult;
   /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
   /** The key that seals are checked with; undefined if it is not the live key here. */
   readonly sealingKey: (keyId: KeyId) => SealingKeyInUse | undefined;
-  /** E19: a fresh key may replace the live one, and honest peers may learn of it earlier or later than we do. */
-  readonly canKeyChange?: boolean;
-  readonly finalHeight: () => Height;
-  /** The highest final height that a peer has reported; undefined before the first report. */
-  readonly peerHeight: () => Height | undefined;
   readonly workers: Pick<SignatureWorkers, "verify">;
   readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
+  /** W7. Without it, every transaction is ordinary. */
+  readonly urgent?: UrgentAdmission | undefined;
   /** Returns undefined if the transaction is exempt from admission control. */
   readonly submissionOf: (transaction: ParsedTransaction, connection: string) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
@@ -70,6 +68,7 @@ export interface TransactionIngress {
   /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;
   readonly droppedBatches: number;
+  readonly urgent: UrgentAdmission | undefined;
   /** SP15: the workers that check seals also find seeds. */
   readonly findSeeds: SeedFinder;
 }
@@ -87,6 +86,15 @@ interface Admission {
 
 type Candidate = Extract<ParseResult, { readonly ok: true }>;
 
+/** A client's transaction that has passed admission control. */
+interface Entered {
+  readonly candidate: Candidate;
+  readonly settle: Settle;
+}
+
+const signaturesOf = (candidates: readonly Candidate[]): readonly SignatureCheck[] =>
+  candidates.map(({ signature }) => signature).filter((signature) => signature !== undefined);
+
 /** The result of checking a candidate: the transaction, with our decryption share if one was computed. */
 interface Checked {
   readonly transaction: ParsedTransaction;
@@ -95,20 +103,8 @@ interface Checked {
 
 type PeerCheck = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
 
-/** The verdict on a peer's transactions together. `wrong`: one is the peer's fault, was not validated, or must not be forwarded.
- *  `useless`: all were rejected for local reasons. */
-type PeerVerdict = "wrong" | "useful" | "useless";
-
-function together(left: PeerVerdict, right: PeerVerdict): PeerVerdict {
-  if (left === "wrong" || right === "wrong") return "wrong";
-  return left === "useful" ? left : right;
-}
-
-/** The number of heights that may become final while a peer's status update is on its way. */
-const HEIGHTS_APART_MAX = 64;
-
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
-  const { parse, workers, limits } = options;
+  const { parse, workers, limits, urgent } = options;
   const verified = createRecentHashes<TransactionHash>(options.limits.verifiedMax);
   const running = createRunningChecks<Checked>(options.limits.repeatedBytesMax);
   const admissions = new Map<TransactionHash, Admission>();
@@ -124,10 +120,12 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
     if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
     const ours: number[] = [];
+    const endTracking = urgent?.checks.track(signaturesOf(candidates));
     let missing = 1;
     const settle = (): void => {
-      missing -= 1;
-      if (missing === 0) done(checked);
+      if (--missing > 0) return;
+      endTracking?.();
+      done(checked);
     };
     for (const [position, { transaction }] of candidates.entries()) {
       const { hash } = transaction;
@@ -228,10 +226,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     const request = { arrivedAtMs: performance.now(), admissionRequest: options.admissionControl.admissionRequest(), connection };
+    const urgentRequest = urgent?.request();
     const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
-      results.push(admitSlice(encoded.slice(start, start + SLICE), request));
+      results.push(admitSlice(encoded.slice(start, start + SLICE), request, urgentRequest));
     }
     return (await Promise.all(results)).flat();
   }
@@ -239,10 +238,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   function admitSlice(
     encoded: readonly Uint8Array[],
     { arrivedAtMs, admissionRequest, connection }: ClientRequest,
+    urgentRequest: UrgentRequest | undefined,
   ): Promise<readonly SubmitResult[]> {
     const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
-    const candidates: Candidate[] = [];
-    const settled: Settle[] = [];
+    const ahead: Entered[] = [];
+    const queued: Entered[] = [];
     let settledCount = 0;
     const results: SubmitResult[] = encoded.map((bytes, index) => {
       const parsed = parse(bytes);
@@ -252,35 +252,51 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       const refusal = options.refusalOf(parsed.transaction);
       if (refusal !== undefined) return { hash, refusal };
       if (isStopped) return { hash, refusal: STOPPING };
-      if (admissionCount >= limits.admissionsMax) return { hash, refusal: BUSY };
       const submission = options.submissionOf(parsed.transaction, connection);
-      const closed = submission && admissionRequest.enter(submission);
-      if (closed !== undefined) return { hash, refusal: closed };
-      candidates.push(parsed);
-      settled.push((refusal) => {
-        if (submission !== undefined) options.admissionControl.leave(submission, refusal === undefined ? hash : undefined);
+      const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && admissionRequest.enter(submission);
+      const leave = (refusal: Refusal | undefined): void => {
+        if (submission !== undefined && closed === undefined)
+          options.admissionControl.leave(submission, refusal === undefined ? hash : undefined);
+      };
+      const pass = urgentRequest?.enter(parsed, { isRefused: closed !== undefined });
+      if (pass === "forged") leave(BAD_SIGNATURE);
+      if (pass === "forged" || (pass === undefined && closed !== undefined))
+        return { hash, refusal: pass === "forged" ? BAD_SIGNATURE : closed };
+      const settle: Settle = (refusal) => {
+        leave(refusal);
+        pass?.leave();
         if (refusal !== undefined) results[index] = { hash, refusal };
-        if (++settledCount === settled.length) resolve(results);
-      });
+        if (++settledCount === ahead.length + queued.length) resolve(results);
+      };
+      (pass === undefined || isBehind(parsed, queued) ? queued : ahead).push({ candidate: parsed, settle });
       return { hash, refusal: undefined };
     });
-    if (candidates.length > 0) verifyForClients(candidates, settled, arrivedAtMs);
-    else resolve(results);
+    if (ahead.length + queued.length === 0) resolve(results);
+    const verdicts = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
+    for (const { transaction } of verdicts) verified.add(transaction.hash);
+    submitForClients(verdicts, ahead, arrivedAtMs);
+    check(
+      queued.map(({ candidate }) => candidate),
+      (checked) => submitForClients(checked, queued, arrivedAtMs),
+    );
     return promise;
   }
 
-  function verifyForClients(candidates: readonly Candidate[], settled: readonly Settle[], arrivedAtMs: number): void {
-    check(candidates, (checked) => {
-      const valid: ParsedTransaction[] = [];
-      for (const [index, { transaction, refusal }] of checked.entries()) {
-        const settle = settled[index];
-        if (settle === undefined) continue;
-        if (isStopped) settle(STOPPING);
-        else if (refusal !== undefined) settle(refusal);
-        else if (awaitVerdict(transaction, settle, arrivedAtMs)) valid.push(transaction);
-      }
-      if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
-    });
+  /** FE6: whether an earlier transaction of the sender has not reached the replica yet. The urgent one then follows it through the queue. */
+  function isBehind(urgentOne: Candidate, queued: readonly Entered[]): boolean {
+    const isSameSender = ({ candidate }: Entered): boolean => candidate.transaction.sender === urgentOne.transaction.sender;
+    return queued.some(isSameSender) || urgent?.checks.isBehind(signaturesOf([urgentOne])) === true;
+  }
+
+  function submitForClients(checked: readonly Checked[], entered: readonly Entered[], arrivedAtMs: number): void {
+    const valid: ParsedTransaction[] = [];
+    for (const [index, { transaction, refusal }] of checked.entries()) {
+      const { settle } = entered[index] as Entered;
+      if (isStopped) settle(STOPPING);
+      else if (refusal !== undefined) settle(refusal);
+      else if (awaitVerdict(transaction, settle, arrivedAtMs)) valid.push(transaction);
+    }
+    if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
   }
 
   /** Returns true if the transaction must be submitted to the replica, and false if it already awaits a verdict there. */
@@ -304,7 +320,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const outcome = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
         if (parsed.ok && outcome === undefined) candidates.push(parsed);
         else if (outcome === "known") verdict = together(verdict, "useful");
-        else if (outcome !== undefined && (!parsed.ok || isPeersFault(outcome, parsed.transaction))) {
+        else if (outcome !== undefined && (!parsed.ok || isPeersFault(outcome, parsed.transaction, options))) {
           penalizeSource(source);
           verdict = "wrong";
         } else if (outcome !== undefined && UNFORWARDED_CODES.has(outcome.code)) verdict = "wrong";
@@ -318,10 +334,15 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   function checkSlice(source: TransactionSource, candidates: readonly Candidate[]): Promise<PeerVerdict> {
     if (candidates.length === 0) return Promise.resolve("useless");
     if (isStopped) return Promise.resolve("wrong");
+    if (urgent?.checks.isBacklogged === true && candidates.every(({ seal }) => seal === undefined)) {
+      const encoded = candidates.map(({ transaction }) => transaction.bytes);
+      if (urgent.checks.passes("relays", encoded, signaturesOf(candidates)))
+        for (const { transaction } of candidates) verified.add(transaction.hash);
+    }
     return new Promise((resolve) => {
       check(candidates, (checked) => {
         const transactions = checked.flatMap(({ transaction, refusal }) => (refusal === undefined ? [transaction] : []));
-        const isForged = checked.some(({ transaction, refusal }) => isPeersFault(refusal, transaction));
+        const isForged = checked.some(({ transaction, refusal }) => isPeersFault(refusal, transaction, options));
         if (isForged) penalizeSource(source);
         if (transactions.length > 0) options.submit({ type: "transactions", source, transactions });
         const isDropped = checked.some(({ refusal }) => refusal === BUSY);
@@ -332,26 +353,13 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     });
   }
 
-  /** Whether any honest node would have rejected the transaction too, whatever its height. */
-  function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction): boolean {
-    if (refusal === undefined) return false;
-    if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
-    // A peer that was partitioned may hold recently expired transactions. An expiry that is too far ahead may only mean that we are
-    // behind, so it is compared with our peers' heights too.
-    if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
-    if (refusal.code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(refusal.code);
-    const nearMax = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
-    if (nearMax <= options.finalHeight()) return false;
-    const peerHeight = options.peerHeight();
-    return peerHeight !== undefined && nearMax > peerHeight;
-  }
-
   function penalizeSource(source: TransactionSource): void {
     if (source.type === "peer") options.penalize(source.sender, "invalidTransaction");
   }
 
   return {
     fromClient,
+    urgent,
     findSeeds: createSeedFinder(workers, options.submit),
     fromGossip(sender, encoded) {
       return fromPeer({ type: "peer", sender }, encoded, (transaction) => {

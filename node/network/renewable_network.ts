@@ -34,7 +34,7 @@ export async function openRenewable(open: () => Promise<Network>): Promise<Renew
     },
     broadcast: (message) => current.broadcast(message),
     send: (validator, message) => current.send(validator, message),
-    publishTransactions: (transactions, hashes) => current.publishTransactions(transactions, hashes),
+    publishTransactions: (...published) => current.publishTransactions(...published),
     request: (peer, request, options) => current.request(peer, request, options),
     penalize: (sender, reason) => current.penalize(sender, reason),
     renumber: (peers) => current.renumber(peers),

@@ -86,6 +86,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get closed() {
       return parts.admissionControl.refusal;
     },
+    get urgentPastLimit() {
+      return ingress.urgent?.pastLimitCount ?? 0;
+    },
     transaction,
     sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),

@@ -11,10 +11,11 @@ import { BATCH_TRANSACTIONS_MAX, batchEndOf, type HashedTransactions } from "../
 import type { NetworkLimits } from "../limits.ts";
 import type { TurnEnd } from "../links/turn_end.ts";
 import type { TransactionSpread } from "./transaction_spread.ts";
+import { createUrgentBatcher } from "./urgent_batcher.ts";
 
 export interface TransactionBatcher {
   readonly queuedBytes: number;
-  push(transactions: readonly Uint8Array[], hashes?: HashColumn): void;
+  push(transactions: readonly Uint8Array[], hashes?: HashColumn, priority?: "urgent"): void;
   /** Returns the number of transactions dropped since the last call. */
   takeDropped(): number;
   stop(): void;
@@ -26,6 +27,7 @@ export function createTransactionBatcher(options: {
   readonly spread: TransactionSpread;
 }): TransactionBatcher {
   const { limits, turnEnd, spread } = options;
+  const urgent = createUrgentBatcher(options);
   let queue: (HashedTransactions & { readonly bytes: number })[] = [];
   let queuedCount = 0;
   let queuedBytes = 0;
@@ -58,6 +60,9 @@ export function createTransactionBatcher(options: {
 
   /** Sends everything, or only the full batches. */
   function send(isAll: boolean): void {
+    if (queue.length === 0 || !(isAll || isFull())) return;
+    // FE6: a sender's later transaction must not leave before its urgent one.
+    urgent.send();
     while (queue.length > 0 && (isAll || isFull()) && !spread.isCongested) sendBatch();
   }
 
@@ -84,8 +89,8 @@ export function createTransactionBatcher(options: {
     get queuedBytes() {
       return queuedBytes;
     },
-    push(all, hashes = hashEach(all)) {
-      if (isStopped) return;
+    push(all, hashes = hashEach(all), priority = undefined) {
+      if (isStopped || (priority === "urgent" && urgent.push({ transactions: all, hashes }))) return;
       for (let start = 0, end = 0; start < all.length; start = end) {
         end = batchEndOf(all, start);
         const transactions = all.slice(start, end);
@@ -110,6 +115,7 @@ export function createTransactionBatcher(options: {
     },
     stop() {
       isStopped = true;
+      urgent.stop();
       clearTimeout(timer);
       queue = [];
       queuedCount = 0;

@@ -17,10 +17,15 @@ import { batchFrame, lengthPrefixed } from "../wire.ts";
 import type { Gossip } from "./gossip.ts";
 
 export interface TransactionSpread {
-  publish(transactions: readonly Uint8Array[], hashes: HashColumn): void;
+  publish(transactions: readonly Uint8Array[], hashes: HashColumn, priority?: "urgent"): void;
   /** Are most validators unable to accept data now, or would we exceed the rate that they accept from us? */
   readonly isCongested: boolean;
+  /** Would even urgent transactions exceed that rate? */
+  readonly isOverdrawn: boolean;
 }
+
+/** FE6: a full node's urgent transactions may run this far ahead of its rate. Ordinary ones then wait longer. */
+const URGENT_DEBT_MS_MAX = 100;
 
 export function createTransactionSpread(options: {
   readonly peers: PeerTable;
@@ -47,7 +52,7 @@ export function createTransactionSpread(options: {
   }
 
   return {
-    publish(transactions, hashes) {
+    publish(transactions, hashes, priority) {
       for (const { length } of transactions) budget?.spend(length, nowMs());
       const subscribers = gossip.subscribers("transactions");
       if (statuses().isGoingAround) return sendByGossip(subscribers, transactions);
@@ -56,7 +61,7 @@ export function createTransactionSpread(options: {
       for (const { link } of peers.all) {
         if (link?.batches.isOpen === true) {
           batch ??= batchFrame(transactions);
-          link.queueBatch(batch);
+          link.queueBatch(batch, priority);
         } else if (link !== undefined) {
           frame ??= lengthPrefixed(encodeMessage({ type: "transactions", transactions }));
           link.queueFrame("transactions", frame);
@@ -65,6 +70,9 @@ export function createTransactionSpread(options: {
       if (batch !== undefined) options.links().noteBatch(hashes);
       const listeners = subscribers.filter(({ link }) => link === undefined);
       sendByGossip(listeners, transactions);
+    },
+    get isOverdrawn() {
+      return (budget?.waitMs(nowMs()) ?? 0) > URGENT_DEBT_MS_MAX;
     },
     get isCongested() {
       return (budget?.waitMs(nowMs()) ?? 0) > 0 || gossip.isCongested || isMostlyFull();

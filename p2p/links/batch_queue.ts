@@ -11,8 +11,8 @@ export interface BatchQueue {
   readonly isOpen: boolean;
   readonly bytes: number;
   attach(stream: Stream): void;
-  /** `frame` is length-prefixed. Returns how many older frames were dropped. */
-  push(frame: Uint8Array): number;
+  /** `frame` is length-prefixed. Returns how many older frames were dropped. FE6: urgent frames are written first and dropped last. */
+  push(frame: Uint8Array, priority?: "urgent"): number;
 }
 
 export function createBatchQueue(options: {
@@ -22,6 +22,8 @@ export function createBatchQueue(options: {
   const { limits, turnEnd } = options;
   let stream: Stream | undefined;
   let waiting: Uint8Array[] = [];
+  /** So many frames at the front of `waiting` are urgent. */
+  let urgentCount = 0;
   let bytes = 0;
   let isFlushDue = false;
 
@@ -44,6 +46,7 @@ export function createBatchQueue(options: {
     }
     if (stream === undefined || isOpen()) return;
     waiting = [];
+    urgentCount = 0;
     bytes = 0;
   }
 
@@ -56,6 +59,7 @@ export function createBatchQueue(options: {
       stream.send(frame);
     }
     waiting = count === waiting.length ? [] : waiting.slice(count);
+    urgentCount = Math.max(0, urgentCount - count);
     // The rest is written in the next turn, or when the stream drains.
     if (waiting.length > 0 && !stream.writableNeedsDrain) schedule();
   }
@@ -73,12 +77,15 @@ export function createBatchQueue(options: {
       // libp2p empties its own buffer in a microtask that is queued already; more must not be added before that.
       stream.addEventListener("drain", () => queueMicrotask(schedule));
     },
-    push(frame) {
-      waiting.push(frame);
+    push(frame, priority) {
+      if (priority === "urgent") waiting.splice(urgentCount++, 0, frame);
+      else waiting.push(frame);
       bytes += frame.length;
       let dropped = 0;
       while (bytes > limits.batchQueueBytesMax && waiting.length > 1) {
-        bytes -= (waiting.shift() as Uint8Array).length;
+        const [oldest] = waiting.splice(urgentCount < waiting.length ? urgentCount : 0, 1);
+        urgentCount = Math.min(urgentCount, waiting.length);
+        bytes -= (oldest as Uint8Array).length;
         dropped++;
       }
       schedule();

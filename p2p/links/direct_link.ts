@@ -74,7 +74,7 @@ export interface DirectLink {
   /** Queues a frame that is not worth its own write (V3). It is sent with the next frame, or at the next `check`. */
   queueAlong(kind: FrameKind, frame: Uint8Array): void;
   /** Queues a length-prefixed batch, if `batches` is open. */
-  queueBatch(frame: Uint8Array): void;
+  queueBatch(frame: Uint8Array, priority?: "urgent"): void;
   queueStatus(status: LinkStatus): void;
   queuePing(): void;
   /** Does nothing if the peer's release lacks this notice. */
@@ -222,8 +222,8 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     },
     queueFrame,
     queueAlong,
-    queueBatch(frame) {
-      if (!isClosed) dropped += link.batches.push(frame);
+    queueBatch(frame, priority) {
+      if (!isClosed) dropped += link.batches.push(frame, priority);
     },
     queueStatus: (status) => queueFrame("status", controlFrame(CONTROL_STATUS, linkStatusCodec.encode(status))),
     queuePing: () => queueFrame("ping", controlFrame(CONTROL_PING, tokenBytes(Math.trunc(nowMs())))),

@@ -209,13 +209,13 @@ function hookNetwork(
       if (isKeptBack(message)) return;
       for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs);
     },
-    publishTransactions(transactions) {
+    publishTransactions(transactions, hashes, priority) {
       const message = { type: "transactions", transactions } as const;
       const wanted = hookState.strategies === undefined ? [] : others().map((to) => ({ to, outgoing: passage.outgoing(message, to) }));
       const isUnchanged = wanted.every(
         ({ outgoing: [first, ...more] }) => first?.message === message && first.delayMs === 0 && more.length === 0,
       );
-      if (isUnchanged) return network.publishTransactions(transactions);
+      if (isUnchanged) return network.publishTransactions(transactions, hashes, priority);
       for (const { to, outgoing } of wanted) for (const each of outgoing) hookState.transmit(to, each.message, each.delayMs);
     },
     async request(peer, request, bounds) {

@@ -121,7 +121,7 @@ function faultyRequests(
     },
     broadcast: (message) => network.broadcast(message),
     send: (validator, message) => network.send(validator, message),
-    publishTransactions: (transactions, hashes) => network.publishTransactions(transactions, hashes),
+    publishTransactions: (...published) => network.publishTransactions(...published),
     penalize: (sender, reason) => network.penalize(sender, reason),
     renumber: (peers) => network.renumber(peers),
     async request(peer, request, bounds) {

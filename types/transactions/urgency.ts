@@ -11,10 +11,21 @@ export interface Urgency {
 
 /** The urgency of one operation, with a key that no other module has. */
 export interface UrgentClaim {
+  /** The module, or the kind of a one-slot operation. Each group has its own room, so cancels never crowd out reports. */
+  readonly group: string;
   readonly key: string;
   readonly rank: number;
 }
 
+/** FE7: how many more urgent transactions a node takes from its clients. */
+export interface UrgentRoom {
+  readonly group: string;
+  readonly ofGroup: number;
+  readonly ofSender: number;
+}
+
+/** FE6: urgent transactions travel in batches of at most this many. */
+export const URGENT_BATCH_MAX = 64;
 export const URGENT_KEY_LENGTH_MAX = 160;
 /** A longer transaction is ordinary. This bounds what a node does for one whose signature it has not checked. */
 export const URGENT_SLOTS_MAX = 128;

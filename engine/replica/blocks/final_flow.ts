@@ -18,6 +18,7 @@ import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage 
 import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
 import { keyIdAt } from "../sealing/sealing.ts";
+import { claimsOf } from "../urgent_flow.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
@@ -250,6 +251,7 @@ function afterExecution(context: Context, executed: readonly ExecutedBlock[]): v
   context.batches.expire(height, refusal);
   context.batches.recheck((transaction) => context.application.check(transaction));
   context.batches.collect();
+  context.urgent.recheck(({ bytes }) => claimsOf(context, bytes) !== undefined);
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);
   recountWork(context);

@@ -23,6 +23,7 @@ import { answersFor } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
 import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
+import { overdueUrgent } from "../urgent_flow.ts";
 import type { Builders } from "./builders.ts";
 import { rulesAbove } from "./opportunities.ts";
 
@@ -144,7 +145,8 @@ export function chooseBid(
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = answersFor(context, carried).map(({ hash }) => hash);
-  const needed = [...answers, ...countingMessages(context).filter((hash) => !carried.has(hash))];
+  const overdue = overdueUrgent(context, { height: block.height, isCarried: (hash) => carried.has(hash) });
+  const needed = [...answers, ...overdue, ...countingMessages(context).filter((hash) => !carried.has(hash))];
   const hasNeeded = ({ tailHashes }: OfferedBid): boolean => needed.every((hash) => columnOf(tailHashes).indexOf(hash) >= 0);
   let tail: readonly ParsedTransaction[] | undefined;
   let reason: SelfBuildReason | undefined;

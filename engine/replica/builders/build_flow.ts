@@ -28,6 +28,7 @@ import { answersFor } from "../epochs/readiness_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
+import { selectUrgent } from "../urgent_flow.ts";
 import { type BidChoice, chooseBid } from "./bid_flow.ts";
 import { createSolvency, type Solvency } from "./promises.ts";
 
@@ -207,8 +208,11 @@ function selectTransactions(
     return false;
   }
 
+  const bytesMax = Math.min(context.config.blockBytesMax, BLOCK_BODY_BYTES_MAX - bytesOf(lane) - bytesOf(answers));
+  const urgent = selectUrgent(context, { height: effect.height, countMax, bytesMax, isCarried: (hash) => carried.has(hash) });
   const worthy = selectOpen(context, {
-    bytesMax: Math.min(context.config.blockBytesMax, BLOCK_BODY_BYTES_MAX - bytesOf(lane) - bytesOf(answers)),
+    urgent: urgent.map(({ transaction }) => transaction),
+    bytesMax,
     countMax,
     height: effect.height,
     isCarried: (pooled) => (typeof pooled === "number" ? carried.hasAt(rows.hashes, pooled) : carried.has(pooled.hash)),

@@ -6,16 +6,18 @@
 import { rulesOfChild } from "../../../consensus/proposal_check.ts";
 import { isHeaderSigned } from "../../../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader } from "../../../crypto/hashes.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
 import { NO_BID, promiseOf } from "../../../types/blocks/bid.ts";
 import type { BlockHeader, Proposal } from "../../../types/blocks/block.ts";
 import type { BuildingMaterial, Opportunity, UnprocessedBlock } from "../../../types/blocks/building.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
-import { type AccountId, type BidHash, type BlockHash, Height, View } from "../../../types/ids.ts";
+import { type AccountId, type BidHash, type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { TAIL_BYTES_MAX, TAIL_TRANSACTIONS_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { Context } from "../context.ts";
 import { linkOfIndex } from "../epochs/index_mapping.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
+import { selectUrgent, type UrgentBlock } from "../urgent_flow.ts";
 
 /** A builder is at most this many proposals ahead of its replica. */
 export const UNPROCESSED_BLOCKS_MAX = 4;
@@ -75,6 +77,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   const carried = context.blocks.work.carriedBy(tipHash, final.blockHash);
   const carriedAhead = ahead.map(({ transactionHashes }) => columnOf(transactionHashes));
   const [parent] = ahead;
+  const isCarried = (hash: TransactionHash): boolean => carried.has(hash) || carriedAhead.some((column) => column.indexOf(hash) >= 0);
   return {
     executedHeight,
     rules: parent === undefined ? rulesAbove(context, tipHash) : rulesOfChild(parent.header, config.consensus.newRulesFromHeight),
@@ -82,13 +85,20 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
     feeRecipient: builder.feeRecipient,
     ancestorBids: [...ahead.map(({ header }) => header.bidHash), ...bidHashesFrom(context, tipHash)].filter((hash) => hash !== NO_BID),
     key: isOpenSoon ? sealing?.keygen.live?.key : undefined,
-    transactions: context.pool.select({
-      bytesMax: TAIL_BYTES_MAX,
-      countMax: TAIL_TRANSACTIONS_MAX,
-      height,
-      isExcluded: (hash) => carried.has(hash) || carriedAhead.some((column) => column.indexOf(hash) >= 0),
-    }),
+    transactions: tailCandidatesOf(context, { bytesMax: TAIL_BYTES_MAX, countMax: TAIL_TRANSACTIONS_MAX, height, isCarried }),
   };
+}
+
+/** FE6: urgent transactions come first, since a proposer refuses a bid without them. */
+function tailCandidatesOf(context: Context, block: UrgentBlock): readonly ParsedTransaction[] {
+  const urgent = new Set(selectUrgent(context, block).map(({ transaction }) => transaction));
+  const ordinary = context.pool.select({
+    bytesMax: [...urgent].reduce((left, { bytes }) => left - bytes.length, block.bytesMax),
+    countMax: block.countMax - urgent.size,
+    height: block.height,
+    isExcluded: (hash, transaction) => urgent.has(transaction) || block.isCarried(hash),
+  });
+  return urgent.size === 0 ? ordinary : [...urgent, ...ordinary];
 }
 
 /** R15: the protocol rules of a child of this block, as far as they are known. */

@@ -7,22 +7,30 @@ import type { BlockHash } from "../../../types/ids.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
+import type { UrgentPool } from "../../mempool/urgent_pool.ts";
 import type { Context } from "../context.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 
 const OK: CheckResult = { ok: true };
 /** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
+/** FE6: no offer evicts an urgent transaction. */
+const URGENT_CLASS = KEYGEN_CLASS - 1;
 /** More than any balance, and well below the ledger's 128-bit limit. */
 const PROMISED_MAX = 1n << 127n;
 
 /** The fee policy of the open pool. Fee classes are powers of two of the required fee. */
-export function openPoolFees(application: Application, sealedPool: () => SealedPool | undefined): PoolFees {
+export function openPoolFees(
+  application: Application,
+  sealedPool: () => SealedPool | undefined,
+  urgent: Pick<UrgentPool, "isProtected">,
+): PoolFees {
   return {
     feeOf: (transaction) => application.query("fees", transaction).fee,
     offerOf: (transaction) => application.query("fees", transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
+      if (urgent.isProtected(transaction)) return URGENT_CLASS;
       const fee = application.query("fees", transaction).fee;
       const multiple = fee > 1n ? promised / fee : promised;
       // Most transactions offer exactly the required fee.

@@ -82,7 +82,7 @@ export class MarketExecutor implements OperationHandler {
     this.#state = state;
     this.#parameters = parameters;
     this.#words = reader.words;
-    const cancels = new UrgentCancels(state, reader.words);
+    const cancels = new UrgentCancels(state, reader);
     this.urgent = {
       kinds: URGENT_KINDS,
       of: (kind, at) => (hasReservedBits(reader.words, at, kind) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),

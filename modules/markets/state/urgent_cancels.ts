@@ -1,6 +1,7 @@
 /** MK20: a cancel is urgent if its sender may send it and it would end an open order now. Reads only. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
@@ -13,11 +14,14 @@ export const URGENT_KINDS: readonly number[] = [KINDS.cancel, KINDS.cancelAll];
 
 export class UrgentCancels {
   readonly #state: MarketsState;
+  readonly #reader: TransactionReader;
   readonly #words: Uint32Array;
   readonly #party: MarketParty;
 
-  /** `words` holds the transaction that is asked about. */
-  constructor(state: MarketsState, words: Uint32Array) {
+  /** `reader` holds the transaction that is asked about. */
+  constructor(state: MarketsState, reader: TransactionReader) {
+    const { words } = reader;
+    this.#reader = reader;
     this.#state = state;
     this.#words = words;
     this.#party = new MarketParty(state, words);
@@ -48,7 +52,9 @@ export class UrgentCancels {
     const { subaccount } = this.#party;
     const sides = this.#words[at + FIELD.options] as number;
     if (sides > CANCEL_SIDES.both) return undefined;
-    for (let slot = orders.lists.firstOf(subaccount); slot !== 0; slot = orders.lists.next(slot)) {
+    // Anybody can ask without a signature, so a whole transaction costs at most one pass over a subaccount's orders.
+    let looksLeft = this.#state.limits.subaccountOrdersMax / this.#reader.operationCount;
+    for (let slot = orders.lists.firstOf(subaccount); slot !== 0 && looksLeft-- > 0; slot = orders.lists.next(slot)) {
       const side = (orders.records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) !== 0 ? CANCEL_SIDES.sell : CANCEL_SIDES.buy;
       const isMeant = market === ALL_MARKETS || orders.records.get(slot, ORDER.market) === market;
       if (isMeant && (sides & side) !== 0) return { key: `${subaccount}/${market}/${sides}` };

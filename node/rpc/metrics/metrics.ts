@@ -79,6 +79,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
     ["send_queue_bytes", "Bytes queued for all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],
     ["pool_transactions", "Open transactions that wait to be ordered.", () => now().poolTransactions],
     ["pool_bytes", "Size of the open transactions that wait to be ordered.", () => now().poolBytes],
+    ["urgent_pool_transactions", "Urgent transactions that wait to be ordered.", () => now().urgent.waiting],
   ] as const;
   if (replica.sealing === undefined) return readings;
   return [
@@ -98,6 +99,9 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
   const executed = [
     ["transactions", "Transactions executed here, not counting those in bundles.", () => core.views.transactionCount],
     ["sealed_transactions", "Sealed transactions executed here, not counting those in bundles.", () => core.views.sealedCount],
+    ["urgent_transactions", "Transactions from clients and peers that became urgent here.", () => core.replica.urgent.admitted],
+    ["urgent_demoted", "Urgent transactions that were replaced or lost their effect while they waited.", () => core.replica.urgent.demoted],
+    ["urgent_past_limit", "Urgent transactions that were admitted while admission control was refusing.", () => core.urgentPastLimit],
   ] as const;
   if (core.builtBlocks === undefined) return executed;
   return [

@@ -1,0 +1,46 @@
+/** Urgent transactions in the replica (FE6, FE7): which ones are urgent at our state, and which of them a block or a bid must hold. */
+
+import type { ParsedTransaction } from "../../types/application.ts";
+import type { Height, TransactionHash } from "../../types/ids.ts";
+import { URGENT_BATCH_MAX, type UrgentClaim, type UrgentRoom } from "../../types/transactions/urgency.ts";
+import type { UrgentEntry } from "../mempool/urgent_pool.ts";
+import type { Context } from "./context.ts";
+
+/** FE6: builders have had this long to learn of an urgent transaction of our clients, so their bids must hold it. */
+export const URGENT_BID_AGE_MS = 200;
+
+export function claimsOf({ plain }: Pick<Context, "plain">, bytes: Uint8Array): readonly UrgentClaim[] | undefined {
+  return plain.urgentClaims?.(bytes, 0, bytes.length);
+}
+
+/** Whether a peer's transactions are few and one of them is urgent. Not all need be, since the peer may be at another height. */
+export function isUrgentBatch(context: Pick<Context, "plain">, transactions: readonly Uint8Array[]): boolean {
+  return transactions.length <= URGENT_BATCH_MAX && transactions.some((bytes) => claimsOf(context, bytes) !== undefined);
+}
+
+/** FE7: undefined unless a client's transaction would be admitted as urgent now, given a valid signature. */
+export function urgentRoomFor(context: Context, transaction: ParsedTransaction): UrgentRoom | undefined {
+  const { urgent, pool, batches, application } = context;
+  const claims = claimsOf(context, transaction.bytes);
+  if (claims === undefined || pool.hasNonce(transaction) || batches.hasNonce(transaction)) return undefined;
+  return application.check(transaction, pool.promisedBy(transaction.sender)).ok ? urgent.roomFor(transaction, claims, "self") : undefined;
+}
+
+export interface UrgentBlock {
+  readonly height: Height;
+  readonly countMax: number;
+  readonly bytesMax: number;
+  readonly isCarried: (hash: TransactionHash) => boolean;
+}
+
+export function selectUrgent({ urgent }: Context, { height, countMax, bytesMax, isCarried }: UrgentBlock): readonly UrgentEntry[] {
+  return urgent.select({ countMax, bytesMax, isExcluded: ({ hash, expiryHeight }) => expiryHeight < height || isCarried(hash) });
+}
+
+/** FE6: what a bid may not leave out. Other parts do not count, since a peer could keep a transaction from the builders. */
+export function overdueUrgent(context: Context, block: Pick<UrgentBlock, "height" | "isCarried">): readonly TransactionHash[] {
+  const { config, nowMs } = context;
+  return selectUrgent(context, { ...block, countMax: config.blockTransactionsMax, bytesMax: config.blockBytesMax })
+    .filter(({ part, sinceMs }) => part === "self" && nowMs - sinceMs >= URGENT_BID_AGE_MS)
+    .map(({ transaction }) => transaction.hash);
+}

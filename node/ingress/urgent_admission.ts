@@ -1,0 +1,65 @@
+/** W7: lets our clients' urgent transactions past admission control and past the queue of signature checks. The bounds are the replica's
+ *  (FE7); this counts what is on its way there. A signature is checked before its transaction takes any room, so a forger takes none. */
+
+import type { ParsedTransaction, SignatureCheck } from "../../types/application.ts";
+import type { UrgentRoom } from "../../types/transactions/urgency.ts";
+import type { UrgentChecks } from "./urgent_checks.ts";
+
+/** An urgent transaction with a valid signature. It takes room until `leave`. */
+export interface UrgentPass {
+  leave(): void;
+}
+
+/** The urgent transactions of one RPC request. */
+export interface UrgentRequest {
+  /** Undefined: the transaction is ordinary. `isRefused`: admission control has refused it. */
+  enter(
+    candidate: { readonly transaction: ParsedTransaction; readonly signature: SignatureCheck | undefined },
+    load: { readonly isRefused: boolean },
+  ): UrgentPass | "forged" | undefined;
+}
+
+export class UrgentAdmission {
+  readonly checks: UrgentChecks;
+  /** Transactions since the start that admission control had refused. */
+  pastLimitCount = 0;
+  readonly #roomFor: (transaction: ParsedTransaction) => UrgentRoom | undefined;
+  /** By group, and by group and sender. */
+  readonly #entering = new Map<string, number>();
+
+  constructor(checks: UrgentChecks, roomFor: (transaction: ParsedTransaction) => UrgentRoom | undefined) {
+    this.checks = checks;
+    this.#roomFor = roomFor;
+  }
+
+  request(): UrgentRequest {
+    // A check costs about as much as a request, so one wasted check for each request gives a forger nothing.
+    let hasForged = false;
+    return {
+      enter: ({ transaction, signature }, { isRefused }) => {
+        if (hasForged || signature === undefined || !(isRefused || this.checks.isBacklogged)) return undefined;
+        const room = this.#roomFor(transaction);
+        if (room === undefined) return undefined;
+        const names = [room.group, `${room.group}/${transaction.sender}`] as const;
+        if (this.#countOf(names[0]) >= room.ofGroup || this.#countOf(names[1]) >= room.ofSender) return undefined;
+        hasForged = !this.checks.isValid(signature);
+        if (hasForged) return "forged";
+        if (isRefused) this.pastLimitCount++;
+        this.#add(names, 1);
+        return { leave: () => this.#add(names, -1) };
+      },
+    };
+  }
+
+  #countOf(name: string): number {
+    return this.#entering.get(name) ?? 0;
+  }
+
+  #add(names: readonly string[], change: 1 | -1): void {
+    for (const name of names) {
+      const count = this.#countOf(name) + change;
+      if (count === 0) this.#entering.delete(name);
+      else this.#entering.set(name, count);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/** The option `--flood` of `testnet` and `testnet up`. It is planned like the traffic of a module. */
+
+import { CommandFailure } from "../../node/command/failure.ts";
+
+export const FLOOD_NAME = "flood";
+const FLOOD_ACCOUNTS = 256;
+
+export const FLOOD_OPTIONS = {
+  flood: {
+    type: "boolean",
+    about: "spam of paid transfers, ten times as many as the validators accept; cancels, oracle reports and takeovers still get through",
+  },
+} as const;
+
+/** No plan without the option. Throws CommandFailure "usage". */
+export function planFlood(values: Readonly<Record<string, unknown>>, application: "ledger" | "null") {
+  if (values.flood !== true) return [];
+  if (application === "null")
+    throw new CommandFailure("usage", "--flood needs --application ledger: the null application has no urgent transactions; use --load");
+  const needs = { settings: null, accounts: FLOOD_ACCOUNTS, extraAssets: 0, offOption: "leaving out --flood", traffic: "a flood of transfers" };
+  return [{ name: FLOOD_NAME, ...needs }];
+}
