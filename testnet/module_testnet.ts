@@ -5,6 +5,7 @@ import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
 import type { KeptNetwork } from "./directory.ts";
+import { FLOOD_NAME, FLOOD_OPTIONS, planFlood } from "./flood/options.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
 
@@ -92,7 +93,7 @@ export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Prom
 }
 
 export function moduleOptionsOf(modules: readonly TestnetModule[]): OptionTable {
-  return Object.fromEntries(modules.flatMap(({ options = {} }) => Object.entries(options)));
+  return { ...Object.fromEntries(modules.flatMap(({ options = {} }) => Object.entries(options))), ...FLOOD_OPTIONS };
 }
 
 /** The plans of the modules whose traffic the options ask for. Throws CommandFailure "usage". */
@@ -101,10 +102,12 @@ export function planModules(
   values: Readonly<Record<string, unknown>>,
   network: PlannedNetwork,
 ): readonly ModulePlan[] {
-  return modules.flatMap(({ name, plan }) => {
+  const plans = modules.flatMap(({ name, plan }) => {
     const needs = plan?.(values, network);
     return needs === undefined ? [] : [{ ...needs, name }];
   });
+  // The flood's accounts stand before the modules', which so stay the same in a resumed network.
+  return [...planFlood(values, network.application), ...plans];
 }
 
 /** What genesis needs for the modules' traffic: how many extra assets there are, and how many of the last accounts own them. */
@@ -123,10 +126,15 @@ export async function* startModules(
 ): AsyncGenerator<readonly [name: string, run: ModuleRun]> {
   const { accounts } = chain.files;
   let from = accounts.length - extraAssetsOf(plans).owners;
-  for (const plan of plans) {
+  const flood = plans.find(({ name }) => name === FLOOD_NAME);
+  const spammers = accounts.slice(from, from + (flood?.accounts ?? 0));
+  from += spammers.length;
+  for (const plan of plans.filter((each) => each !== flood)) {
     const module = modules.find(({ name }) => name === plan.name);
     assert(module?.start !== undefined, `the module ${plan.name} can start the traffic that it plans`);
     yield [plan.name, await module.start(plan.settings, { ...chain, accounts: accounts.slice(from, from + plan.accounts) })];
     from += plan.accounts;
   }
+  // It begins last, since the modules set themselves up with ordinary transactions.
+  if (flood !== undefined) yield [FLOOD_NAME, (await import("./flood/flood.ts")).startFlood({ ...chain, accounts: spammers })];
 }

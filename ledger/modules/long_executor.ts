@@ -93,8 +93,8 @@ export class LongExecutor {
     const operation = this.runtime.instanceOf(id)?.operations[number];
     if (operation?.urgent === undefined) return undefined;
     this.#clearPayload((end - first) * OPERATION_BYTES);
-    const length = gatherPayload(slots, at, end - first, this.#payload);
-    if (length !== operation.input.layout.bytes || !operation.input.isCanonical(this.#payload)) return undefined;
+    const { input } = operation;
+    if (gatherPayload(slots, at, end - first, this.#payload) !== input.layout.bytes || !input.isCanonical(this.#payload)) return undefined;
     if (this.runtime.hasAdmit && this.#admit(LONG_KINDS.head, id, number, UNHASHED) !== 0) return undefined;
     return this.runtime.claimOf(operation.urgent, this.#payloadWords, UNHASHED);
   }

@@ -76,7 +76,8 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
         accepted += fresh;
         if (!text.includes('"canRetry":true')) [batch, accepted] = [source.batch(lane, count), 0];
       }
-      for (let waitedMs = 0; waitedMs < PROBE_MS && totals.offered > FLOOD_FACTOR * totals.accepted; waitedMs += PAUSE_MS) await sleep(PAUSE_MS);
+      for (let waitedMs = 0; waitedMs < PROBE_MS && totals.offered > FLOOD_FACTOR * totals.accepted; waitedMs += PAUSE_MS)
+        await sleep(PAUSE_MS);
     }
   }
 

@@ -17,6 +17,12 @@ export function planFlood(values: Readonly<Record<string, unknown>>, application
   if (values.flood !== true) return [];
   if (application === "null")
     throw new CommandFailure("usage", "--flood needs --application ledger: the null application has no urgent transactions; use --load");
-  const needs = { settings: null, accounts: FLOOD_ACCOUNTS, extraAssets: 0, offOption: "leaving out --flood", traffic: "a flood of transfers" };
+  const needs = {
+    settings: null,
+    accounts: FLOOD_ACCOUNTS,
+    extraAssets: 0,
+    offOption: "leaving out --flood",
+    traffic: "a flood of transfers",
+  };
   return [{ name: FLOOD_NAME, ...needs }];
 }
