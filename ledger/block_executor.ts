@@ -32,12 +32,13 @@ import { GroupExecutor } from "./transactions/group_executor.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
 import { type CostTerms, feesOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executor.ts";
+import { TransactionReader } from "./transactions/transaction_reader.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
 export class BlockExecutor {
-  readonly dispatch = new Dispatch();
+  readonly dispatch: Dispatch;
   readonly transactions: TransactionExecutor;
   readonly runtime: ModuleRuntime;
   readonly upgrades: Upgrades;
@@ -48,9 +49,11 @@ export class BlockExecutor {
 
   /** `state` is complete: genesis was applied to it, or a snapshot was loaded. */
   constructor(state: LedgerState, parameters: ChainParameters) {
-    const { dispatch } = this;
+    const reader = new TransactionReader();
+    const runtime = new ModuleRuntime(state, reader, parameters.feeAsset);
+    const dispatch = new Dispatch(reader, runtime);
     dispatch.start(state.modules);
-    const runtime = new ModuleRuntime(state, dispatch.reader, parameters.feeAsset);
+    this.dispatch = dispatch;
     const terms = { state, parameters, dispatch, runtime };
     this.terms = terms;
     this.#state = state;

@@ -14,7 +14,7 @@ import type { LedgerLimits } from "./limits.ts";
 import type { ModuleStore } from "./modules/hooks.ts";
 import type { ModuleState } from "./modules/interface.ts";
 import type { KernelState } from "./modules/kernel_state.ts";
-import type { Activation, Suites, Switches } from "./modules/legacy.ts";
+import type { Activation, PlannedActivation, Suites, Switches } from "./modules/legacy.ts";
 import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
 import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
@@ -136,7 +136,7 @@ export class LedgerState implements KernelState {
       const parameters = legacy.parametersIn(genesis);
       assert(parameters === undefined || switches?.[api.name] === undefined, "L28: a module that genesis activates has no switch");
       const configured = parameters === undefined ? switches?.[api.name] : { fromHeight: 0, parameters };
-      const planned = (): Activation | undefined => this.#plannedActivationOf(module);
+      const planned = (): PlannedActivation | undefined => this.#plannedActivationOf(module);
       const isDue = legacy.isResident || planned() !== undefined || (configured !== undefined && configured.fromHeight <= height);
       if (!isDue) return [];
       const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, suites }) };
@@ -147,16 +147,26 @@ export class LedgerState implements KernelState {
     });
   }
 
+  /** UP11: returns a function that forgets the modules, and the history, that were opened since this call. */
+  markModules(): () => void {
+    const [open, stored, history] = [this.#modules, this.tree.modules, this.#history];
+    return () => {
+      this.#modules = open;
+      this.tree.modules = stored;
+      this.#history = history;
+    };
+  }
+
   /** Undefined unless a plan has activated this legacy module. */
   #withPlanned(genesis: Genesis, { api, legacy }: ModuleState): Genesis | undefined {
     const stored = this.tree.moduleOf(api.id);
     return stored && legacy?.withPlanned(genesis, stored.planned.parameters);
   }
 
-  #plannedActivationOf(module: ModuleState): Activation | undefined {
+  #plannedActivationOf(module: ModuleState): PlannedActivation | undefined {
     const stored = this.tree.moduleOf(module.api.id);
     const genesis = this.#withPlanned(this.options.genesis, module);
-    return stored && genesis && { fromHeight: stored.fromHeight, parameters: module.legacy?.parametersIn(genesis) };
+    return stored && genesis && { fromHeight: stored.fromHeight, version: stored.api.version, parameters: module.legacy?.parametersIn(genesis) };
   }
 
   tableSizes(): readonly TableSize[] {

@@ -111,6 +111,12 @@ type FieldsOf<L> = L extends { readonly fields: infer F extends Fields } ? F : n
 export type ValuesOf<L> = Values<FieldsOf<L>>;
 export type ObjectTableOf<T> = T extends { readonly key: infer K; readonly value: infer V } ? ObjectTable<ValuesOf<K>, ValuesOf<V>> : never;
 
+export interface EncodedOperation {
+  readonly module: number;
+  readonly operation: number;
+  readonly payload: Uint8Array;
+}
+
 export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
@@ -129,6 +135,16 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly work: { readonly left: number };
   /** For an index that the module keeps in memory: an action saved here is undone when the operation is rolled back. */
   readonly undo: Pick<UndoLog, "saveAction">;
+  /** MK19: runs a step in an undo scope of its own. If it returns false, aborts or throws, it is taken back, the result is false, and the
+   *  handler or hook goes on. Its work stays spent. */
+  readonly attempt: (step: () => boolean) => boolean;
+  /** MK19: operations of declared modules, which a hook can run with this module's account as their sender. */
+  readonly operations: {
+    /** Whether the operation passes the checks of MK4 up to `malformedArguments`. */
+    isWellFormed(operation: EncodedOperation): boolean;
+    /** Returns the result code. The operation has its own undo scope and its own bound of work. */
+    execute(operation: EncodedOperation): number;
+  };
 }
 
 declare const CODE_NAME: unique symbol;

@@ -5,13 +5,14 @@ import { assert } from "../../types/assert.ts";
 import type { OpenModule } from "../ledger_state.ts";
 import { idWords } from "../tables/record_layout.ts";
 import { isKernelOperation } from "../transactions/transaction_bytes.ts";
-import { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { DeclaredModules } from "./callbacks.ts";
 import type { FeeHandler, ModuleHooks, OperationHandler, TransactionHandler } from "./hooks.ts";
 
 const KIND_COUNT = 256;
 
 export class Dispatch {
-  readonly reader = new TransactionReader();
+  readonly reader: TransactionReader;
   /** In the order of the module list. */
   readonly hooks: ModuleHooks[] = [];
   /** By operation kind. */
@@ -24,6 +25,12 @@ export class Dispatch {
   fees: FeeHandler | undefined;
   readonly #caching: OperationHandler[] = [];
   readonly #byName = new Map<string, ModuleHooks>();
+  readonly #declared: DeclaredModules;
+
+  constructor(reader: TransactionReader, declared: DeclaredModules) {
+    this.reader = reader;
+    this.#declared = declared;
+  }
 
   /** Starts those of the state's open modules that do not run yet, and again those in `restarted`. The executors keep the arrays. */
   start(modules: readonly OpenModule[], restarted: readonly string[] = []): void {
@@ -32,7 +39,7 @@ export class Dispatch {
     for (const handlers of [this.operations, this.transactions]) handlers.fill(undefined);
     this.fees = undefined;
     for (const { api, store } of modules) {
-      const hooks = this.#byName.get(api.name) ?? store.start(this.reader);
+      const hooks = this.#byName.get(api.name) ?? store.start(this.reader, this.#declared);
       this.#byName.set(api.name, hooks);
       this.hooks.push(hooks);
       const { operationKinds = [], transactionKinds = [] } = api.legacy ?? {};
@@ -51,6 +58,12 @@ export class Dispatch {
   /** Undefined: no module of this name runs, or it has no read interface. */
   service(name: string): unknown {
     return this.#byName.get(name)?.service;
+  }
+
+  /** The service that the declared module with this id gets. Undefined: no module of this name runs. */
+  serviceFor(name: string, id: number): unknown {
+    const hooks = this.#byName.get(name);
+    return hooks?.serviceFor?.(id) ?? hooks?.service;
   }
 
   /** Tells the operation handlers that their cached lookups are stale. */

@@ -1,10 +1,11 @@
 /** The call of a handler or hook that is under way: it counts work (MK7), ends the call on an abort (MK6), and tells a module's
- *  failure from one of the host or the kernel (MK8). Calls do not nest, so one frame serves a whole ledger. */
+ *  failure from one of the host or the kernel (MK8). One frame serves a whole ledger. */
 
 import { AssertionError } from "../../types/assert.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModuleFailure } from "../../types/modules/event.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { describeCode } from "../../types/transactions/result_codes.ts";
 import { discardPromise } from "./discard_promise.ts";
 import { BLOCK_FAILURES_MAX, FAILURE_LENGTH_MAX } from "./limits.ts";
 
@@ -52,13 +53,42 @@ export class Frame {
       if (discardPromise(result))
         throw new TypeError(`${callable.module}.${callable.name} returned a promise, but execution is synchronous`);
     } catch (error) {
-      if (error instanceof AssertionError || (error instanceof RangeError && HOST_FAILURE.test(error.message))) throw error;
-      if (this.code === 0) this.fail(callable, textOf(error));
+      this.#contain(callable, error);
     } finally {
       this.access = undefined;
     }
     if (this.#fatal !== undefined) throw this.#fatal.error;
     return result;
+  }
+
+  /** MK19: runs a step of the call under way. Returns false if it returns false, aborts or throws. The call goes on either way. */
+  attempt(owner: Pick<Callable, "module" | "name">, step: () => boolean): boolean {
+    let isKept = false;
+    try {
+      isKept = step() === true;
+    } catch (error) {
+      this.#contain(owner, error);
+    }
+    if (this.#fatal !== undefined) throw this.#fatal.error;
+    const { code } = this;
+    if (code !== 0 && code !== MODULE_CODES.handlerFailed) this.report(owner, `a step was aborted with ${describeCode(code)}`);
+    this.code = 0;
+    return isKept && code === 0;
+  }
+
+  /** MK19: runs whole calls from within a hook, which then goes on with the work that it had left. */
+  suspend<R>(calls: () => R): R {
+    const { access, workLeft } = this;
+    const result = calls();
+    this.access = access;
+    this.workLeft = workLeft;
+    this.code = 0;
+    return result;
+  }
+
+  #contain(owner: Pick<Callable, "module" | "name">, error: unknown): void {
+    if (error instanceof AssertionError || (error instanceof RangeError && HOST_FAILURE.test(error.message))) throw error;
+    if (this.code === 0) this.fail(owner, textOf(error));
   }
 
   /** For an error in the middle of a write of the kernel. The call throws it even if the handler catches it, because the state is torn. */

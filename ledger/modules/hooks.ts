@@ -20,6 +20,7 @@ import type { MetaRecord } from "../tables/meta_record.ts";
 import type { RecordTable } from "../tables/record_table.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
 import type { FeeEnvelope, TransactionReader } from "../transactions/transaction_reader.ts";
+import type { DeclaredModules } from "./callbacks.ts";
 
 /** The height, time and protocol rules of the block or dry run that is being executed. */
 export interface BlockContext {
@@ -58,13 +59,17 @@ export interface ModuleStore {
   freeze?(): { readonly count: number };
   /** UP9: why a plan cannot give this open module the parameters in `planned`. Left out: it is active already. */
   findPlanError?(planned: Genesis): string | undefined;
-  /** `reader` holds the transaction that is being executed. Called again when a plan names the module. */
-  start(reader: TransactionReader): ModuleHooks;
+  /** UP11: why a plan cannot take this open module to its next version with the parameters in `planned`. */
+  findUpgradeError?(planned: Genesis): string | undefined;
+  /** `reader` holds the transaction that is being executed. Called again when a plan names the module, and when that plan is dropped. */
+  start(reader: TransactionReader, declared: DeclaredModules): ModuleHooks;
 }
 
 export interface ModuleHooks {
   /** What `Ledger.service` returns: the module's own read interface. */
   readonly service?: unknown;
+  /** What the declared module with this id finds in its context if it needs this one. Left out: `service`. */
+  serviceFor?(id: number): unknown;
   /** The account that holds the module's funds. It cannot send transactions. */
   readonly reservedAccount?: AccountId | undefined;
   /** Executes the operation kinds that the module's declaration claims. */

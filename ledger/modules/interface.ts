@@ -23,7 +23,7 @@ export interface ModuleState {
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
 export type WorkBounds = Readonly<
-  Record<"operation" | "query" | "activate" | "beginBlock" | "endBlock" | "rebuild" | "admit" | "price" | "urgent", number>
+  Record<"operation" | "query" | "activate" | "beginBlock" | "endBlock" | "rebuild" | "admit" | "price" | "urgent" | "callback", number>
 >;
 
 /** What `activate` learns about the version that it replaces. */
@@ -75,6 +75,8 @@ type Section<Name extends string, T> = keyof T extends never ? { readonly [K in 
 export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** What later modules that name this one in `needs` find in their context, under this module's name. */
   readonly service?: unknown;
+  /** MK18: by name, what a module with a legacy placement may call, such as the markets' `clearing`. */
+  readonly callbacks?: Readonly<Record<string, object>>;
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
    *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
   readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };

@@ -13,6 +13,10 @@ export interface Activation<Parameters = unknown> {
   readonly parameters: Parameters;
 }
 
+export interface PlannedActivation<Parameters = unknown> extends Activation<Parameters> {
+  readonly version: number;
+}
+
 /** Activations from a node's configuration, by module name. All nodes of a chain must configure the same. */
 export type Switches = Readonly<Record<string, Activation | undefined>>;
 
@@ -27,8 +31,8 @@ export interface LegacyContext<Parameters> {
   readonly genesis: Genesis;
   /** What genesis or the configuration says. Undefined: neither activates the module. */
   readonly configured: Activation<Parameters> | undefined;
-  /** UP9: what an applied plan says. It can change for a resident module, whose `start` is then called again. */
-  planned(): Activation<Parameters> | undefined;
+  /** UP9, UP11: what an applied plan says. It can change while the module is open, whose `start` is then called again. */
+  planned(): PlannedActivation<Parameters> | undefined;
   readonly suites: Suites | undefined;
 }
 

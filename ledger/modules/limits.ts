@@ -12,6 +12,7 @@ export const WORK_DEFAULTS: WorkBounds = {
   rebuild: 2 ** 30,
   admit: 16,
   price: 16,
+  callback: 2 ** 30,
   urgent: 1_024,
 };
 

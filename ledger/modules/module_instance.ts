@@ -4,7 +4,7 @@ import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { idText } from "../tables/record_layout.ts";
-import type { BlockInfo, ModuleContext } from "./context.ts";
+import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
 import type { EventLog } from "./event_log.ts";
 import type { Access, Callable } from "./frame.ts";
 import type { Handlers, Migration, ModuleState, PendingOperation, WorkBounds } from "./interface.ts";
@@ -18,12 +18,17 @@ import type { StoredModule } from "./module_tree.ts";
 export interface Environment extends BankOptions {
   readonly events: EventLog;
   readonly block: BlockInfo;
+  /** MK19. `id` is that of the module whose account is the sender. */
+  readonly isWellFormed: (operation: EncodedOperation) => boolean;
+  readonly executeFor: (id: number, operation: EncodedOperation) => number;
 }
 
 export interface ModuleInstance {
   readonly stored: StoredModule;
   readonly parameters: Values;
   readonly service: unknown;
+  readonly callbacks: Readonly<Record<string, object>>;
+  readonly callbackWorkMax: number;
   /** What an operation may return. */
   readonly codes: ReadonlySet<unknown>;
   /** By operation number. */
@@ -68,7 +73,7 @@ export function instantiate(
     return { module: api.name, name, access, workMax, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
   }
   const hookOf = (
-    name: Exclude<keyof WorkBounds, "operation" | "query" | "urgent">,
+    name: Exclude<keyof WorkBounds, "operation" | "query" | "urgent" | "callback">,
     access: Access,
   ): Callable<unknown, unknown> | undefined => handlers[name] && callableOf(handlers, name, access, work[name]);
 
@@ -76,6 +81,8 @@ export function instantiate(
     stored,
     parameters: context.parameters,
     service: handlers.service,
+    callbacks: handlers.callbacks ?? {},
+    callbackWorkMax: work.callback,
     codes: new Set(Object.values(context.codes)),
     operations: Object.values(api.operations).map((layout) => ({
       ...callableOf(handlers.operations, layout.name, "operation", work.operation),
@@ -99,7 +106,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
   if (parameters === undefined) throw new TypeError(`the plan's parameters are not those that ${api.name} declares`);
   const errors = Object.fromEntries(Object.values(api.errors).map(({ name, code }) => [name, code]));
   const senderWords = (): Uint32Array => {
-    if (frame.transaction === undefined) throw new TypeError("only an operation has a sender");
+    if (frame.transaction === undefined && frame.access !== "operation") throw new TypeError("only an operation has a sender");
     return sender;
   };
   return {
@@ -125,6 +132,15 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
       },
     },
     undo: { saveAction: (target, action, value) => state.undo.saveAction(target, action, value) },
+    attempt(step) {
+      frame.spendToWrite(1);
+      state.undo.open();
+      const isKept = frame.attempt({ module: api.name, name: "attempt" }, step);
+      if (isKept) state.undo.close();
+      else state.undo.rollBack();
+      return isKept;
+    },
+    operations: { isWellFormed: environment.isWellFormed, execute: (operation) => environment.executeFor(api.id, operation) },
   };
 }
 

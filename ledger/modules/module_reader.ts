@@ -6,6 +6,7 @@ import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { findPlacementError } from "../upgrades/activation.ts";
+import { withAllVersions } from "../upgrades/known_modules.ts";
 import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { ModuleInstance } from "./module_instance.ts";
 import { tableReaderOf } from "./module_table.ts";
@@ -23,7 +24,7 @@ interface Parts {
 export function createModulesReader(current: () => Parts): ModulesReader {
   let cached: { readonly stored: readonly StoredModule[]; readonly active: readonly ActiveModule[] } | undefined;
   return {
-    known: current().state.options.modules.map(({ api }) => api),
+    known: withAllVersions(current().state.options.modules).map(({ api }) => api),
     get active() {
       const parts = current();
       const stored = parts.state.tree.modules;
@@ -31,9 +32,10 @@ export function createModulesReader(current: () => Parts): ModulesReader {
       return cached.active;
     },
     get configured() {
-      const { modules, meta } = current().state;
+      const { modules, meta, tree } = current().state;
+      const isUpgraded = (id: number): boolean => (tree.moduleOf(id)?.api.version ?? 1) > 1;
       return modules.flatMap(({ api, configured }) =>
-        configured === undefined || configured.fromHeight > meta.height ? [] : [{ api, fromHeight: configured.fromHeight }],
+        configured === undefined || configured.fromHeight > meta.height || isUpgraded(api.id) ? [] : [{ api, fromHeight: configured.fromHeight }],
       );
     },
     get upgrades() {

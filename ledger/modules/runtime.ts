@@ -5,22 +5,25 @@ import { concatBytes } from "../../types/bytes.ts";
 import { ssz } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import { LONG_KINDS } from "../../types/modules/long_operation.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import { copyWords } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ID_WORDS } from "../tables/record_layout.ts";
+import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
-import type { BlockInfo } from "./context.ts";
+import { Callee, type DeclaredModules } from "./callbacks.ts";
+import type { BlockInfo, EncodedOperation } from "./context.ts";
 import { EventLog, rootOfEvents } from "./event_log.ts";
 import { type Callable, Frame } from "./frame.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
 
-export class ModuleRuntime {
+export class ModuleRuntime implements DeclaredModules {
   readonly frame = new Frame();
   readonly environment: Environment;
   /** Does any module have the hook `admit`? Without one, a transfer costs this one check. */
@@ -32,6 +35,7 @@ export class ModuleRuntime {
   readonly #byId = new Array<ModuleInstance | undefined>(MODULE_ID_MAX + 1).fill(undefined);
   #admits: readonly NonNullable<ModuleInstance["admit"]>[] = [];
   #prices: readonly NonNullable<ModuleInstance["price"]>[] = [];
+  #callees: readonly { readonly id: number; readonly name: string; readonly callee: Callee<unknown> }[] = [];
 
   constructor(state: LedgerState, reader: TransactionReader, feeAsset: number) {
     const { frame } = this;
@@ -47,7 +51,25 @@ export class ModuleRuntime {
     this.#state = state;
     this.#reader = reader;
     this.#block = state.meta;
-    this.environment = { state, frame, feeAsset, block, sender: new Uint32Array(ID_WORDS), events: new EventLog(state.undo, frame) };
+    this.environment = {
+      state,
+      frame,
+      feeAsset,
+      block,
+      sender: new Uint32Array(ID_WORDS),
+      events: new EventLog(state.undo, frame),
+      isWellFormed: (operation) => this.#findMalformed(operation) === 0,
+      executeFor: (id, operation) => this.#executeFor(id, operation),
+    };
+  }
+
+  get block(): BlockInfo {
+    return this.environment.block;
+  }
+
+  calleeOf<Callbacks>(name: string, id?: number): Callee<Callbacks> | undefined {
+    for (const each of this.#callees) if (each.name === name && (id === undefined || each.id === id)) return each.callee as Callee<Callbacks>;
+    return undefined;
   }
 
   /** In the order of the module list. */
@@ -61,6 +83,13 @@ export class ModuleRuntime {
     this.#admits = instances.flatMap(({ admit }) => admit ?? []);
     this.#prices = instances.flatMap(({ price }) => price ?? []);
     this.hasAdmit = this.#admits.length > 0;
+    this.#callees = instances.flatMap((instance) =>
+      Object.keys(instance.callbacks).map((name) => ({
+        id: instance.stored.api.id,
+        name,
+        callee: new Callee(instance, name, this.frame, this.#state.undo),
+      })),
+    );
   }
 
   instanceOf(id: number): ModuleInstance | undefined {
@@ -85,9 +114,15 @@ export class ModuleRuntime {
     payload: Uint32Array,
     transaction: TransactionHash,
   ): number {
+    this.#enter(transaction);
+    const code = this.#runInScope(instance, operation, payload);
+    this.frame.transaction = undefined;
+    return code;
+  }
+
+  #runInScope(instance: ModuleInstance, operation: Callable<Uint32Array, number>, payload: Uint32Array): number {
     const { frame } = this;
     const { undo } = this.#state;
-    this.#enter(transaction);
     undo.open();
     const result = frame.call(operation, payload, 0);
     if (frame.code === 0 && !instance.codes.has(result))
@@ -95,22 +130,53 @@ export class ModuleRuntime {
     const code = frame.code || (result as number);
     if (code === 0) undo.close();
     else undo.rollBack();
-    frame.transaction = undefined;
     return code;
+  }
+
+  /** MK19: runs an operation for a hook of the module with this id. */
+  #executeFor(id: number, encoded: EncodedOperation): number {
+    const { frame } = this;
+    frame.spendToWrite(1);
+    if (frame.access !== "write") throw new TypeError("only a hook can execute an operation");
+    const malformed = this.#findMalformed(encoded);
+    if (malformed !== 0) return malformed;
+    const { module, operation, payload } = encoded;
+    const instance = this.#byId[module] as ModuleInstance;
+    const words = new Uint32Array(Math.ceil(payload.length / 4));
+    new Uint8Array(words.buffer).set(payload);
+    this.environment.sender.set(idWords(moduleAccountOf(id)));
+    frame.transaction = NO_TRANSACTION;
+    const refusal = frame.suspend(() => this.#askAdmits({ kind: LONG_KINDS.head, module, operation, words, at: 0 }));
+    frame.transaction = undefined;
+    return refusal || frame.suspend(() => this.#runInScope(instance, instance.operations[operation] as Callable<Uint32Array, number>, words));
+  }
+
+  /** MK4: the code for an operation that did not come in slots, or 0. */
+  #findMalformed({ module, operation, payload }: EncodedOperation): number {
+    const instance = this.#byId[module];
+    if (instance === undefined) return MODULE_CODES.moduleInactive;
+    const layout = instance.operations[operation]?.input.layout;
+    if (layout === undefined) return MODULE_CODES.unknownOperation;
+    return payload.length === layout.bytes && layout.decode(payload, 0) !== undefined ? 0 : MODULE_CODES.malformedArguments;
   }
 
   /** Returns 0, or the code with which the operation fails. */
   admit(operation: PendingOperation, transaction: TransactionHash): number {
+    this.#enter(transaction);
+    const code = this.#askAdmits(operation);
+    this.frame.transaction = undefined;
+    return code;
+  }
+
+  #askAdmits(operation: PendingOperation): number {
     const { frame } = this;
     let code = 0;
-    this.#enter(transaction);
     for (let index = 0; code === 0 && index < this.#admits.length; index++) {
       const hook = this.#admits[index] as Callable<PendingOperation, undefined>;
       const isAdmitted = frame.call(hook, operation, undefined);
       if (frame.code === 0 && typeof isAdmitted !== "boolean") frame.fail(hook, "admit must return true or false");
       code = frame.code || (isAdmitted === true ? 0 : MODULE_CODES.vetoed);
     }
-    frame.transaction = undefined;
     return code;
   }
 
@@ -183,3 +249,5 @@ export class ModuleRuntime {
 }
 
 const NOTHING = {};
+/** Lets `admit` read the sender of an operation that a hook runs. */
+const NO_TRANSACTION = "0".repeat(64) as TransactionHash;

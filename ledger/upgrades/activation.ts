@@ -1,4 +1,4 @@
-/** UP6, UP9: applies a plan whole or not at all, and builds the handlers of the active modules. */
+/** UP6, UP9, UP11: applies a plan whole or not at all, and builds the handlers of the active modules. */
 
 import { assert } from "../../types/assert.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
@@ -33,12 +33,20 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   const { tree, undo } = state;
   const error = plan.modules.map((planned) => findPlacementError(planned, state)).find((each) => each !== undefined);
   const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: plan.height }));
-  const kept = tree.modules.filter(({ api }) => !plan.modules.some(({ id }) => id === api.id));
-  const modules = [...kept, ...created].sort((left, right) => left.api.id - right.api.id);
+  const modules = replaced(tree.modules, created);
+  // UP11: declared modules of the same plan may need the service of a later version, so that starts first.
+  const early = error === undefined ? created.filter(({ api }) => api.legacy !== undefined && api.version > 1) : [];
+  const forgetEarly = state.markModules();
   undo.open();
+  if (early.length > 0) {
+    tree.modules = replaced(tree.modules, early);
+    startLegacy(early, plan.height, parts);
+  }
   const instances = error === undefined ? instancesOf(modules, parts) : undefined;
   if (instances === undefined) {
     undo.rollBack();
+    forgetEarly();
+    dispatch.start(state.modules, namesOf(early));
     runtime.frame.report(
       { module: "kernel", name: "activate" },
       `the upgrade plan "${plan.name}" was dropped: ${error ?? "a module failed to start"}`,
@@ -49,12 +57,24 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   tree.modules = modules;
   runtime.install(instances);
   if (modules.length > 0) state.startHistory();
-  for (const { store } of state.openModules(plan.height)) store.activate?.();
-  const named = plan.modules.map((planned) => knownOf(planned, state));
-  openFeeAssetAccounts(state, state.upgradedGenesis, named);
-  const restarted = named.map(({ api }) => api.name);
-  dispatch.start(state.modules, restarted);
+  startLegacy(created, plan.height, parts);
   return true;
+}
+
+const namesOf = (modules: readonly StoredModule[]): readonly string[] => modules.map(({ api }) => api.name);
+
+/** The modules with `created` in place of their previous versions, ascending by id. */
+function replaced(modules: readonly StoredModule[], created: readonly StoredModule[]): readonly StoredModule[] {
+  const kept = modules.filter(({ api }) => !created.some((each) => each.api.id === api.id));
+  return [...kept, ...created].sort((left, right) => left.api.id - right.api.id);
+}
+
+/** Opens the legacy modules that the tree now names, and starts again those among `created`. */
+function startLegacy(created: readonly StoredModule[], height: number, { state, dispatch }: ActivationParts): void {
+  for (const { store } of state.openModules(height)) store.activate?.();
+  const named = created.map(({ planned }) => knownOf(planned, state));
+  openFeeAssetAccounts(state, state.upgradedGenesis, named);
+  dispatch.start(state.modules, namesOf(created));
 }
 
 function knownOf(planned: PlannedModule, state: LedgerState): ModuleState {
@@ -70,13 +90,15 @@ export function findPlacementError(planned: PlannedModule, state: LedgerState): 
   const active = state.tree.moduleOf(api.id)?.planned;
   if (legacy === undefined)
     return canFollow(active, planned) ? undefined : `${api.name} cannot go from its active version to version ${api.version}`;
-  const store = state.modules.find((open) => open.api === api)?.store;
-  if (active !== undefined || (store !== undefined && store.findPlanError === undefined)) return `${api.name} is active already`;
+  const store = state.modules.find((open) => open.api.id === api.id)?.store;
+  const isUpgrade = store !== undefined && api.version === (active?.version ?? 1) + 1;
+  const isRepeated = active !== undefined || (store !== undefined && store.findPlanError === undefined);
+  if (isRepeated && !isUpgrade) return `${api.name} is active already`;
   const genesis = legacy.withPlanned(first, planned.parameters);
   if (genesis === undefined) return `the parameters of ${api.name} are refused (malformed)`;
   const error = findGenesisError(genesis, modules);
   if (error !== undefined) return `the parameters of ${api.name} are refused (${error}): ${genesisAdviceOf(error, modules)}`;
-  return store?.findPlanError?.(genesis);
+  return isUpgrade ? store.findUpgradeError?.(genesis) : store?.findPlanError?.(genesis);
 }
 
 /** Starts the declared ones among `modules` in list order, and activates those that are not in the tree yet. Undefined: one has failed. */
@@ -100,11 +122,13 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   return instances;
 }
 
-function servicesOf({ api }: StoredModule, earlier: readonly ModuleInstance[], { dispatch }: ActivationParts): Record<string, unknown> {
+function servicesOf({ api }: StoredModule, earlier: readonly ModuleInstance[], { state, dispatch }: ActivationParts): Record<string, unknown> {
   const entries = api.needs.map(({ id, name, legacy }) => {
     const instance = earlier.find(({ stored }) => stored.api.id === id);
-    const service = legacy === undefined ? instance?.service : dispatch.service(name);
+    const service = legacy === undefined ? instance?.service : dispatch.serviceFor(name, api.id);
     if (instance === undefined && service === undefined) throw new TypeError(`${api.name} needs ${name}, which is not active before it`);
+    if ((state.tree.moduleOf(id)?.api.version ?? 1) < (legacy?.serviceVersion ?? 1))
+      throw new TypeError(`${api.name} needs version ${legacy?.serviceVersion} of ${name}`);
     return [name, service];
   });
   return Object.fromEntries(entries) as Record<string, unknown>;

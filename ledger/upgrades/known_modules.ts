@@ -1,15 +1,20 @@
 /** UP7: finds the version of a module that a plan or a snapshot names among those that this node has. */
 
 import { declarationHashOf } from "../../crypto/table_proof.ts";
-import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import type { MissingModules } from "../../types/modules/missing_modules.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+
+/** UP11: the list with one entry for each version of a module with a legacy placement. */
+export function withAllVersions<M extends { readonly api: ModuleApi }>(known: readonly M[]): readonly M[] {
+  return known.flatMap((module) => declaredVersionsOf(module.api).map((api) => (api === module.api ? module : { ...module, api })));
+}
 
 export function findKnown<M extends { readonly api: ModuleApi }>(
   known: readonly M[],
   { id, version, declaration }: PlannedModule,
 ): M | undefined {
-  return known.find(({ api }) => api.id === id && api.version === version && declarationHashOf(api) === declaration);
+  return withAllVersions(known).find(({ api }) => api.id === id && api.version === version && declarationHashOf(api) === declaration);
 }
 
 /** Undefined if the node has them all. `name` undefined: the modules are those of a snapshot at that height. */
@@ -20,7 +25,7 @@ export function missingModulesOf(
   const lacking = modules.filter((planned) => findKnown(known, planned) === undefined);
   if (lacking.length === 0) return undefined;
   const described = lacking.map(({ id, version, declaration }) => {
-    const apis = known.flatMap(({ api }) => (api.id === id ? [api] : []));
+    const apis = withAllVersions(known).flatMap(({ api }) => (api.id === id ? [api] : []));
     const other = apis.find((api) => api.version === version);
     const label = `${apis[0] === undefined ? `module ${id}` : `the module ${apis[0].name}`} in version ${version} (declaration ${declaration})`;
     return other === undefined ? label : `${label}, for which it has another declaration (${declarationHashOf(other)})`;

@@ -35,8 +35,8 @@ export function validatePlan({ plan, signatures }: SignedPlan, terms: PlanTerms)
 /** May `planned` replace the version that is active? */
 export function canFollow(active: PlannedModule | undefined, planned: PlannedModule): boolean {
   if (active === undefined) return true;
-  if (planned.id <= LEGACY_ID_MAX) return false;
-  return planned.version === active.version + 1 || (planned.version === active.version && planned.declaration === active.declaration);
+  if (planned.version === active.version + 1) return true;
+  return planned.id > LEGACY_ID_MAX && planned.version === active.version && planned.declaration === active.declaration;
 }
 
 const weightOf = (validators: PlanTerms["validators"]): number => validators.reduce((sum, { weight }) => sum + weight, 0);

@@ -1,6 +1,7 @@
 /** The two files of an upgrade: the plan as an operator writes it, with names of modules, and one validator's signature of it. */
 
 import * as z from "zod";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
@@ -123,7 +124,7 @@ function plannedModuleFrom(
   modules: readonly PlannableModule[],
 ): PlannedModule | Mistakes {
   const { name, version } = given;
-  const named = modules.filter(({ api }) => api.name === name);
+  const named = withAllVersions(modules).filter(({ api }) => api.name === name);
   if (named.length === 0) {
     const names = [...new Set(modules.map(({ api }) => api.name))];
     const known = `this release has ${names.join(", ") || "none"}, and --application FILE adds your own`;

@@ -9,6 +9,8 @@ export const markets = defineModule({
   name: "markets",
   version: 1,
   legacy: {
+    versionLatest: 2,
+    serviceVersion: 2,
     field: "markets",
     keepsHistory: true,
     operationKinds: Object.values(MARKET_OPERATION_KINDS),

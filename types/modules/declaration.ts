@@ -137,6 +137,15 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
   return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
 }
 
+/** UP11: the declaration, and for a module with a legacy placement one for each later version that the same code runs. */
+export function declaredVersionsOf(api: ModuleApi): readonly ModuleApi[] {
+  const later = Array.from({ length: (api.legacy?.versionLatest ?? api.version) - api.version }, (_, index) => {
+    const next = { ...api, version: api.version + index + 1 };
+    return { ...next, bytes: canonicalBytes(next) };
+  });
+  return [api, ...later];
+}
+
 function numbered<T, R>(section: Named<T> | undefined, make: (name: string, number: number, entry: T) => R): Named<R> {
   const record = Object.fromEntries(Object.entries(section ?? {}).map(([name, entry], number) => [name, make(name, number, entry)]));
   // Without a prototype, a lookup by a user's text cannot find `constructor` or `toString`.

@@ -4,6 +4,10 @@
 export const FIELD_DEPTHS = { builders: [16], markets: [16, 16, 26, 28, 22, 28] } as const;
 
 export interface LegacyPlacement {
+  /** UP11: the module also runs the versions up to this one, on the same tables. Left out: only the declared version. */
+  readonly versionLatest?: number;
+  /** The version that a module with this one in its `needs` requires. */
+  readonly serviceVersion?: number;
   /** The field of the state root that holds the module's tables. Left out: the module has no tables. */
   readonly field?: keyof typeof FIELD_DEPTHS;
   /** While the module is active, the kernel keeps the history of events and receipts in the last field of the root (X59). */
