@@ -1,0 +1,298 @@
+/** X83: the service that one declared module gets from the markets. A bad argument is a TypeError, which fails the caller (MK8). All writes
+ *  are under the undo log, and none touches the book, so the caller's rollback covers them. */
+
+import { AMOUNT_WORDS, copyWords } from "../../../ledger/bank/amounts.ts";
+import { accountKey } from "../../../ledger/genesis_state.ts";
+import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
+import { ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
+import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import { assert } from "../../../types/assert.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import {
+  ALL_MARKETS,
+  MARKET_STATES,
+  MARKETS_ACCOUNT,
+  type Market,
+  type MarketAsset,
+  type MarketParameters,
+  type MarketsReader,
+  type SubaccountId,
+} from "../../../types/markets/markets.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
+import { GRAINS_MAX } from "../limits.ts";
+import { writeGrains } from "./integers.ts";
+import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { MarketParty } from "./party.ts";
+import type { MarketsService } from "./service.ts";
+import { addMarket, hasMarketRoom } from "./venue_executor.ts";
+
+export interface ServiceParts {
+  readonly ledger: KernelState;
+  readonly state: MarketsState;
+  readonly reader: MarketsReader;
+  readonly declared: DeclaredModules;
+  readonly executeAsVenue: (words: Uint32Array) => number;
+}
+
+export class ModuleService implements MarketsService {
+  readonly parameters: MarketParameters;
+  readonly venueSubaccount: number;
+  readonly #id: number;
+  readonly #parts: ServiceParts;
+  readonly #state: MarketsState;
+  readonly #frame: DeclaredModules["frame"];
+  readonly #key = new Uint32Array(SUBACCOUNT.keyWords);
+  /** The start of a transaction, for the sender that `authorize` is asked about. */
+  readonly #envelope = new Uint32Array(PAYLOAD.operations);
+  readonly #party: MarketParty;
+
+  constructor(id: number, parts: ServiceParts) {
+    this.parameters = parts.state.parameters;
+    this.venueSubaccount = parts.state.venueSubaccount;
+    this.#id = id;
+    this.#parts = parts;
+    this.#state = parts.state;
+    this.#frame = parts.declared.frame;
+    this.#party = new MarketParty(parts.state, this.#envelope);
+  }
+
+  asset(asset: number): MarketAsset | undefined {
+    this.#frame.spend(1);
+    const { assets } = this.#state;
+    const slot = assets.find(Uint32Array.of(asset));
+    if (slot === 0) return undefined;
+    const [unit, held] = [assets.getInteger(slot, MARKET_ASSET.unit), assets.getInteger(slot, MARKET_ASSET.held)];
+    return { asset, grainDigits: assets.get(slot, MARKET_ASSET.grainDigits), unit, held };
+  }
+
+  market(market: number): Market | undefined {
+    this.#frame.spend(1);
+    return this.#parts.reader.market(market);
+  }
+
+  openContract({ quote, lot, tickValue }: { readonly quote: number; readonly lot: number; readonly tickValue: number }): number {
+    this.#beforeChange(2);
+    if (![lot, tickValue].every((grains) => Number.isInteger(grains) && grains > 0 && grains < GRAINS_MAX)) return -CODES.termsOutOfRange;
+    const unit = this.asset(quote)?.unit;
+    if (unit === undefined) return -CODES.assetNotAdmitted;
+    if (unit === 0) return -CODES.assetWithoutUnit;
+    if (!hasMarketRoom(this.#state)) return -CODES.noRoom;
+    const market = addMarket(this.#state, { base: quote, quote, lot, tickValue });
+    this.#state.markets.set(market, MARKET.clearing, this.#id);
+    return market;
+  }
+
+  closeContract(market: number): void {
+    this.endMarketOrders(market, GONE_REASONS.marketClosed);
+    setMarketState(this.#state, market, MARKET_STATES.cancelsOnly);
+    this.#state.markets.set(market, MARKET.isClosed, 1);
+  }
+
+  stateOf(market: number): number {
+    return this.#state.markets.get(this.#read(market), MARKET.state);
+  }
+
+  setState(market: number, state: number): void {
+    this.#beforeChange(1);
+    if (!Object.values<number>(MARKET_STATES).includes(state)) throw new TypeError(`${state} is not the state of a market`);
+    setMarketState(this.#state, this.#isGovernor() ? this.#read(market) : this.#own(market), state);
+  }
+
+  batchMsOf(market: number): number {
+    return isInAuction(this.#state, this.#read(market)) ? this.#state.markets.get(market, MARKET.batchMs) : 0;
+  }
+
+  setAuction(market: number, batchMs: number): void {
+    this.#beforeChange(1);
+    if (batchMs >>> 0 !== batchMs) throw new TypeError("batchMs: expected a whole number below 2^32");
+    setAuction(this.#state, this.#own(market), { batchMs, atMs: 0, nowMs: this.#parts.declared.block.timeMs });
+  }
+
+  best(market: number, isSell: boolean): number {
+    return this.#state.book.best(this.#read(market), isSell);
+  }
+
+  worse(market: number, isSell: boolean, price: number): number {
+    return this.#state.book.worse(this.#read(market), isSell, price);
+  }
+
+  sizeAt(market: number, isSell: boolean, price: number): number {
+    return this.#state.book.totalAt(this.#read(market), isSell, price).size;
+  }
+
+  findSubaccount(owner: Uint32Array, at: number, number: number): number {
+    this.#frame.spend(1);
+    copyWords(this.#key, SUBACCOUNT.owner, owner, at, ID_WORDS);
+    this.#key[SUBACCOUNT.number] = number;
+    return this.#state.subaccounts.find(this.#key);
+  }
+
+  subaccountOf(owner: AccountId, number: number): number {
+    return this.findSubaccount(idWords(owner), 0, number);
+  }
+
+  subaccountAt(subaccount: number): SubaccountId | undefined {
+    this.#frame.spend(1);
+    return this.#isOpen(subaccount) ? this.#parts.reader.subaccountAt(subaccount) : undefined;
+  }
+
+  openSubaccount(number: number): number {
+    this.#frame.spendToWrite(1);
+    if (number !== (number & 0xffff)) throw new TypeError("the number of a subaccount is below 65,536");
+    const { subaccounts, limits } = this.#state;
+    const found = this.subaccountOf(moduleAccountOf(this.#id), number);
+    if (found !== 0 || subaccounts.count >= limits.subaccountsMax) return found;
+    const slot = subaccounts.add(this.#key);
+    this.#state.noteOpening(slot, this.#parts.declared.block.height);
+    subaccounts.set(slot, SUBACCOUNT.claimedBy, this.#id);
+    return slot;
+  }
+
+  authorize(sender: Uint32Array, number: number, market: number, right: number): number {
+    this.#frame.spend(2);
+    copyWords(this.#envelope, PAYLOAD.sender, sender, 0, ID_WORDS);
+    this.#party.forget();
+    const code = this.#party.authorize(number, { right, market, nowMs: this.#parts.declared.block.timeMs });
+    return code === OPERATION_CODES.ok ? this.#party.subaccount : -code;
+  }
+
+  claim(subaccount: number): boolean {
+    return subaccount !== this.venueSubaccount && this.#changeClaim(subaccount, { from: 0, to: this.#id });
+  }
+
+  unclaim(subaccount: number): boolean {
+    return this.#changeClaim(subaccount, { from: this.#id, to: 0 });
+  }
+
+  openOrderCount(subaccount: number): number {
+    this.#frame.spend(1);
+    return this.#state.orders.lists.countOf(subaccount);
+  }
+
+  endOrders(subaccount: number, market: number, reason: number): void {
+    const { orders, subaccounts } = this.#state;
+    this.#beforeChange(1 + orders.lists.countOf(subaccount));
+    if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== this.#id)
+      throw new TypeError(`the module has not claimed a subaccount in slot ${subaccount}`);
+    for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
+      next = orders.lists.next(slot);
+      if (market === ALL_MARKETS || orders.records.get(slot, ORDER.market) === market) this.#end(slot, reason);
+    }
+  }
+
+  endMarketOrders(market: number, reason: number): void {
+    const { orders, book } = this.#state;
+    const { dirty, count } = orders.records.table;
+    this.#beforeChange(1 + book.countOf(this.#own(market), false) + book.countOf(market, true));
+    // The book lacks the orders of this block. Their records have changed.
+    const slots = new Set(dirty.items.subarray(0, dirty.count));
+    for (const isSell of [false, true]) for (let slot = book.last(market, isSell); slot !== 0; slot = book.ahead(slot)) slots.add(slot);
+    for (const slot of Uint32Array.from(slots).sort().reverse()) {
+      const status = slot < count ? orders.records.get(slot, ORDER.status) : STATUS.free;
+      if (status !== STATUS.free && status !== STATUS.ended && orders.records.get(slot, ORDER.market) === market) this.#end(slot, reason);
+    }
+  }
+
+  free(subaccount: number, asset: number): number {
+    this.#frame.spend(1);
+    const { holdings } = this.#state;
+    const holding = this.#isOpen(subaccount) ? holdings.find(subaccount, asset) : 0;
+    return holding === 0 ? 0 : holdings.free(holding);
+  }
+
+  takeFree(subaccount: number, asset: number, grains: number): boolean {
+    return this.free(subaccount, asset) >= grainsOf(grains) && this.#addFree(subaccount, asset, -grains);
+  }
+
+  giveFree(subaccount: number, asset: number, grains: number): boolean {
+    const { holdings, limits } = this.#state;
+    const hasRoom = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, asset) !== 0;
+    return hasRoom && this.#isOpen(subaccount) && this.#addFree(subaccount, asset, grainsOf(grains));
+  }
+
+  executeAsVenue(words: Uint32Array): number {
+    this.#beforeChange(4);
+    if (!this.#isGovernor()) throw new TypeError("only the governor acts for the venue");
+    return this.#parts.executeAsVenue(words);
+  }
+
+  /** A deposit from the module's account, or for negative grains a withdrawal to it (X4). */
+  #addFree(subaccount: number, asset: number, grains: number): boolean {
+    this.#frame.spendToWrite(4);
+    if (grains === 0) return true;
+    const { ledger } = this.#parts;
+    const { accounts } = ledger;
+    const { assets, holdings } = this.#state;
+    const slot = assets.find(Uint32Array.of(asset));
+    const held = assets.getInteger(slot, MARKET_ASSET.held) + grains;
+    const amount = new Uint32Array(AMOUNT_WORDS);
+    const digits = assets.get(slot, MARKET_ASSET.grainDigits);
+    if (slot === 0 || held >= GRAINS_MAX || !writeGrains(amount, 0, { grains: Math.abs(grains), digits })) return false;
+    const ownKey = accountKey(moduleAccountOf(this.#id), asset);
+    const mayOpen = grains < 0 && !ledger.isAccountTableFull;
+    const own = accounts.find(ownKey) || (mayOpen ? ledger.openAccount(ownKey, { isIssuer: false }) : 0);
+    const vault = accounts.find(accountKey(MARKETS_ACCOUNT, asset));
+    const [payer, payee] = grains > 0 ? [own, vault] : [vault, own];
+    if (own === 0 || !accounts.hasFunds(payer, amount, 0)) return false;
+    if (!accounts.canDebit(payer, amount, 0) || !accounts.canCredit(payee, amount, 0)) return false;
+    const isExact = accounts.move(payer, payee, amount, 0);
+    assert(isExact, "L7: what was found in range does not carry");
+    assets.setInteger(slot, MARKET_ASSET.held, held);
+    holdings.change(holdings.open(subaccount, asset), grains, 0);
+    return true;
+  }
+
+  #changeClaim(subaccount: number, { from, to }: { readonly from: number; readonly to: number }): boolean {
+    this.#frame.spendToWrite(1);
+    const { subaccounts, orders } = this.#state;
+    if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== from) return false;
+    if (orders.lists.countOf(subaccount) !== 0) return false;
+    subaccounts.set(subaccount, SUBACCOUNT.claimedBy, to);
+    return true;
+  }
+
+  #end(order: number, reason: number): void {
+    if (!REASONS.includes(reason)) throw new TypeError(`${reason} is not one of GONE_REASONS`);
+    this.#state.orders.end(order, reason);
+  }
+
+  /** The markets collect a block's changes of orders and markets once, before they trade. */
+  #beforeChange(work: number): void {
+    this.#frame.spendToWrite(work);
+    if (this.#state.isMatching) throw new TypeError("orders and markets cannot be changed once the markets of the block have begun to trade");
+  }
+
+  #isOpen(subaccount: number): boolean {
+    const { subaccounts } = this.#state;
+    return subaccount > 0 && subaccount < subaccounts.table.count && subaccounts.get(subaccount, SUBACCOUNT.status) === STATUS.open;
+  }
+
+  #isGovernor(): boolean {
+    const { declared } = this.#parts;
+    return declared.calleeOf("governor", this.#id) !== undefined;
+  }
+
+  #read(market: number): number {
+    this.#frame.spend(1);
+    if (!Number.isInteger(market) || market < 1 || market > this.#state.markets.count) throw new TypeError(`there is no market ${market}`);
+    return market;
+  }
+
+  #own(market: number): number {
+    if (this.#state.markets.get(this.#read(market), MARKET.clearing) !== this.#id) throw new TypeError(`the module does not clear market ${market}`);
+    return market;
+  }
+}
+
+const REASONS: readonly number[] = Object.values(GONE_REASONS);
+
+function grainsOf(grains: number): number {
+  if (!Number.isSafeInteger(grains) || grains < 0) throw new TypeError(`grains: expected a whole number from 0, not ${grains}`);
+  return grains;
+}

@@ -1,0 +1,94 @@
+/** X64, X86: the announcements that wait, from their first approval until they run or are dropped. */
+
+import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { type Announced, isVenueSlot } from "../../../types/venue/announcement.ts";
+import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX } from "../../../types/venue/venue.ts";
+import type { MarketsService } from "../../markets/state/service.ts";
+import type { venue } from "../api.ts";
+
+type Context = ModuleContext<typeof venue> & { readonly markets: MarketsService };
+type Announcement = ValuesOf<typeof venue.tables.announcements.value>;
+type DropReason = ValuesOf<typeof venue.events.dropped>["why"];
+
+export class Announcements {
+  readonly #context: Context;
+  readonly #table: Context["tables"]["announcements"];
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#table = context.tables.announcements;
+  }
+
+  get(announcement: number): Announcement | undefined {
+    return this.#table.get({ announcement });
+  }
+
+  countOf(announcer: number): number {
+    const offset = this.#context.api.tables.announcements.value.offsets.announcer;
+    return this.#numbersWhere((slot) => ((this.#table.word(slot, offset >> 2) >>> (8 * (offset & 3))) & 0xff) === announcer).length;
+  }
+
+  /** A new announcement without approvals. `approve` stores it. */
+  create(announcement: number, announcer: number, { module, operation, payload }: Announced): Announcement {
+    const { emit, sender, block } = this.#context;
+    emit.announced({ announcement, by: sender.id, module, operation });
+    return { dueMs: block.timeMs + APPROVAL_WINDOW_MS, isApproved: false, announcer, approvals: 0, module, operation, payload };
+  }
+
+  /** The delay starts with the approval that reaches the threshold. */
+  approve(announcement: number, found: Announcement, { position, threshold }: { readonly position: number; readonly threshold: number }): void {
+    const { emit, sender, block, parameters } = this.#context;
+    const approvals = found.approvals | (1 << position);
+    const isApproved = approvals.toString(2).replaceAll("0", "").length >= threshold;
+    const dueMs = isApproved ? block.timeMs + parameters.delayMs : found.dueMs;
+    this.#table.put({ announcement }, { ...found, approvals, isApproved, dueMs });
+    emit.approved({ announcement, by: sender.id, dueMs: isApproved ? dueMs : 0 });
+  }
+
+  drop(announcement: number, why: DropReason): void {
+    this.#table.delete({ announcement });
+    this.#context.emit.dropped({ announcement, why });
+  }
+
+  dropAll(why: DropReason): void {
+    for (const announcement of this.#numbersWhere(() => true)) this.drop(announcement, why);
+  }
+
+  /** Runs the operation once. The announcement ends whatever the result is. */
+  enact(announcement: number, found: Announcement): void {
+    const { markets, operations, emit } = this.#context;
+    this.#table.delete({ announcement });
+    const code = isVenueSlot(found) ? markets.executeAsVenue(slotWordsOf(found)) : operations.execute(found);
+    emit.enacted({ announcement, module: found.module, operation: found.operation, code });
+  }
+
+  runDue(): void {
+    const table = this.#table;
+    if (table.count === 0) return;
+    const { timeMs } = this.#context.block;
+    const dueWord = this.#context.api.tables.announcements.value.offsets.dueMs / 4;
+    let left = BLOCK_ENACTMENTS_MAX;
+    for (const announcement of this.#numbersWhere((slot) => table.word(slot, dueWord) + 2 ** 32 * table.word(slot, dueWord + 1) <= timeMs)) {
+      // A change of signers ends the announcements behind it.
+      const found = this.get(announcement);
+      if (found === undefined) return;
+      if (!found.isApproved) this.drop(announcement, "expired");
+      else if (left-- > 0) this.enact(announcement, found);
+    }
+  }
+
+  /** In ascending order. It reads single words, because an entry has nine records. */
+  #numbersWhere(isMeant: (slot: number) => boolean): readonly number[] {
+    const numbers: number[] = [];
+    const key = new Uint32Array(1);
+    for (let slot = this.#table.next(0); slot !== 0; slot = this.#table.next(slot)) {
+      if (!isMeant(slot)) continue;
+      this.#table.readKey(slot, key, 0);
+      numbers.push(key[0] as number);
+    }
+    return numbers;
+  }
+}
+
+/** The payload of an operation on markets as 16 words. */
+export const slotWordsOf = ({ payload }: Announced): Uint32Array => new Uint32Array(Uint8Array.from(payload).buffer);
