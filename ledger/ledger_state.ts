@@ -166,7 +166,9 @@ export class LedgerState implements KernelState {
   #plannedActivationOf(module: ModuleState): PlannedActivation | undefined {
     const stored = this.tree.moduleOf(module.api.id);
     const genesis = this.#withPlanned(this.options.genesis, module);
-    return stored && genesis && { fromHeight: stored.fromHeight, version: stored.api.version, parameters: module.legacy?.parametersIn(genesis) };
+    return (
+      stored && genesis && { fromHeight: stored.fromHeight, version: stored.api.version, parameters: module.legacy?.parametersIn(genesis) }
+    );
   }
 
   tableSizes(): readonly TableSize[] {

@@ -9,6 +9,7 @@ import { builders } from "./builders/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 import { symbols } from "./symbols/api.ts";
+import { venue } from "./venue/api.ts";
 
 export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
 
@@ -43,4 +44,5 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./symbols/sim/testnet/index.ts"),
     commands: () => import("./symbols/commands.ts"),
   },
+  { api: venue, state: () => import("./venue/state/index.ts") },
 ];

@@ -26,15 +26,10 @@ export class Callee<Callbacks> {
     this.#reading = { ...this.#writing, access: "read" };
   }
 
-  /** Whether a call is under way, so that the callbacks can be used directly. */
-  get isEntered(): boolean {
-    return this.#frame.access !== undefined;
-  }
-
   /** Runs `body`, which uses the callbacks. Inside another call it is part of that one. Throws CallbackFailure. */
-  run<A, R>(body: (argument: A) => R, argument: A): R {
-    if (this.isEntered) return body(argument);
-    const result = this.#frame.call(this.#writing, body, argument as never);
+  run<R>(body: () => R): R {
+    if (this.#frame.access !== undefined) return body();
+    const result = this.#frame.call(this.#writing, body, undefined as never);
     if (this.#frame.code === 0) return result as R;
     throw new CallbackFailure(`MK18: ${this.#writing.module}.${this.#writing.name} ended with ${describeCode(this.#frame.code)}`);
   }
@@ -59,6 +54,8 @@ export class Callee<Callbacks> {
 export interface DeclaredModules {
   /** The callbacks with this name of the module with this id, or else of the first module that has them. */
   calleeOf<Callbacks>(name: string, id?: number): Callee<Callbacks> | undefined;
+  /** In the order of the module list. */
+  calleesOf<Callbacks>(name: string): readonly Callee<Callbacks>[];
   /** For a service, whose work counts for its caller (MK7). */
   readonly frame: Pick<Frame, "spend" | "spendToWrite">;
   readonly block: BlockInfo;

@@ -35,7 +35,9 @@ export function createModulesReader(current: () => Parts): ModulesReader {
       const { modules, meta, tree } = current().state;
       const isUpgraded = (id: number): boolean => (tree.moduleOf(id)?.api.version ?? 1) > 1;
       return modules.flatMap(({ api, configured }) =>
-        configured === undefined || configured.fromHeight > meta.height || isUpgraded(api.id) ? [] : [{ api, fromHeight: configured.fromHeight }],
+        configured === undefined || configured.fromHeight > meta.height || isUpgraded(api.id)
+          ? []
+          : [{ api, fromHeight: configured.fromHeight }],
       );
     },
     get upgrades() {

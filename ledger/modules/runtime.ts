@@ -6,8 +6,8 @@ import { ssz } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
-import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import { copyWords } from "../bank/amounts.ts";
@@ -68,8 +68,13 @@ export class ModuleRuntime implements DeclaredModules {
   }
 
   calleeOf<Callbacks>(name: string, id?: number): Callee<Callbacks> | undefined {
-    for (const each of this.#callees) if (each.name === name && (id === undefined || each.id === id)) return each.callee as Callee<Callbacks>;
+    for (const each of this.#callees)
+      if (each.name === name && (id === undefined || each.id === id)) return each.callee as Callee<Callbacks>;
     return undefined;
+  }
+
+  calleesOf<Callbacks>(name: string): readonly Callee<Callbacks>[] {
+    return this.#callees.flatMap((each) => (each.name === name ? [each.callee as Callee<Callbacks>] : []));
   }
 
   /** In the order of the module list. */
@@ -148,7 +153,9 @@ export class ModuleRuntime implements DeclaredModules {
     frame.transaction = NO_TRANSACTION;
     const refusal = frame.suspend(() => this.#askAdmits({ kind: LONG_KINDS.head, module, operation, words, at: 0 }));
     frame.transaction = undefined;
-    return refusal || frame.suspend(() => this.#runInScope(instance, instance.operations[operation] as Callable<Uint32Array, number>, words));
+    return (
+      refusal || frame.suspend(() => this.#runInScope(instance, instance.operations[operation] as Callable<Uint32Array, number>, words))
+    );
   }
 
   /** MK4: the code for an operation that did not come in slots, or 0. */

@@ -3,17 +3,19 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { plannedMarketsOf } from "../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, bytesEqual, toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { createLayout } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
-import { localErrorOf } from "../../types/modules/result_codes.ts";
-import { KERNEL_ID, type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
+import { localErrorsOf } from "../../types/modules/result_codes.ts";
+import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
@@ -44,12 +46,19 @@ export interface TestChain<A extends ModuleApi = ModuleApi> {
   upgrade<Next extends DefinedApplication>(next: Next): TestChain<Next>;
 }
 
+export interface ModuleChain extends TestChain {
+  /** Runs the slots of any operations in a new block, and returns "ok" or the name of the first slot's error. */
+  send(name: string, operations: readonly Operation[]): string;
+  readonly ledger: Ledger;
+}
+
 const ACCOUNTS_MAX = 256;
 const BALANCE = 1_000_000n;
 const FEE_ASSET = 1;
 const START_MS = 1_700_000_000_000;
 const seedOf = (name: string): Uint8Array => sha256(asciiBytes(`sealstone test chain: ${name}`));
-const accountAt = (index: number): AccountId => toHex(seedOf(`account ${index}`));
+/** The account of the first, second and later name that a test uses, from 0. For parameters, which are chosen before the chain exists. */
+export const accountAt = (index: number): AccountId => toHex(seedOf(`account ${index}`));
 const VALIDATOR_SEED = seedOf("validator");
 
 export function openTestChain<A extends DefinedApplication>(first: A): TestChain<A> {
@@ -57,11 +66,19 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
   return chainOf(new Run(statesOf(first), [plannedModuleOf(first)])) as never;
 }
 
-/** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. */
-export function openModuleChain(modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[]): TestChain {
-  const planned = modules.map(({ state, parameters }) => plannedModuleOf(state.api, parameters));
+/** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. The markets
+ *  begin in their latest version, with the first account that the test names as their venue, unless `parameters` say otherwise. */
+export function openModuleChain(modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[]): ModuleChain {
+  const planned = modules.map(({ state: { api }, parameters }) =>
+    api.legacy?.field === "markets"
+      ? plannedMarketsOf({ venue: accountAt(0), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES, ...parameters })
+      : plannedModuleOf(api, parameters),
+  );
   const states = modules.map(({ state }) => state);
-  return chainOf(new Run(states, planned));
+  const run = new Run(states, planned);
+  const chain = chainOf(run);
+  const send: ModuleChain["send"] = (name, operations) => run.send(chain.account(name), operations);
+  return Object.assign(chain, { send, ledger: run.ledger });
 }
 
 const statesOf = (application: DefinedApplication): readonly ModuleState[] =>
@@ -86,7 +103,8 @@ function chainOf(run: Run): TestChain {
     },
     get events() {
       const layouts = Object.values(run.module.api.events);
-      return (run.last?.moduleEvents ?? []).map(({ event, payload }) => {
+      const own = (run.last?.moduleEvents ?? []).filter(({ module }) => module === run.module.api.id);
+      return own.map(({ event, payload }) => {
         const layout = layouts[event] as Layout;
         return { name: layout.name, fields: layout.decode(payload, 0) as Values };
       });
@@ -133,7 +151,7 @@ class Run {
     if (error !== undefined) throw new TypeError(`${api.name}.${layout.name}: ${error}`);
     const payload = new Uint8Array(layout.bytes);
     layout.encode(input, payload, 0);
-    return this.#send(sender, encodeLongOperation({ module: api.id, operation: layout.number, payload }), api.id);
+    return this.send(sender, encodeLongOperation({ module: api.id, operation: layout.number, payload }));
   }
 
   query(name: string, input: Values = {}): Values | undefined {
@@ -173,7 +191,7 @@ class Run {
     const plan = { name: next.name, sequence: modules.upgrades.nextSequence, height: height + 2, modules: [plannedModuleOf(next)] };
     const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(chainId, plan));
     const signatures = [{ publicKey: toHex(ed25519PublicKeyOf(VALIDATOR_SEED)), signature }];
-    assert(this.#send(accountAt(0), planOperations({ plan, signatures }), KERNEL_ID) === "ok", "the only validator has signed the plan");
+    assert(this.send(accountAt(0), planOperations({ plan, signatures })) === "ok", "the only validator has signed the plan");
     this.execute([]);
   }
 
@@ -181,7 +199,7 @@ class Run {
     return createLedger({ genesis: this.#genesis, chainId: chainIdOf(this.#genesis), modules });
   }
 
-  #send(sender: AccountId, operations: readonly Operation[], module: number): string {
+  send(sender: AccountId, operations: readonly Operation[]): string {
     const { chainId, height } = this.ledger;
     const nonce = this.#nonces.get(sender) ?? 0;
     this.#nonces.set(sender, nonce + 1);
@@ -191,7 +209,13 @@ class Run {
     const [receipt] = this.execute([parsed.transaction]).receipts;
     assert(receipt !== undefined, "each transaction has a receipt");
     const code = receipt.operationCodes[0] ?? receipt.code;
-    return localErrorOf(code, module, [this.module.api])?.name ?? this.ledger.describeCode(code);
+    return (
+      localErrorsOf(
+        operations,
+        [code],
+        this.ledger.modules.active.map(({ api }) => api),
+      )[0]?.name ?? this.ledger.describeCode(code)
+    );
   }
 }
 

@@ -122,7 +122,11 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   return instances;
 }
 
-function servicesOf({ api }: StoredModule, earlier: readonly ModuleInstance[], { state, dispatch }: ActivationParts): Record<string, unknown> {
+function servicesOf(
+  { api }: StoredModule,
+  earlier: readonly ModuleInstance[],
+  { state, dispatch }: ActivationParts,
+): Record<string, unknown> {
   const entries = api.needs.map(({ id, name, legacy }) => {
     const instance = earlier.find(({ stored }) => stored.api.id === id);
     const service = legacy === undefined ? instance?.service : dispatch.serviceFor(name, api.id);

@@ -1,9 +1,9 @@
 /** The two files of an upgrade: the plan as an operator writes it, with names of modules, and one validator's signature of it. */
 
 import * as z from "zod";
-import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { describeIssues } from "../../node/config/json_file.ts";

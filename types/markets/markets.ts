@@ -74,11 +74,13 @@ export interface Market {
   /** Grains of `quote` that one lot at a price of 1 is worth. */
   readonly tickValue: number;
   readonly state: MarketState;
+  /** X84: only in a contract market, whose `base` equals its `quote`. The id of the module that clears it. */
+  readonly clearing?: number;
 }
 
 /** The arguments of `assetAdmit` and `marketOpen`. */
 export type Admission = Omit<MarketAsset, "held">;
-export type Listing = Omit<Market, "market" | "state">;
+export type Listing = Omit<Market, "market" | "state" | "clearing">;
 
 /** X63: the assets that are admitted and the markets that are open from genesis on. */
 export interface Listings {

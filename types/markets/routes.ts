@@ -64,6 +64,7 @@ const terms = {
 };
 const listedMarket = t.object({
   ...terms,
+  clearing: t.optional(count.describe("only for a contract market, whose base equals its quote: the id of the module that clears it")),
   orderValueMin: count.describe("least value of a new order, in grains of the quote asset; a sell counts at no more than the best price"),
   bandPpm: count.describe("how far beyond the first price that it meets a taker trades, in millionths"),
   bid: t.nullable(ticks),

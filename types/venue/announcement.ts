@@ -3,9 +3,9 @@
 import { concatBytes, fromHex, toHex } from "../bytes.ts";
 import type { AccountId } from "../ids.ts";
 import { markets } from "../markets/declaration.ts";
-import { MARKET_OPERATION_KINDS, type MarketOperation } from "../markets/market_operation.ts";
+import { decodeMarketOperation, encodeMarketOperation, MARKET_OPERATION_KINDS, type MarketOperation } from "../markets/market_operation.ts";
 import type { ModuleApi, Values } from "../modules/declaration.ts";
-import { OPERATION_BYTES } from "../transactions/transaction.ts";
+import { OPERATION_BYTES, operationFromSsz, operationToSsz, operationType } from "../transactions/transaction.ts";
 
 /** The arguments of `announce`. */
 export interface Announced {
@@ -33,6 +33,18 @@ export function announcementOf<A extends ModuleApi, Name extends keyof A["operat
   return { module: api.id, operation: layout.number, payload };
 }
 
+/** The announcement of one of the venue's operations on markets. */
+export function venueAnnouncementOf(operation: VenueOperation): Announced {
+  const slot = encodeMarketOperation(operation);
+  return { module: markets.id, operation: slot.kind, payload: operationType.serialize(operationToSsz(slot)) };
+}
+
+/** The reverse of `venueAnnouncementOf`. Undefined for any other announcement. */
+export function venueOperationOf(announced: Announced): VenueOperation | undefined {
+  if (!isVenueSlot(announced)) return undefined;
+  return decodeMarketOperation(operationFromSsz(operationType.deserialize(announced.payload))) as VenueOperation | undefined;
+}
+
 /** Whether these are the bytes of one slot of a venue's operation, without flags. The markets check its fields when it runs. */
 export function isVenueSlot({ module, operation, payload }: Announced): boolean {
   const isVenues = module === markets.id && VENUE_OPERATIONS.some((name) => MARKET_OPERATION_KINDS[name] === operation);
@@ -45,7 +57,15 @@ export const decodeKeys = (bytes: Uint8Array): readonly AccountId[] =>
   Array.from({ length: Math.floor(bytes.length / 32) }, (_, index) => toHex<AccountId>(bytes.subarray(32 * index, 32 * index + 32)));
 
 /** X64: one to nine different keys, a threshold that they can reach, and a guardian. */
-export function areSigners({ keys, threshold, guardian }: { readonly keys: Uint8Array; readonly threshold: number; readonly guardian: string }): boolean {
+export function areSigners({
+  keys,
+  threshold,
+  guardian,
+}: {
+  readonly keys: Uint8Array;
+  readonly threshold: number;
+  readonly guardian: string;
+}): boolean {
   const ids = decodeKeys(keys);
   const areIds = keys.length === 32 * ids.length && [...ids, guardian].every((id) => /[^0]/.test(id));
   return areIds && new Set(ids).size === ids.length && threshold >= 1 && threshold <= ids.length;

@@ -79,7 +79,7 @@ export class AccountExecutor {
     const slot = this.#party.findOwn(this.#numberOf(at));
     if (slot === 0) return CODES.subaccountNotFound;
     const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
-    if (isUsed) return CODES.subaccountNotEmpty;
+    if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
       if (holdings.free(holding) !== 0) return CODES.subaccountNotEmpty;
     }

@@ -64,7 +64,8 @@ function runBeforeTrading(clearing: Clearing): number {
 function framed(callee: Callee<Clearing>): Clearing {
   const own = callee.callbacks;
   return {
-    accept: (subaccount, market, flags, price, size, replaced) => callee.run(() => own.accept(subaccount, market, flags, price, size, replaced)),
+    accept: (subaccount, market, flags, price, size, replaced) =>
+      callee.run(() => own.accept(subaccount, market, flags, price, size, replaced)),
     reserve: (subaccount, market, flags, size, isNew) => callee.run(() => own.reserve(subaccount, market, flags, size, isNew)),
     release: (subaccount, market, flags, size, isLast) => callee.run(() => own.release(subaccount, market, flags, size, isLast)),
     mayFill: (trade) => callee.run(() => own.mayFill(trade)),

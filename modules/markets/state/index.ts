@@ -1,26 +1,32 @@
 /** Connects the markets to the kernel's hooks. They are active from genesis, or from the height that a plan (UP9) or the configuration (X8) names. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import type { ModuleHooks, ModuleStore } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { Activation, LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
-import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../types/assert.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
-import { findListingsError, findMarketsError, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
+import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { MarketBlock } from "./market_block.ts";
 import { MarketExecutor } from "./market_executor.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
+import { ModuleService } from "./module_service.ts";
 import { addAsset, addMarket } from "./venue_executor.ts";
 
 /** X8: the height and parameters with which a chain that began without markets gets them. */
 export type MarketsSwitch = Activation<MarketParameters>;
+
+const VENUE_KINDS: readonly number[] = [KINDS.assetAdmit, KINDS.marketOpen, KINDS.marketSet];
 
 export const state = marketsWithLimits(MARKET_LIMITS);
 
@@ -56,16 +62,19 @@ export function frozenMarketsOf(frozen: Pick<FrozenAccounts, "service">): Frozen
 
 function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): ModuleStore {
   const { state: ledger, genesis } = context;
-  const activation = context.planned() ?? context.configured;
+  // The genesis of a successor chain must repeat the parameters of the state that it inherits.
+  const activation = genesis.markets === undefined ? (context.planned() ?? context.configured) : context.configured;
   assert(activation !== undefined, "X8: markets are opened at their activation");
   const { batch, undo, seed } = ledger;
   const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed });
+  markets.version = context.planned()?.version ?? markets.version;
+  let hooks: ModuleHooks | undefined;
   return {
     tables: markets.tables,
     meta: markets.meta,
     tableSizes: () => markets.tableSizes(),
     activate() {
-      markets.openVenue();
+      markets.openVenue(activation.fromHeight);
       // X63
       for (const admission of genesis.listings?.assets ?? []) addAsset(ledger, markets, admission);
       for (const listing of genesis.listings?.markets ?? []) addMarket(markets, listing);
@@ -73,15 +82,55 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
     rebuild: () => markets.rebuild(),
     inherit: (_, lastHeight) => markets.rebaseHeights(lastHeight),
     freeze: () => freezeMarkets(ledger, markets),
-    start: (reader) => start(context, markets, reader),
+    findUpgradeError: ({ markets: planned }) =>
+      planned !== undefined && hashMarketParameters(planned) === hashMarketParameters(markets.parameters)
+        ? undefined
+        : "a plan that upgrades markets must repeat their parameters",
+    start(reader, declared) {
+      const planned = context.planned()?.version ?? limits.versionFirst;
+      // UP11: if the plan is dropped, the undo log restores the records, and this is called again.
+      if (planned > markets.version) markets.upgrade(declared.block);
+      markets.version = planned;
+      hooks ??= start(context, markets, { reader, declared });
+      return hooks;
+    },
   };
 }
 
-function start({ state: ledger, genesis }: LegacyContext<MarketParameters>, markets: MarketsState, reader: TransactionReader): ModuleHooks {
+function start(
+  { state: ledger, genesis }: LegacyContext<MarketParameters>,
+  markets: MarketsState,
+  { reader, declared }: { readonly reader: TransactionReader; readonly declared: DeclaredModules },
+): ModuleHooks {
+  markets.clearings.declared = declared;
   const executor = new MarketExecutor({ ledger, state: markets, reader, parameters: genesis.parameters });
   const block = new MarketBlock(markets);
+  const service = createMarketsReader(markets, markets.book);
+  let forGovernor: { readonly words: Uint32Array; readonly executor: MarketExecutor } | undefined;
+
+  /** X64: the governor has an executor of its own, because a transaction may be running. */
+  function executeAsVenue(slot: Uint32Array): number {
+    if (forGovernor === undefined) {
+      const own = new TransactionReader();
+      forGovernor = {
+        words: own.words,
+        executor: new MarketExecutor({ ledger, state: markets, reader: own, parameters: genesis.parameters }),
+      };
+    }
+    const kind = (slot[0] as number) & 0xff;
+    if (slot.length !== OPERATION.words || !VENUE_KINDS.includes(kind)) throw new TypeError("expected one of the venue's operations");
+    forGovernor.words.set(slot, PAYLOAD.operations);
+    forGovernor.executor.setContext({ height: declared.block.height, timeMs: declared.block.timeMs });
+    markets.isGovernorActing = true;
+    const code = forGovernor.executor.execute(kind, PAYLOAD.operations);
+    markets.isGovernorActing = false;
+    return code;
+  }
+
   return {
-    service: createMarketsReader(markets, markets.book),
+    service,
+    serviceFor: (id) =>
+      new ModuleService(id, { ledger, state: markets, reader: service, declared, executeAsVenue, forget: () => executor.forget() }),
     reservedAccount: MARKETS_ACCOUNT,
     operations: executor,
     beginBlock: (context) => block.begin(context),

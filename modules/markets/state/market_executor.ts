@@ -71,6 +71,8 @@ export class MarketExecutor implements OperationHandler {
   readonly #accounts: AccountExecutor;
   readonly #orders: OrderExecutor;
   readonly #venue: VenueExecutor;
+  readonly #quote = (at: number): number => this.#orders.quote(at);
+  readonly #place = (at: number): number => this.#orders.place(at);
 
   constructor(options: {
     readonly ledger: KernelState;
@@ -118,6 +120,10 @@ export class MarketExecutor implements OperationHandler {
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (hasReservedBits(this.#words, at, kind)) return OPERATION_CODES.reservedField;
+    const clearing =
+      kind === KINDS.quote || kind === KINDS.place ? this.#state.clearings.calleeIn(this.#words[at + subject] as number) : undefined;
+    // X84: the clearing may still fail after the checks, for example when its table is full.
+    if (clearing !== undefined) return clearing.operate(kind === KINDS.quote ? this.#quote : this.#place, at);
     if (kind === KINDS.quote) return this.#orders.quote(at);
     if (kind === KINDS.place) return this.#orders.place(at);
     if (kind === KINDS.cancel) return this.#orders.cancel(at);

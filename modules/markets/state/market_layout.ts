@@ -14,6 +14,9 @@ export const MARKET = {
   lot: 2,
   tickValue: 4,
   state: 8,
+  /** X84: the id of the module that clears a contract market, and 1 once it has closed the market for good. */
+  clearing: 9,
+  isClosed: 10,
   /** X47: 1 from a failed check until the state is set again. */
   isHalted: 11,
   /** X71: the time between auctions, and the time of the next one. The market trades continuously while `auctionAtMs` is 0. */
@@ -37,6 +40,8 @@ export const SUBACCOUNT = {
   number: 8,
   holding: 9,
   agents: 10,
+  /** X85: the id of the module that has claimed it. */
+  claimedBy: 11,
   cancelAfter: 12,
   /** In version 2, the least number of a quote in any market (X75). The words behind it are zero in version 1. */
   quoteNumber: 14,

@@ -40,6 +40,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       lot: markets.getInteger(market, MARKET.lot),
       tickValue: markets.getInteger(market, MARKET.tickValue),
       state: nameOf<MarketState>(MARKET_STATES, markets.get(market, MARKET.state)),
+      ...(state.isContract(market) ? { clearing: markets.get(market, MARKET.clearing) } : {}),
     };
   }
 

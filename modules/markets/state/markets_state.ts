@@ -11,13 +11,14 @@ import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { Arrivals } from "./arrivals.ts";
+import { Clearings } from "./clearings.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
 import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
-import type { Clearing } from "./service.ts";
+import type { Clearing, Governor } from "./service.ts";
 
 export interface MarketsOptions {
   readonly parameters: MarketParameters;
@@ -39,12 +40,15 @@ export class MarketsState {
   readonly orders: OrderStore;
   readonly agents: RecordStore;
   readonly arrivals: Arrivals;
+  readonly clearings: Clearings;
   /** X6: while transactions run, the book stays as it was before the block. */
   readonly book = new OrderBook();
   /** X72: the version of the rules. The plan that the state holds decides it. */
   version: number;
   /** True from the first market's step to the end of the block. */
   isMatching = false;
+  /** X64: true while the governor runs an operation of the venue. */
+  isGovernorActing = false;
 
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;
@@ -66,7 +70,13 @@ export class MarketsState {
       keptWords: SUBACCOUNT.keyWords,
     });
     this.holdings = new HoldingStore(options, this.subaccounts);
-    this.orders = new OrderStore(options, { markets: this.markets, holdings: this.holdings, feePpmMax: this.fees.ppmMax });
+    this.clearings = new Clearings(this);
+    this.orders = new OrderStore(options, {
+      markets: this.markets,
+      holdings: this.holdings,
+      clearings: this.clearings,
+      feePpmMax: this.fees.ppmMax,
+    });
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.arrivals = new Arrivals(undo);
   }
@@ -108,18 +118,18 @@ export class MarketsState {
   }
 
   /** Undefined for a spot market. */
-  clearingOf(_market: number): Clearing | undefined {
-    return undefined;
+  clearingOf(market: number): Clearing | undefined {
+    return this.clearings.of(market);
   }
 
   /** The code that keeps a subaccount from placing orders in a market, or `ok`. */
-  mayOrder(_subaccount: number, _market: number): number {
-    return 0;
+  mayOrder(subaccount: number, market: number): number {
+    return this.clearings.mayOrder(subaccount, market);
   }
 
   /** Runs after the last transaction of a block, before any market trades. */
   beforeTrading(): void {
-    return;
+    this.clearings.beforeTrading();
   }
 
   /** X12: a subaccount costs a refundable deposit where accounts cost one, and a fee otherwise. */
@@ -147,7 +157,11 @@ export class MarketsState {
     ];
   }
 
+  /** X13, X64: whether the sender at word `at` may send the venue's operations. */
   isVenue(words: Uint32Array, at: number): boolean {
+    if (this.isGovernorActing) return true;
+    const governor = this.clearings.declared?.calleeOf<Governor>("governor");
+    if (governor !== undefined) return governor.ask((callbacks) => callbacks.isApproved(words, at));
     const venue = this.subaccounts.table.words(this.venueSubaccount);
     const from = recordOffset(this.venueSubaccount);
     for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== venue[from + word]) return false;

@@ -37,6 +37,8 @@ export interface ServiceParts {
   readonly state: MarketsState;
   readonly reader: MarketsReader;
   readonly declared: DeclaredModules;
+  /** Drops what the markets have cached for the running transaction. */
+  readonly forget: () => void;
   readonly executeAsVenue: (words: Uint32Array) => number;
 }
 
@@ -142,8 +144,8 @@ export class ModuleService implements MarketsService {
     return this.#isOpen(subaccount) ? this.#parts.reader.subaccountAt(subaccount) : undefined;
   }
 
-  openSubaccount(number: number): number {
-    this.#frame.spendToWrite(1);
+  openOwnSubaccount(number: number): number {
+    this.#beforeWrite(1);
     if (number !== (number & 0xffff)) throw new TypeError("the number of a subaccount is below 65,536");
     const { subaccounts, limits } = this.#state;
     const found = this.subaccountOf(moduleAccountOf(this.#id), number);
@@ -224,7 +226,7 @@ export class ModuleService implements MarketsService {
 
   /** A deposit from the module's account, or for negative grains a withdrawal to it (X4). */
   #addFree(subaccount: number, asset: number, grains: number): boolean {
-    this.#frame.spendToWrite(4);
+    this.#beforeWrite(4);
     if (grains === 0) return true;
     const { ledger } = this.#parts;
     const { accounts } = ledger;
@@ -249,7 +251,7 @@ export class ModuleService implements MarketsService {
   }
 
   #changeClaim(subaccount: number, { from, to }: { readonly from: number; readonly to: number }): boolean {
-    this.#frame.spendToWrite(1);
+    this.#beforeWrite(1);
     const { subaccounts, orders } = this.#state;
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== from) return false;
     if (orders.lists.countOf(subaccount) !== 0) return false;
@@ -262,10 +264,16 @@ export class ModuleService implements MarketsService {
     this.#state.orders.end(order, reason);
   }
 
+  #beforeWrite(work: number): void {
+    this.#frame.spendToWrite(work);
+    this.#parts.forget();
+  }
+
   /** The markets collect a block's changes of orders and markets once, before they trade. */
   #beforeChange(work: number): void {
-    this.#frame.spendToWrite(work);
-    if (this.#state.isMatching) throw new TypeError("orders and markets cannot be changed once the markets of the block have begun to trade");
+    this.#beforeWrite(work);
+    if (this.#state.isMatching)
+      throw new TypeError("orders and markets cannot be changed once the markets of the block have begun to trade");
   }
 
   #isOpen(subaccount: number): boolean {
@@ -285,7 +293,8 @@ export class ModuleService implements MarketsService {
   }
 
   #own(market: number): number {
-    if (this.#state.markets.get(this.#read(market), MARKET.clearing) !== this.#id) throw new TypeError(`the module does not clear market ${market}`);
+    if (this.#state.markets.get(this.#read(market), MARKET.clearing) !== this.#id)
+      throw new TypeError(`the module does not clear market ${market}`);
     return market;
   }
 }

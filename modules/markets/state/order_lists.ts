@@ -1,5 +1,6 @@
 /** The open orders of each subaccount, as linked lists in typed arrays beside the order table. The lists are updated at once, also by a
- *  rollback. They are never hashed, and their order has no meaning. */
+ *  rollback. They are never hashed. The order of spot orders has no meaning. X84: contract orders stand in descending order of slot,
+ *  because a clearing sees in which order they end, and that must not depend on restarts or dry runs. */
 
 import type { RecordTable } from "../../../ledger/tables/record_table.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
@@ -64,11 +65,14 @@ export class OrderLists implements Undoable {
       counts.set(this.#counts);
       this.#counts = counts;
     }
-    const first = this.#first[subaccount] as number;
-    this.#next[order] = first;
-    this.#previous[order] = 0;
-    if (first !== 0) this.#previous[first] = order;
-    this.#first[subaccount] = order;
+    let previous = 0;
+    let next = this.#first[subaccount] as number;
+    if (this.#orders.word(order, ORDER.base) === 0) for (; next > order; next = this.#next[next] as number) previous = next;
+    this.#next[order] = next;
+    this.#previous[order] = previous;
+    if (next !== 0) this.#previous[next] = order;
+    if (previous === 0) this.#first[subaccount] = order;
+    else this.#next[previous] = order;
     this.#counts[subaccount] = (this.#counts[subaccount] as number) + 1;
   }
 

@@ -1,22 +1,24 @@
 /** The order records, indexed by subaccount and id. Each order reserves what it may have to pay in the holding that it pays from (X11,
- *  X27). This store does not know the book. */
+ *  X27), or in a contract market with its clearing (X84). This store does not know the book. */
 
 import { writeInteger } from "../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_DEPTHS } from "../limits.ts";
+import type { Clearings } from "./clearings.ts";
 import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
 import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import { OrderLists } from "./order_lists.ts";
+import { ORDER_FLAGS } from "./service.ts";
 
 /** An order as it is accepted. */
 export interface NewOrder {
   readonly subaccount: number;
   readonly id: number;
   readonly market: number;
-  /** Slots of the holdings. */
+  /** Slots of the holdings; 0 in a contract market. */
   readonly base: number;
   readonly quote: number;
   readonly flags: number;
@@ -32,18 +34,25 @@ export class OrderStore {
   readonly lists: OrderLists;
   readonly #markets: RecordStore;
   readonly #holdings: HoldingStore;
+  readonly #clearings: Clearings;
   readonly #feePpmMax: number;
   readonly #key = new Uint32Array(ORDER.keyWords);
 
   /** `feePpmMax`: the highest fee that any trade costs, in millionths. */
   constructor(
     options: StoreOptions,
-    { markets, holdings, feePpmMax }: { readonly markets: RecordStore; readonly holdings: HoldingStore; readonly feePpmMax: number },
+    {
+      markets,
+      holdings,
+      clearings,
+      feePpmMax,
+    }: { readonly markets: RecordStore; readonly holdings: HoldingStore; readonly clearings: Clearings; readonly feePpmMax: number },
   ) {
     this.records = new RecordStore(options, { depth: MARKET_DEPTHS.orders, keyWords: ORDER.keyWords, freeHead: MARKETS_META.freeOrder });
     this.lists = new OrderLists(this.records.table, options.undo);
     this.#markets = markets;
     this.#holdings = holdings;
+    this.#clearings = clearings;
     this.#feePpmMax = feePpmMax;
   }
 
@@ -70,7 +79,8 @@ export class OrderStore {
     words[at + ORDER.size] = size;
     writeInteger(words, at + ORDER.tillMs, order.tillMs);
     this.lists.link(slot);
-    this.#reserve(slot, this.need(market, flags, price, size));
+    if (order.base === 0) this.#resize(slot, 0, size);
+    else this.#reserve(slot, this.need(market, flags, price, size));
     return slot;
   }
 
@@ -78,14 +88,17 @@ export class OrderStore {
   replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
+    const sizeBefore = words[at + ORDER.size] as number;
     words[at + ORDER.price] = price;
     words[at + ORDER.size] = size;
-    this.#reserve(slot, more);
+    if (words[at + ORDER.base] === 0) this.#resize(slot, sizeBefore, size);
+    else this.#reserve(slot, more);
   }
 
   /** Ends an order and releases its reserved funds. */
   end(slot: number, reason: number): void {
-    this.#reserve(slot, -this.needOf(slot));
+    if (this.records.get(slot, ORDER.base) === 0) this.#resize(slot, this.records.get(slot, ORDER.size), 0);
+    else this.#reserve(slot, -this.needOf(slot));
     this.lists.unlink(slot);
     this.records.set(slot, ORDER.reason, reason);
     this.records.end(slot);
@@ -95,6 +108,7 @@ export class OrderStore {
   need(market: number, flags: number, price: number, size: number): number {
     if (size === 0) return 0;
     const { table } = this.#markets;
+    if (table.word(market, MARKET.clearing) !== 0) return 0;
     if ((flags & ORDER_OPTIONS.sell) !== 0) return size * table.integer(market, MARKET.lot);
     const value = price * size * table.integer(market, MARKET.tickValue);
     return value + mulDivCeil(value, this.#feePpmMax, PPM);
@@ -122,6 +136,16 @@ export class OrderStore {
       if (this.records.get(slot, ORDER.status) !== STATUS.free) this.lists.link(slot);
     }
     return true;
+  }
+
+  /** X84: reports a change of an order's open size, other than by a trade, to its clearing. */
+  #resize(slot: number, from: number, to: number): void {
+    const flags = this.records.get(slot, ORDER.flags);
+    if (from === to || (flags & (ORDER_FLAGS.forced | ORDER_FLAGS.triggered)) !== 0) return;
+    const [subaccount, market] = [this.records.get(slot, ORDER.subaccount), this.records.get(slot, ORDER.market)];
+    const clearing = this.#clearings.of(market);
+    if (to > from) clearing?.reserve(subaccount, market, flags, to - from, from === 0);
+    else clearing?.release(subaccount, market, flags, from - to, to === 0);
   }
 
   #reserve(slot: number, grains: number): void {

@@ -70,7 +70,8 @@ export interface Clearing {
 
 /** X64: a module offers this as `callbacks: { governor }`. The markets then ask it, in place of comparing the sender with the venue. */
 export interface Governor {
-  isApproved(): boolean;
+  /** The sender's id is the eight words from `at`. It cannot write. */
+  isApproved(sender: Uint32Array, at: number): boolean;
 }
 
 /** X83: what a module that needs the markets finds in its context. Each call costs work (MK7). One that ends orders, or opens, closes or sets
@@ -89,6 +90,7 @@ export interface MarketsService {
   closeContract(market: number): void;
   /** One of MARKET_STATES. */
   stateOf(market: number): number;
+  /** For the caller's markets; the governor may set any. */
   setState(market: number, state: number): void;
   /** X71: the time between auctions; 0: the market trades continuously, 1: an auction in every block. */
   batchMsOf(market: number): number;
@@ -103,6 +105,8 @@ export interface MarketsService {
   findSubaccount(owner: Uint32Array, at: number, number: number): number;
   subaccountOf(owner: AccountId, number: number): number;
   subaccountAt(subaccount: number): SubaccountId | undefined;
+  /** Opens a subaccount of the caller's own account unless it is open, without a fee, and claims it. Returns its slot; 0: there is no room. */
+  openOwnSubaccount(number: number): number;
   /** X10: the subaccount on which this sender may act with `right` (one of AGENT_RIGHTS), as its owner or as an agent; or minus
    *  `subaccountNotFound` or `noRight` of MARKET_CODES. `market` may be ALL_MARKETS. */
   authorize(sender: Uint32Array, number: number, market: number, right: number): number;

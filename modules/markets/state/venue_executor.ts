@@ -11,7 +11,7 @@ import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { unitMaxOf } from "../../../types/markets/listing.ts";
 import { type Admission, type Listing, MARKET_STATES, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { GRAINS_MAX } from "../limits.ts";
+import { GRAINS_MAX, MARKET_DEPTHS } from "../limits.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
@@ -49,7 +49,7 @@ export class VenueExecutor {
 
   openMarket(at: number): number {
     const words = this.#words;
-    const { assets, markets, limits } = this.#state;
+    const { assets, markets } = this.#state;
     const [base, quote] = [words[at + FIELD.base] as number, words[at + FIELD.quote] as number];
     const [lot, tickValue] = [readInteger(words, at + FIELD.lot), readInteger(words, at + FIELD.tickValue)];
     if (lot === 0 || lot >= GRAINS_MAX || tickValue === 0 || tickValue >= GRAINS_MAX) return CODES.termsOutOfRange;
@@ -59,7 +59,7 @@ export class VenueExecutor {
     if (quoteAsset === 0 || assets.find(Uint32Array.of(base)) === 0) return CODES.assetNotAdmitted;
     if (assets.getInteger(quoteAsset, MARKET_ASSET.unit) === 0) return CODES.assetWithoutUnit;
     if (words[at + FIELD.subject] !== markets.count + 1) return CODES.marketNumberWrong;
-    if (markets.count >= limits.marketsMax) return CODES.noRoom;
+    if (!hasMarketRoom(this.#state)) return CODES.noRoom;
     const market = addMarket(this.#state, { base, quote, lot, tickValue });
     assert(market === words[at + FIELD.subject], "X2: a market's number is its slot");
     return ok;
@@ -89,6 +89,13 @@ export function addAsset(ledger: KernelState, { assets }: MarketsState, { asset,
   const slot = assets.add(Uint32Array.of(asset));
   assets.set(slot, MARKET_ASSET.grainDigits, grainDigits);
   assets.setInteger(slot, MARKET_ASSET.unit, unit);
+}
+
+/** X86: a closed contract market keeps its number, and no longer counts against the limit. */
+export function hasMarketRoom({ markets, limits }: MarketsState): boolean {
+  let count = markets.count;
+  for (let market = 1; market <= markets.count && count >= limits.marketsMax; market++) count -= markets.get(market, MARKET.isClosed);
+  return count < limits.marketsMax && markets.table.count < 2 ** MARKET_DEPTHS.markets;
 }
 
 /** Writes a market that has been validated, and returns its number. */

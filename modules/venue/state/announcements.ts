@@ -36,7 +36,11 @@ export class Announcements {
   }
 
   /** The delay starts with the approval that reaches the threshold. */
-  approve(announcement: number, found: Announcement, { position, threshold }: { readonly position: number; readonly threshold: number }): void {
+  approve(
+    announcement: number,
+    found: Announcement,
+    { position, threshold }: { readonly position: number; readonly threshold: number },
+  ): void {
     const { emit, sender, block, parameters } = this.#context;
     const approvals = found.approvals | (1 << position);
     const isApproved = approvals.toString(2).replaceAll("0", "").length >= threshold;
@@ -68,7 +72,9 @@ export class Announcements {
     const { timeMs } = this.#context.block;
     const dueWord = this.#context.api.tables.announcements.value.offsets.dueMs / 4;
     let left = BLOCK_ENACTMENTS_MAX;
-    for (const announcement of this.#numbersWhere((slot) => table.word(slot, dueWord) + 2 ** 32 * table.word(slot, dueWord + 1) <= timeMs)) {
+    for (const announcement of this.#numbersWhere(
+      (slot) => table.word(slot, dueWord) + 2 ** 32 * table.word(slot, dueWord + 1) <= timeMs,
+    )) {
       // A change of signers ends the announcements behind it.
       const found = this.get(announcement);
       if (found === undefined) return;

@@ -59,7 +59,8 @@ function findDropReason({ modules }: UpgradePlan, ledger: ModulesCore["ledger"])
     if (error !== undefined) return `${error}.`;
     const needed = api.needs.find((each) => !runs(each) && !modules.some(({ id }) => id === each.id));
     if (needed !== undefined) return `"${api.name}" needs "${needed.name}", which is not active. Add it to the plan.`;
-    const versionAfter = ({ id }: ModuleApi): number => [...modules, ...active.map((each) => each.planned)].find((each) => each.id === id)?.version ?? 1;
+    const versionAfter = ({ id }: ModuleApi): number =>
+      [...modules, ...active.map((each) => each.planned)].find((each) => each.id === id)?.version ?? 1;
     const old = api.needs.find((each) => versionAfter(each) < (each.legacy?.serviceVersion ?? 1));
     if (old !== undefined) return `"${api.name}" needs version ${old.legacy?.serviceVersion} of "${old.name}". Add it to the plan.`;
   }
