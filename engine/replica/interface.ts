@@ -339,6 +339,8 @@ export interface Replica {
   readonly waiting: { readonly count: number; readonly bytes: number };
   /** The same of sealed ones. */
   readonly waitingSealed: { readonly count: number; readonly bytes: number };
+  /** FE7: how many transactions have become urgent since the start. */
+  readonly urgentTotal: number;
   /** Serves requests for data that only the replica holds: pooled and proposed transactions, and TCs. */
   answer(request: SyncRequest): SyncResponse | undefined;
   /** A block that is held whole in memory, final or not. */

@@ -82,6 +82,10 @@ class Machine implements Replica {
     return this.#context.sealing?.pool ?? { count: 0, bytes: 0 };
   }
 
+  get urgentTotal(): number {
+    return this.#context.urgent.totals.admitted;
+  }
+
   get sealingKey(): Replica["sealingKey"] {
     return this.#context.sealing?.keygen.live;
   }

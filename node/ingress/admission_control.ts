@@ -11,6 +11,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type HashColumn, type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createClientQueue, type Submission } from "./client_queue.ts";
+import { createFloodWatch } from "./flood_watch.ts";
 import { createWorkRate } from "./work_rate.ts";
 
 export interface AdmissionLimits {
@@ -36,6 +37,8 @@ export interface AdmissionControlOptions {
   readonly limits: AdmissionLimits;
   /** The lane's transactions that are not executed yet, from clients and from peers. */
   readonly waiting: () => { readonly count: number; readonly bytes: number };
+  /** W8: how many transactions have become urgent so far. Left out: the lane always keeps its bound. */
+  readonly urgentTotal?: (() => number) | undefined;
   readonly validatorCount: number;
   /** The message delay that consensus assumes. */
   readonly deltaMs: () => number;
@@ -83,6 +86,10 @@ const STANDSTILL_DELTAS = 3;
 const SPREAD_PART = 0.25;
 /** W6: the least throughput of sealed transactions that is assumed until one is refused. */
 const SEALED_BURST_PER_MS = 0.2;
+/** W8: the part of the backlog bound that a flood gets beside urgent work. */
+const RESERVING_BOUND_PART = 0.25;
+/** About the least work in a request that is refused unread. */
+const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
@@ -92,7 +99,9 @@ export const workOf = ({ workUnitBytes }: AdmissionLimits, { count, bytes }: { r
 
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
   const { lane, limits, nowMs } = options;
-  const { waitMsMax } = limits;
+  const flood = createFloodWatch(options.urgentTotal ?? (() => 0));
+  /** The bound of W1, or that of W8. Each request sets it. */
+  let { waitMsMax } = limits;
   const rate = createWorkRate({
     windowMs: limits.rateWindowMs,
     perSecondMin: limits.workPerSecondMin,
@@ -132,6 +141,13 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       lastQueueMs = now;
     }
     return waitMs;
+  }
+
+  /** W8. Returns whether the lower bound applies. */
+  function setBound(): boolean {
+    const isReserving = flood.isReserving(nowMs());
+    waitMsMax = isReserving ? RESERVING_BOUND_PART * limits.waitMsMax : limits.waitMsMax;
+    return isReserving;
   }
 
   const isStill = (): boolean => nowMs() - progressMs > STANDSTILL_DELTAS * options.deltaMs();
@@ -180,13 +196,15 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
 
   return {
     admissionRequest() {
+      const isReserving = setBound();
       // W6: one request of sealed transactions can be seconds of work.
-      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && (lane === "open" || nowMs() >= overloadEndsMs);
+      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && (lane === "open" ? !isReserving : nowMs() >= overloadEndsMs);
       return {
         enter(submission) {
           const refusal = isIdle ? undefined : validate(submission);
           if (refusal === undefined) entering += submission.work;
           else overloadEndsMs = nowMs() + limits.rateWindowMs;
+          flood.note(refusal === undefined ? "admitted" : "refused", submission.work);
           return refusal;
         },
       };
@@ -197,8 +215,11 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     },
     noteWaiting: clients.addAll,
     get refusal() {
+      setBound();
       const waitMs = waitMsNow();
-      return waitMs < waitMsMax / 2 ? undefined : (closedAt(waitMs) ?? busy(waitMs));
+      if (waitMs < waitMsMax / 2) return undefined;
+      flood.note("refused", UNREAD_WORK);
+      return closedAt(waitMs) ?? busy(waitMs);
     },
     noteDropped(hash) {
       clients.remove(hash);

@@ -61,7 +61,7 @@ const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionL
 
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
-  const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting">): AdmissionControl =>
+  const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting" | "urgentTotal">): AdmissionControl =>
     createAdmissionControl({
       ...own,
       get validatorCount() {
@@ -73,7 +73,12 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       random: Math.random,
     });
   return joinAdmissionControls({
-    open: admissionControlOf({ lane: "open", limits: openLimitsOf(machine), waiting: () => replica.waiting }),
+    open: admissionControlOf({
+      lane: "open",
+      limits: openLimitsOf(machine),
+      waiting: () => replica.waiting,
+      urgentTotal: () => replica.urgentTotal,
+    }),
     sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
 }

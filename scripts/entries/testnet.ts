@@ -17,6 +17,8 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly takers?: number | undefined;
   /** Two-sided quotes per second of all makers. */
   readonly quotes?: number | undefined;
+  /** Spam of ten times as many transfers as the validators accept. Defaults to false. */
+  readonly flood?: boolean | undefined;
 }
 
 /** Resolves when blocks are final, transactions can be sealed, and the markets are open. If it throws, nothing is left running. */
