@@ -16,7 +16,7 @@ export interface Undoable {
 export class UndoLog {
   /** Where each open scope begins among the entries, outermost first. */
   readonly #scopes = new NodeList();
-  /** A RecordTable entry restores a record; any other entry replays an action. */
+  /** A RecordTable entry restores the record that its action numbers; any other entry replays an action. */
   readonly #targets: (RecordTable | Undoable)[] = [];
   readonly #actions = new NodeList();
   readonly #values = new NodeList();
@@ -25,6 +25,20 @@ export class UndoLog {
 
   get isOpen(): boolean {
     return this.#scopes.count > 0;
+  }
+
+  /** The number of open scopes. */
+  get depth(): number {
+    return this.#scopes.count;
+  }
+
+  /** Visits the records of a table that the innermost scope has saved, oldest first. A record may appear more than once. */
+  forEachSaved(table: RecordTable, visit: (slot: number, words: Uint32Array, at: number) => void): void {
+    const [targets, actions] = [this.#targets, this.#actions.items];
+    const start = this.#scopes.items[this.#scopes.count - 1] as number;
+    for (let entry = start; entry < targets.length; entry++) {
+      if (targets[entry] === table) visit(this.#values.items[entry] as number, this.#records, (actions[entry] as number) * RECORD_WORDS);
+    }
   }
 
   /** Begins a scope inside the one that is open, if any. */
@@ -52,7 +66,7 @@ export class UndoLog {
       this.#records = larger;
     }
     copyWords(this.#records, at, table.words(slot), recordOffset(slot), RECORD_WORDS);
-    this.#save(table, 0, slot);
+    this.#save(table, this.#recordCount - 1, slot);
   }
 
   saveAction(target: Undoable, action: number, value: number): void {

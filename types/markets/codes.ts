@@ -42,6 +42,8 @@ export const MARKET_CODES = {
   tooManyAgents: 84,
   noRoom: 85,
   cancelTooCostly: 86,
+  quoteNumberAhead: 95,
+  orderAboveLimit: 96,
 } as const;
 export type MarketCodeName = keyof typeof MARKET_CODES;
 
@@ -69,7 +71,10 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   notServing: describe("The key does not serve this subaccount.", "Let the key's owner say first whom it serves."),
   noRight: describe("The sender serves this subaccount's owner and may not do this there.", "Ask the owner for the right."),
   marketClosed: describe("The market takes nothing but cancels.", "Wait until the venue opens it."),
-  takersRefused: describe("The market takes only orders that rest.", "Use a post-only order or a quote, or wait."),
+  takersRefused: describe(
+    "The market takes only orders that rest, or is in an auction, which has no fillOrKill.",
+    "Use a post-only order or a quote, or wait.",
+  ),
   orderNotFound: describe(
     "The subaccount has no such open order in this market.",
     "It was filled, cancelled or timed out: see the events.",
@@ -94,5 +99,13 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   cancelTooCostly: describe(
     "This block has looked through too many orders for operations like this one.",
     "Cancel in all markets and on both sides, without a link; that is never refused.",
+  ),
+  quoteNumberAhead: describe(
+    "The quote's number is more than 10 s ahead of block time, read as microseconds.",
+    "Number quotes by the time in microseconds, or count up from 0.",
+  ),
+  orderAboveLimit: describe(
+    "The order is worth more than the owner allows for one order.",
+    "Check price and size, or let the owner raise the limit.",
   ),
 };

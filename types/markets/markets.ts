@@ -78,6 +78,25 @@ export interface Market {
   readonly clearing?: number;
 }
 
+/** How a market trades in version 2 (X54, X71, X47). Prices are in ticks. */
+export interface MarketConditions {
+  /** 0: it has none. */
+  readonly reference: number;
+  /** A seller's limit is raised to `low`, and a buyer's lowered to `high`. */
+  readonly low: number;
+  readonly high: number;
+  /** Only while it trades in auctions. `batchMs` 0: the next one is its last. */
+  readonly auction?: { readonly batchMs: number; readonly atMs: number };
+  /** A failed check has made it `cancelsOnly`. */
+  readonly isHalted: boolean;
+}
+
+/** X47: `reason` names the check that failed. */
+export interface MarketHalt {
+  readonly market: number;
+  readonly reason: string;
+}
+
 /** The arguments of `assetAdmit` and `marketOpen`. */
 export type Admission = Omit<MarketAsset, "held">;
 export type Listing = Omit<Market, "market" | "state" | "clearing">;
@@ -129,8 +148,10 @@ export interface Subaccount extends SubaccountId {
   readonly openOrders: number;
   /** Above this height all its orders are cancelled; 0: never. */
   readonly cancelAfter: number;
-  /** A quote needs this number or a higher one. */
+  /** A quote with this number or a higher one is too old in no market. */
   readonly quoteNumber: number;
+  /** X54: the greatest value of one order, in units. Left out: no limit. */
+  readonly orderUnitsMax?: number;
 }
 
 export type AgentRights = "none" | "cancel" | "trade";
@@ -166,6 +187,10 @@ export interface MarketsReader {
   assets(): readonly MarketAsset[];
   markets(): readonly Market[];
   market(market: number): Market | undefined;
+  /** For a block at this time. Undefined: there is no such market, or the chain runs version 1. */
+  conditions(query: { readonly market: number; readonly timeMs: number }): MarketConditions | undefined;
+  /** The markets that the last block halted. */
+  halts(): readonly MarketHalt[];
   /** At most `depth` prices of each side. */
   book(query: { readonly market: number; readonly depth: number }): Book | undefined;
   /** X61: visits the levels that the last executed block changed, some more than once. One that is empty now has size 0. */

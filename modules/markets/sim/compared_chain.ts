@@ -42,6 +42,7 @@ export const FULL_LIMITS = { ...LEDGER_LIMITS, markets: MARKET_LIMITS };
 export const NARROW_LIMITS: typeof FULL_LIMITS = {
   ...FULL_LIMITS,
   markets: {
+    ...MARKET_LIMITS,
     ...{ assetsMax: 3, marketsMax: 3, subaccountsMax: 17, holdingsMax: 48 },
     ...{ ordersMax: 60, ordersCrowded: 45, subaccountOrdersMax: 12, subaccountAgentsMax: 1, undoableCancelsMax: 6, looksMax: 8 },
     ...{ fillOrKillOrdersMax: 4, vainLooksMax: 5, fillOrKillOrdersMin: 1, tradesMax: 6, marketTradesMax: 4, expiriesMax: 4 },

@@ -5,6 +5,8 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 const ACCOUNTS = "modules/markets/state/account_executor.ts";
 const BLOCK = "modules/markets/state/market_block.ts";
 const ORDERS = "modules/markets/state/order_executor.ts";
+const RUNNER = "modules/markets/state/market_runner.ts";
+const STEP = "modules/markets/state/market_step.ts";
 const TRADING = "modules/markets/state/trading.ts";
 
 type MarketsMutant = Omit<Mutant, "class">;
@@ -38,16 +40,16 @@ const BUGS: readonly MarketsMutant[] = [
     name: "open-takers-first",
     rule: "X21",
     file: TRADING,
-    find: "    this.#crossAtMid(sealed);\n    for (const takers of [sealed, open]) {",
-    replace: "    this.#crossAtMid(sealed);\n    for (const takers of [open, sealed]) {",
+    find: "      this.#takeAll(sealed);\n",
+    replace: "      this.#takeAll(open);\n      this.#takeAll(sealed);\n",
     what: "Open takers take before sealed ones, so whoever sees a price first is served first.",
   },
   {
     name: "meeting-at-the-limit",
     rule: "X24",
     file: TRADING,
-    find: 'this.#trade({ buyer, seller, price: middle, taker: "both" });',
-    replace: 'this.#trade({ buyer, seller, price: records.get(buyer, ORDER.price), taker: "both" });',
+    find: "price: middle.price, taker",
+    replace: "price: step.priceOf(buyer), taker",
     what: "Sealed takers meet at the price that the buyer would pay at most.",
   },
   {
@@ -70,8 +72,8 @@ const BUGS: readonly MarketsMutant[] = [
     name: "reserve-kept-after-the-end",
     rule: "X14",
     file: "modules/markets/state/order_store.ts",
-    find: "    this.#reserve(slot, -this.needOf(slot));\n",
-    replace: "    if (reason !== 4) this.#reserve(slot, -this.needOf(slot));\n",
+    find: "else this.#reserve(slot, -this.needOf(slot));\n",
+    replace: "else if (reason !== 4) this.#reserve(slot, -this.needOf(slot));\n",
     what: "What an immediateOrCancel order reserved and did not need stays reserved.",
   },
   {
@@ -86,16 +88,16 @@ const BUGS: readonly MarketsMutant[] = [
     name: "late-quote-counts",
     rule: "X17",
     file: ORDERS,
-    find: "    if (number < subaccounts.getInteger(subaccount, SUBACCOUNT.quoteNumber)) return CODES.quoteTooOld;\n",
+    find: "    if (number < least) return CODES.quoteTooOld;\n",
     replace: "",
     what: "A quote that arrives late brings its old price back.",
   },
   {
     name: "sales-count-at-their-own-price",
     rule: "X11",
-    file: ORDERS,
-    find: "(isCapped ? Math.min(price, sellPriceMax) : price)",
-    replace: "(isCapped ? price : price)",
+    file: "modules/markets/state/order_terms.ts",
+    find: "isSell && ask !== 0 ? Math.min(price, ask) : price",
+    replace: "price",
     what: "Sell orders far above the market fill the chain's room for orders, and cost next to nothing.",
   },
   {
@@ -110,7 +112,7 @@ const BUGS: readonly MarketsMutant[] = [
     name: "looks-in-vain-are-free",
     rule: "X26",
     file: TRADING,
-    find: "    this.#vainLooks -= looks;\n",
+    find: "    room.vainLooks -= looks;\n",
     replace: "",
     what: "Orders of fillOrKill that never trade make every block look through the book for each of them.",
   },
@@ -118,23 +120,23 @@ const BUGS: readonly MarketsMutant[] = [
     name: "quote-crosses",
     rule: "X17",
     file: TRADING,
-    find: "    if (best !== 0 && isWithin(isSell, best, price)) {",
-    replace: "    if (best !== 0 && isWithin(isSell, best, price) && (orders.records.get(order, ORDER.flags) & ORDER_FLAG_QUOTE) === 0) {",
+    find: "slidesLast || !this.#crosses(order)",
+    replace: "slidesLast || !this.#crosses(order) || (step.flagsOf(order) & ORDER_FLAG_QUOTE) !== 0",
     what: "A quote that would take rests across the book.",
   },
   {
     name: "fill-or-kill-fills-in-part",
     rule: "X14",
     file: TRADING,
-    find: "      if (reason !== undefined) return this.#drop(order, reason);\n",
+    find: "      if (reason !== undefined) return step.drop(order, reason);\n",
     replace: "",
     what: "A fillOrKill order takes what there is.",
   },
   {
     name: "trades-past-its-time",
     rule: "X26",
-    file: TRADING,
-    find: "    if (tillMs !== 0 && tillMs <= this.#timeMs) return GONE_REASONS.time;\n",
+    file: STEP,
+    find: "    if (tillMs !== 0 && tillMs <= this.timeMs) return GONE_REASONS.time;\n",
     replace: "",
     what: "An order whose time is over still trades.",
     also: [{ file: BLOCK, find: "      orders.end(slot, GONE_REASONS.time);\n", replace: "" }],
@@ -143,16 +145,16 @@ const BUGS: readonly MarketsMutant[] = [
     name: "own-orders-trade",
     rule: "X23",
     file: TRADING,
-    find: "return this.#haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined;",
-    replace: "return undefined;",
+    find: " ?? (step.haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined)",
+    replace: "",
     what: "An owner trades with itself, and makes volume for lower fees.",
   },
   {
     name: "rests-beyond-the-band",
     rule: "X25",
     file: TRADING,
-    find: "return this.#drop(order, GONE_REASONS.band);",
-    replace: "return this.#rest(order);",
+    find: "return step.drop(order, GONE_REASONS.band);",
+    replace: "return step.rest(order);",
     what: "What the band keeps from trading rests across the book.",
   },
   {
@@ -183,7 +185,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "restored-queue-by-slot",
     rule: "X23",
-    file: BLOCK,
+    file: RUNNER,
     find: "(places[left] as number) - (places[right] as number)",
     replace: "left - right",
     what: "After a restore, orders stand in line as their records lie.",

@@ -12,7 +12,7 @@ import type { TransactionReader } from "../../../ledger/transactions/transaction
 import { assert } from "../../../types/assert.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import { AGENT_RIGHTS, ORDER_LIMIT_OPTION } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
@@ -39,6 +39,7 @@ export class AccountExecutor {
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
   readonly #amount = new Uint32Array(AMOUNT_WORDS);
   #nowMs = 0;
+  #height = 0;
 
   constructor(options: {
     readonly ledger: KernelState;
@@ -58,7 +59,8 @@ export class AccountExecutor {
     writeAmount(this.#cost, 0, options.state.subaccountCost(options.parameters));
   }
 
-  beginBlock({ timeMs }: MarketBlockContext): void {
+  beginBlock({ height, timeMs }: MarketBlockContext): void {
+    this.#height = height;
     this.#nowMs = timeMs;
   }
 
@@ -70,7 +72,7 @@ export class AccountExecutor {
     if (code !== ok) return code;
     if (subaccounts.count >= limits.subaccountsMax) return CODES.noRoom;
     this.#move(payer, payee, this.#cost);
-    this.#party.addOwn();
+    this.#state.noteOpening(this.#party.addOwn(), this.#height);
     return ok;
   }
 
@@ -78,6 +80,7 @@ export class AccountExecutor {
     const { subaccounts, holdings, orders, venueSubaccount } = this.#state;
     const slot = this.#party.findOwn(this.#numberOf(at));
     if (slot === 0) return CODES.subaccountNotFound;
+    if (!this.#state.marks.settle(slot)) return CODES.cancelTooCostly;
     const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
@@ -123,6 +126,7 @@ export class AccountExecutor {
     if (asset === 0) return CODES.assetNotAdmitted;
     const subaccount = this.#party.findOwn(this.#numberOf(at));
     if (subaccount === 0) return CODES.subaccountNotFound;
+    if (!this.#state.marks.settle(subaccount)) return CODES.cancelTooCostly;
     const payee = this.#accountOf(number);
     if (payee === 0) return CODES.accountNotOpen;
     const holding = holdings.find(subaccount, number);
@@ -135,6 +139,15 @@ export class AccountExecutor {
     this.#move(payer, payee, this.#amount);
     assets.setInteger(asset, MARKET_ASSET.held, assets.getInteger(asset, MARKET_ASSET.held) - grains);
     holdings.change(holding, -grains, 0);
+    return ok;
+  }
+
+  /** X54: the owner limits the value of one order. */
+  limitOrders(at: number): number {
+    if (this.#words[at + FIELD.options] !== ORDER_LIMIT_OPTION) return CODES.optionUnknown;
+    const subaccount = this.#party.findOwn(this.#numberOf(at));
+    if (subaccount === 0) return CODES.subaccountNotFound;
+    this.#state.subaccounts.setInteger(subaccount, SUBACCOUNT.orderUnitsMax, readInteger(this.#words, at + FIELD.last));
     return ok;
   }
 

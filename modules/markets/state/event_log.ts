@@ -31,9 +31,18 @@ export class EventLog {
   /** Returns a copy of the events so far and empties the log. */
   take(): Uint8Array {
     const bytes = new Uint8Array(this.#words.buffer, 0, this.#count * EVENT.words * 4).slice();
-    this.#words.fill(0, 0, this.#count * EVENT.words);
-    this.#count = 0;
+    this.truncate(0);
     return bytes;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Takes back all but the first `count` events. */
+  truncate(count: number): void {
+    this.#words.fill(0, count * EVENT.words, this.#count * EVENT.words);
+    this.#count = count;
   }
 
   /** Call after the orders' sizes were reduced. */
@@ -68,12 +77,16 @@ export class EventLog {
     this.#order(MARKET_EVENT_TYPES.gone | (reason << 16), order);
   }
 
-  market(market: number, record: Uint32Array): void {
+  market(market: number, markets: RecordTable): void {
+    const record = markets.words(market).subarray(recordOffset(market));
     const at = this.#open(MARKET_EVENT_TYPES.market | ((record[MARKET.state] as number) << 16), market);
     this.#words[at + EVENT.base] = record[MARKET.base] as number;
     this.#words[at + EVENT.quote] = record[MARKET.quote] as number;
     copyWords(this.#words, at + EVENT.lot, record, MARKET.lot, 2);
     copyWords(this.#words, at + EVENT.tickValue, record, MARKET.tickValue, 2);
+    copyWords(this.#words, at + EVENT.auctionAtMs, record, MARKET.auctionAtMs, 2);
+    this.#words[at + EVENT.batchMs] = record[MARKET.batchMs] as number;
+    this.#words[at + EVENT.isHalted] = record[MARKET.isHalted] as number;
   }
 
   #order(head: number, order: number): number {

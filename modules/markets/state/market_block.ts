@@ -8,30 +8,39 @@ import { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import { POOLED, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../ledger/tables/record_table.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { WHOLE } from "./cancel_marks.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { middleOf } from "./middle.ts";
 import type { OrderBook } from "./order_book.ts";
-import { MarketTrading, type MarketWork } from "./trading.ts";
+import type { MarketWork } from "./trading.ts";
 
 /** The first word of a record that a table keeps in its `before` copy. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 
+/** The words of a market whose change has an event. */
+const SHOWN_WORDS = [MARKET.state, MARKET.isHalted, MARKET.batchMs, MARKET.auctionAtMs, MARKET.auctionAtMs + 1];
+
 export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
 interface Work extends MarketWork {
-  /** Whether this block opened the market or changed its state. */
+  readonly ended: NodeList;
+  /** Whether this block opened the market, or changed its state or its auctions. */
   isChanged: boolean;
+  /** The height of the block that `middleBefore` belongs to. */
+  height: number;
+  middleBefore: number;
 }
 
 export class MarketBlock {
   readonly book: OrderBook;
   readonly #state: MarketsState;
   readonly #log: EventLog;
-  readonly #trading: MarketTrading;
+  readonly #runner: MarketRunner;
   /** Orders by expiry time, and subaccounts by their `cancelAfter` height. An entry may be earlier than its record, and then the record
    *  counts. */
   readonly #expiries = new ExpiryQueue();
@@ -44,7 +53,7 @@ export class MarketBlock {
     this.book = state.book;
     this.#state = state;
     this.#log = new EventLog(state.orders.records.table);
-    this.#trading = new MarketTrading(state, { book: this.book, log: this.#log });
+    this.#runner = new MarketRunner(state, this.#log);
     this.#rebuild();
   }
 
@@ -52,7 +61,8 @@ export class MarketBlock {
   begin(context: MarketBlockContext): void {
     this.#context = context;
     this.book.forgetChanges();
-    const { orders, subaccounts, limits } = this.#state;
+    const { orders, subaccounts, limits, marks } = this.#state;
+    marks.beginBlock(context.timeMs);
     let left = limits.expiriesMax - this.#makeRoom();
     const isExpired = (slot: number): boolean =>
       this.#isDue(this.#expiries, slot, orders.records.getInteger(slot, ORDER.tillMs)) &&
@@ -67,27 +77,29 @@ export class MarketBlock {
     for (let slot = this.#cancelAfters.due(context.height - 1); slot !== 0 && left > 0; slot = this.#cancelAfters.due(context.height - 1)) {
       if (!isCancelDue(slot)) continue;
       left -= orders.lists.countOf(slot);
-      for (let order = orders.lists.firstOf(slot); order !== 0; order = orders.lists.firstOf(slot)) orders.end(order, GONE_REASONS.silence);
+      marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
     }
+    marks.settleWaiting(left);
   }
 
   /** X11: while the order table is crowded, evicts sell orders from the market with the largest surplus of sell over buy orders, worst
-   *  price first. Buy orders are spared because they reserve funds of known value. Returns the number of evicted orders. */
+   *  price first. Spot buy orders are spared because they reserve funds of known value. Returns the number of evicted orders. */
   #makeRoom(): number {
     const { orders, markets, limits } = this.#state;
     const tooMany = orders.records.count - limits.ordersCrowded;
     if (tooMany <= 0) return 0;
-    let crowded = 0;
-    let most = 0;
+    // X81: the shares of all sides of all markets together leave half of the table to others.
+    const share = Math.floor(limits.ordersCrowded / (4 * markets.count));
+    let [crowded, most, isSell] = [0, 0, true];
     for (let market = 1; market <= markets.count; market++) {
-      const beyond = this.book.countOf(market, true) - this.book.countOf(market, false);
-      if (beyond <= most) continue;
-      most = beyond;
-      crowded = market;
+      const [sales, buys] = [this.book.countOf(market, true), this.book.countOf(market, false)];
+      const isContract = this.#state.isContract(market);
+      const beyond = isContract ? Math.max(sales, buys) - share : sales - buys;
+      if (beyond > most) [crowded, most, isSell] = [market, beyond, !isContract || sales >= buys];
     }
     const count = Math.min(tooMany, most, limits.expiriesMax);
-    let order = this.book.last(crowded, true);
+    let order = this.book.last(crowded, isSell);
     for (let ended = 0; ended < count; ended++) {
       orders.end(order, GONE_REASONS.room);
       order = this.book.ahead(order);
@@ -97,11 +109,14 @@ export class MarketBlock {
 
   /** Runs after the last transaction. */
   finish(): void {
-    const { markets } = this.#state;
+    const { markets, marks } = this.#state;
+    marks.penalize();
+    this.#state.beforeTrading();
+    this.#state.isMatching = true;
     this.#collectMarkets();
     this.#collectOrders();
     this.#collectTakers();
-    this.#trading.beginBlock(this.#context);
+    this.#runner.beginBlock(this.#context);
     for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#context.height + turn) % markets.count));
     this.#queueDeadlines();
     checkMarkets(this.#state);
@@ -110,24 +125,21 @@ export class MarketBlock {
 
   /** Returns the events of the block that has just finished (X58). */
   takeEvents(): Uint8Array {
+    this.#state.isMatching = false;
     return this.#log.take();
   }
 
   #runMarket(market: number): void {
-    const work = this.#work[market];
-    if (work === undefined) return;
-    if (work.isChanged) {
-      const { table } = this.#state.markets;
-      this.#log.market(market, table.words(market).subarray(recordOffset(market), recordOffset(market) + RECORD_WORDS));
-      work.isChanged = false;
-    }
+    const isDue = this.#runner.isDue(market);
+    if (!isDue && this.#work[market]?.height !== this.#context.height) return;
+    const work = this.#workOf(market);
+    if (work.isChanged) this.#log.market(market, this.#state.markets.table);
+    work.isChanged = false;
     const { ended, entering, sealed, open } = work;
-    if (ended.count + entering.count + sealed.count + open.count === 0) return;
     const { records } = this.#state.orders;
     for (const slot of ended.items.subarray(0, ended.count).sort()) this.#log.gone(slot, records.get(slot, ORDER.reason));
     inOrderOfEntry(entering, { records, height: this.#context.height });
-    this.#trading.run(market, work);
-    this.#trading.assertNotCrossed(market);
+    if (isDue || entering.count + sealed.count + open.count > 0) this.#runner.run(market, work);
     for (const list of [ended, entering, sealed, open]) list.count = 0;
   }
 
@@ -138,7 +150,8 @@ export class MarketBlock {
       if (market === 0 || market > this.#state.markets.count) continue;
       const then = index * BEFORE_WORDS - BEFORE_FROM;
       const isNew = before[then + MARKET.status] === STATUS.free;
-      if (isNew || before[then + MARKET.state] !== this.#state.markets.get(market, MARKET.state)) this.#workOf(market).isChanged = true;
+      const isSet = SHOWN_WORDS.some((word) => before[then + word] !== this.#state.markets.get(market, word));
+      if (isNew || isSet) this.#workOf(market).isChanged = true;
     }
   }
 
@@ -154,7 +167,7 @@ export class MarketBlock {
       const status = words[at + ORDER.status] as number;
       if (status !== STATUS.ended && status !== STATUS.entering) continue;
       const then = index * BEFORE_WORDS - BEFORE_FROM;
-      const market = words[at + ORDER.market] as number;
+      const work = this.#workOf(words[at + ORDER.market] as number);
       if (before[then + ORDER.status] === STATUS.open) {
         const size = before[then + ORDER.size] as number;
         const isSame = before[then + ORDER.price] === words[at + ORDER.price] && size === words[at + ORDER.size];
@@ -164,7 +177,6 @@ export class MarketBlock {
         }
         this.book.remove(order, size);
       }
-      const work = this.#workOf(market);
       (status === STATUS.ended ? work.ended : work.entering).push(order);
     }
   }
@@ -183,11 +195,13 @@ export class MarketBlock {
     arrivals.clear();
   }
 
-  /** Queues the expiry times and `cancelAfter` heights that this block set. */
+  /** Queues the expiry times, `cancelAfter` heights and marks that this block set. */
   #queueDeadlines(): void {
     const { orders, subaccounts } = this.#state;
     this.#queueAll(this.#expiries, { records: orders.records, word: ORDER.tillMs });
     this.#queueAll(this.#cancelAfters, { records: subaccounts, word: SUBACCOUNT.cancelAfter });
+    const { dirty, count } = subaccounts.table;
+    for (const slot of dirty.items.subarray(0, dirty.count)) if (slot < count) this.#state.marks.queue(slot);
   }
 
   #queueAll(queue: ExpiryQueue, { records, word }: { readonly records: MarketsState["subaccounts"]; readonly word: number }): void {
@@ -216,39 +230,38 @@ export class MarketBlock {
       const slot = dirty.items[index] as number;
       if (slot >= count || subaccounts.get(slot, SUBACCOUNT.status) !== STATUS.ended) continue;
       for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) holdings.records.end(holding);
+      this.#state.quoteNumbers.endAll(slot);
     }
     for (const records of [subaccounts, holdings.records, orders.records, agents]) records.releaseEnded();
   }
 
+  /** The first call of a block must come before the market's book changes. */
   #workOf(market: number): Work {
     while (this.#work.length <= market) {
       const lists = { ended: new NodeList(), entering: new NodeList(), sealed: new NodeList(), open: new NodeList() };
-      this.#work.push({ ...lists, isChanged: false });
+      this.#work.push({ ...lists, isChanged: false, height: -1, middleBefore: 0 });
     }
-    return this.#work[market] as Work;
+    const work = this.#work[market] as Work;
+    if (work.height !== this.#context.height) {
+      work.height = this.#context.height;
+      work.middleBefore = middleOf(this.book, market);
+    }
+    return work;
   }
 
   /** Rebuilds the book and the queues from the records. */
   #rebuild(): void {
     const { records } = this.#state.orders;
-    const resting = new NodeList();
-    const places = new Float64Array(records.table.count);
     for (let slot = 1; slot < records.table.count; slot++) {
-      if (records.get(slot, ORDER.status) !== STATUS.open) continue;
-      resting.push(slot);
-      places[slot] = records.getInteger(slot, ORDER.place);
       const tillMs = records.getInteger(slot, ORDER.tillMs);
-      if (tillMs !== 0) this.#expiries.insert(slot, tillMs);
+      if (tillMs !== 0 && records.get(slot, ORDER.status) === STATUS.open) this.#expiries.insert(slot, tillMs);
     }
-    const byPlace = (left: number, right: number): number => (places[left] as number) - (places[right] as number);
-    for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) {
-      const isSell = (records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) !== 0;
-      this.book.add(slot, records.get(slot, ORDER.market), isSell, records.get(slot, ORDER.price), records.get(slot, ORDER.size));
-    }
+    this.#runner.loadBook(0);
     const { subaccounts } = this.#state;
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
       const cancelAfter = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
       if (cancelAfter !== 0) this.#cancelAfters.insert(slot, cancelAfter);
+      this.#state.marks.queue(slot);
     }
   }
 }

@@ -1,6 +1,6 @@
 /** The invariants that are checked over the changed records after every block. A violation is a bug and halts the ledger, as in L1. MC1:
  *  in each asset, holdings change by exactly the deposits and withdrawals. MC2: reserved balances equal what open orders need. MC3: no
- *  balance is negative. The checks read only records, so they are independent of the book and the matching. */
+ *  balance is negative. From version 2 on they also run after each market's step, where a violation halts that market (X47). The checks read only records, so they are independent of the book and the matching. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
@@ -14,8 +14,34 @@ import type { MarketsState } from "./markets_state.ts";
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 const NOTHING = new Uint32Array(0);
 
+/** Sees a changed record with its current and its previous words. Only the last BEFORE_WORDS of the previous ones are available. */
+type Look = (slot: number, now: Uint32Array, at: number, before: Uint32Array, then: number) => void;
+type EachChanged = (table: RecordTable, look: Look) => void;
+
+/** Checks all that was written since the last root. */
 export function checkMarkets(state: MarketsState): void {
-  const needs = neededMore(state);
+  check(state, eachSinceRoot);
+}
+
+/** X47: checks what was written in the innermost undo scope. */
+export function checkStep(state: MarketsState): void {
+  check(state, (table, look) => {
+    if (seenIn.length < table.count) seenIn = new Float64Array(2 * table.count);
+    const pass = ++passes;
+    state.undo.forEachSaved(table, (slot, before, then) => {
+      if (seenIn[slot] === pass) return;
+      seenIn[slot] = pass;
+      look(slot, table.words(slot), recordOffset(slot), before, then);
+    });
+  });
+}
+
+/** By slot, the last pass over a table that has seen it. */
+let seenIn = new Float64Array(0);
+let passes = 0;
+
+function check(state: MarketsState, eachChanged: EachChanged): void {
+  const needs = neededMore(state, eachChanged);
   const gains = new Map<number, number>();
   const holdings = state.holdings.records.table;
   eachChanged(holdings, (slot, now, at, before, then) => {
@@ -40,10 +66,8 @@ export function checkMarkets(state: MarketsState): void {
 }
 
 /** By holding, how much more its open orders need than before the block. */
-function neededMore({ orders }: MarketsState): Map<number, number> {
+function neededMore({ orders }: MarketsState, eachChanged: EachChanged): Map<number, number> {
   const needs = new Map<number, number>();
-  const { table } = orders.records;
-  const { dirty, before = NOTHING } = table;
   // The orders of one trader are usually adjacent, so the sums of the last two holdings are cached before they go into the map.
   const [holdings, sums] = [new Uint32Array(2), new Float64Array(2)];
   const settle = (side: number): void => {
@@ -51,19 +75,15 @@ function neededMore({ orders }: MarketsState): Map<number, number> {
     needs.set(holding, (needs.get(holding) ?? 0) + (sums[side] as number));
     sums[side] = 0;
   };
-  for (let index = 0; index < dirty.count; index++) {
-    const slot = dirty.items[index] as number;
-    if (slot === 0 || slot >= table.count) continue;
-    const now = table.words(slot);
-    const at = recordOffset(slot);
+  eachChanged(orders.records.table, (_, now, at, before, then) => {
     const market = now[at + ORDER.market] as number;
     const side = (now[at + ORDER.flags] as number) & ORDER_OPTIONS.sell;
     const holding = now[at + (side === 0 ? ORDER.quote : ORDER.base)] as number;
     if (holdings[side] !== holding) settle(side);
     holdings[side] = holding;
-    const more = needIn(orders, market, now, at) - needIn(orders, market, before, index * BEFORE_WORDS - BEFORE_FROM);
+    const more = needIn(orders, market, now, at) - needIn(orders, market, before, then);
     sums[side] = (sums[side] as number) + more;
-  }
+  });
   for (const side of holdings.keys()) settle(side);
   return needs;
 }
@@ -74,12 +94,7 @@ function needIn(orders: MarketsState["orders"], market: number, words: Uint32Arr
   return orders.need(market, words[at + ORDER.flags] as number, words[at + ORDER.price] as number, words[at + ORDER.size] as number);
 }
 
-/** Calls `look` for each record that was written since the last root, with its current and its previous words. Only the last BEFORE_WORDS
- *  of the previous ones are available. */
-function eachChanged(
-  table: RecordTable,
-  look: (slot: number, now: Uint32Array, at: number, before: Uint32Array, then: number) => void,
-): void {
+function eachSinceRoot(table: RecordTable, look: Look): void {
   const { dirty, before = NOTHING } = table;
   for (let index = 0; index < dirty.count; index++) {
     const slot = dirty.items[index] as number;

@@ -48,17 +48,31 @@ const USAGES: Readonly<Record<keyof typeof KINDS, Usage>> = {
   marketOpen: { hasSubaccount: false, words: [subject, FIELD.base, FIELD.quote, ...long(FIELD.lot), ...long(FIELD.tickValue)] },
 };
 
+/** X72: version 2 gives a meaning to more fields. */
+const USAGES_2: typeof USAGES = {
+  ...USAGES,
+  cancelAll: { hasSubaccount: true, words: [subject, options, ...long(last)], byte: options },
+  cancelAfter: { hasSubaccount: true, words: [options, ...long(last)], byte: options },
+  marketSet: { hasSubaccount: false, words: [subject, options, FIELD.batchMs, ...long(FIELD.auctionAtMs)], byte: options },
+};
+
 /** By kind and word: bits that must be zero. */
-const RESERVED = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
-for (const [name, { hasSubaccount, words, byte }] of Object.entries(USAGES)) {
-  const from = KINDS[name as keyof typeof KINDS] * WORDS;
-  for (const word of words) RESERVED[from + word] = word === byte ? 0xffff_ff00 : 0;
-  RESERVED[from] = hasSubaccount ? 0 : 0xffff_0000;
+function reservedBits(usages: typeof USAGES): Uint32Array {
+  const reserved = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
+  for (const [name, { hasSubaccount, words, byte }] of Object.entries(usages)) {
+    const from = KINDS[name as keyof typeof KINDS] * WORDS;
+    for (const word of words) reserved[from + word] = word === byte ? 0xffff_ff00 : 0;
+    reserved[from] = hasSubaccount ? 0 : 0xffff_0000;
+  }
+  return reserved;
 }
 
-function hasReservedBits(words: Uint32Array, at: number, kind: number): boolean {
+const [RESERVED, RESERVED_2] = [reservedBits(USAGES), reservedBits(USAGES_2)];
+
+function hasReservedBits(words: Uint32Array, at: number, kind: number, version: number): boolean {
+  const reserved = version === 1 ? RESERVED : RESERVED_2;
   let bits = 0;
-  for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (RESERVED[kind * WORDS + word] as number);
+  for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (reserved[kind * WORDS + word] as number);
   return bits !== 0;
 }
 
@@ -71,6 +85,7 @@ export class MarketExecutor implements OperationHandler {
   readonly #accounts: AccountExecutor;
   readonly #orders: OrderExecutor;
   readonly #venue: VenueExecutor;
+  #nowMs = 0;
   readonly #quote = (at: number): number => this.#orders.quote(at);
   readonly #place = (at: number): number => this.#orders.place(at);
 
@@ -87,7 +102,7 @@ export class MarketExecutor implements OperationHandler {
     const cancels = new UrgentCancels(state, reader);
     this.urgent = {
       kinds: URGENT_KINDS,
-      of: (kind, at) => (hasReservedBits(reader.words, at, kind) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
+      of: (kind, at) => (hasReservedBits(reader.words, at, kind, state.version) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
     };
     this.#party = new MarketParty(state, reader.words);
     this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
@@ -97,6 +112,8 @@ export class MarketExecutor implements OperationHandler {
 
   /** Call before anything of a block or a dry run is executed. */
   setContext(context: MarketBlockContext): void {
+    this.#nowMs = context.timeMs;
+    this.#state.marks.beginBlock(context.timeMs);
     this.#accounts.beginBlock(context);
     this.#orders.beginBlock(context);
   }
@@ -119,7 +136,7 @@ export class MarketExecutor implements OperationHandler {
 
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
-    if (hasReservedBits(this.#words, at, kind)) return OPERATION_CODES.reservedField;
+    if (hasReservedBits(this.#words, at, kind, this.#state.version)) return OPERATION_CODES.reservedField;
     const clearing =
       kind === KINDS.quote || kind === KINDS.place ? this.#state.clearings.calleeIn(this.#words[at + subject] as number) : undefined;
     // X84: the clearing may still fail after the checks, for example when its table is full.
@@ -128,8 +145,9 @@ export class MarketExecutor implements OperationHandler {
     if (kind === KINDS.place) return this.#orders.place(at);
     if (kind === KINDS.cancel) return this.#orders.cancel(at);
     if (kind === KINDS.cancelAll) return this.#orders.cancelAll(at);
-    if (kind === KINDS.cancelAfter) return this.#orders.cancelAfter(at);
+    if (kind === KINDS.cancelAfter && this.#words[at + options] === 0) return this.#orders.cancelAfter(at);
     this.forget();
+    if (kind === KINDS.cancelAfter) return this.#accounts.limitOrders(at);
     if (kind === KINDS.deposit) return this.#accounts.deposit(at);
     if (kind === KINDS.withdraw) return this.#accounts.withdraw(at);
     if (kind === KINDS.subaccountOpen) return this.#accounts.open(at);
@@ -137,6 +155,6 @@ export class MarketExecutor implements OperationHandler {
     if (kind === KINDS.agentSet) return this.#accounts.setAgent(at);
     if (kind === KINDS.agentServe) return this.#accounts.serve(at);
     if (kind === KINDS.assetAdmit) return this.#venue.admitAsset(at);
-    return kind === KINDS.marketSet ? this.#venue.setMarket(at) : this.#venue.openMarket(at);
+    return kind === KINDS.marketSet ? this.#venue.setMarket(at, this.#nowMs) : this.#venue.openMarket(at);
   }
 }

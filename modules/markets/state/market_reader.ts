@@ -12,6 +12,7 @@ import {
   MARKET_STATES,
   type Market,
   type MarketAsset,
+  type MarketConditions,
   type MarketState,
   type MarketsReader,
   type OpenOrder,
@@ -21,6 +22,7 @@ import {
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
+import { Band } from "./reference.ts";
 
 export function createMarketsReader(state: MarketsState, book: OrderBook): MarketsReader {
   const { assets, markets, subaccounts, holdings, orders, agents } = state;
@@ -83,6 +85,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
   }
 
   function describeSubaccount(slot: number): Subaccount {
+    const orderUnitsMax = subaccounts.getInteger(slot, SUBACCOUNT.orderUnitsMax);
     const held: Holding[] = [];
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) held.push(describeHolding(holding));
     return {
@@ -91,7 +94,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       holdings: held.sort((left, right) => left.asset - right.asset),
       openOrders: orders.lists.countOf(slot),
       cancelAfter: subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter),
-      quoteNumber: subaccounts.getInteger(slot, SUBACCOUNT.quoteNumber),
+      quoteNumber: state.quoteNumbers.highest(slot),
+      ...(orderUnitsMax === 0 ? {} : { orderUnitsMax }),
     };
   }
 
@@ -111,6 +115,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       ),
     markets: () => slotsOf(markets.count).map(describeMarket),
     market: (market) => (isMarket(market) ? describeMarket(market) : undefined),
+    conditions: ({ market, timeMs }) => (isMarket(market) && state.version > 1 ? conditionsOf(state, market, timeMs) : undefined),
+    halts: () => [...state.halts],
     book: ({ market, depth }): Book | undefined =>
       isMarket(market) ? { market, bids: levelsOf(market, false, depth), asks: levelsOf(market, true, depth) } : undefined,
     forEachChangedLevel: (visit) =>
@@ -144,6 +150,16 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       };
     },
   };
+}
+
+function conditionsOf(state: MarketsState, market: number, timeMs: number): MarketConditions {
+  const { markets } = state;
+  const band = new Band();
+  band.load(state, market, timeMs);
+  const { reference, low, high } = band;
+  const atMs = markets.getInteger(market, MARKET.auctionAtMs);
+  const auction = atMs === 0 ? {} : { auction: { batchMs: markets.get(market, MARKET.batchMs), atMs } };
+  return { reference, low, high, ...auction, isHalted: markets.get(market, MARKET.isHalted) !== 0 };
 }
 
 function nameOf<Name extends string>(names: Readonly<Record<Name, number>>, value: number): Name {

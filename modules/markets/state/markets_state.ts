@@ -8,9 +8,10 @@ import { RecordStore } from "../../../ledger/tables/record_store.ts";
 import { type RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
-import type { MarketParameters } from "../../../types/markets/markets.ts";
+import type { MarketHalt, MarketParameters } from "../../../types/markets/markets.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { Arrivals } from "./arrivals.ts";
+import { CancelMarks } from "./cancel_marks.ts";
 import { Clearings } from "./clearings.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
@@ -18,6 +19,7 @@ import { HoldingStore } from "./holding_store.ts";
 import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
+import { QuoteNumbers } from "./quote_numbers.ts";
 import type { Clearing, Governor } from "./service.ts";
 
 export interface MarketsOptions {
@@ -33,6 +35,7 @@ export class MarketsState {
   readonly limits: MarketLimits;
   readonly fees: FeeSchedule;
   readonly meta: MetaRecord;
+  readonly undo: UndoLog;
   readonly assets: RecordStore;
   readonly markets: RecordStore;
   readonly subaccounts: RecordStore;
@@ -40,6 +43,10 @@ export class MarketsState {
   readonly orders: OrderStore;
   readonly agents: RecordStore;
   readonly arrivals: Arrivals;
+  readonly marks: CancelMarks;
+  readonly quoteNumbers: QuoteNumbers;
+  /** X47: the markets that the last block halted. It is for the node's log, and no part of the state. */
+  readonly halts: MarketHalt[] = [];
   readonly clearings: Clearings;
   /** X6: while transactions run, the book stays as it was before the block. */
   readonly book = new OrderBook();
@@ -53,6 +60,7 @@ export class MarketsState {
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;
     this.limits = limits;
+    this.undo = undo;
     this.version = limits.versionFirst;
     this.fees = new FeeSchedule(parameters.feeLevels);
     this.meta = new MetaRecord(undo, hashMarketParameters(parameters));
@@ -79,6 +87,8 @@ export class MarketsState {
     });
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.arrivals = new Arrivals(undo);
+    this.marks = new CancelMarks(this, undo);
+    this.quoteNumbers = new QuoteNumbers({ holdings: this.holdings.records, subaccounts: this.subaccounts });
   }
 
   get tables(): readonly RecordTable[] {

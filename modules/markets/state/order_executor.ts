@@ -10,30 +10,33 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { GRAINS_MAX, PRICE_MAX } from "../limits.ts";
+import { PRICE_MAX } from "../limits.ts";
+import { isWhole } from "./cancel_marks.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";
-import { FIELD, MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { FIELD, MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { OrderTerms } from "./order_terms.ts";
 import type { MarketParty } from "./party.ts";
+import { quoteNumberMax } from "./quote_numbers.ts";
+import { ORDER_FLAGS } from "./service.ts";
+import { NEVER_RESTS } from "./trading.ts";
 
 const { ok } = OPERATION_CODES;
 const MODES: readonly number[] = [0, ORDER_OPTIONS.immediateOrCancel, ORDER_OPTIONS.fillOrKill, ORDER_OPTIONS.postOnly];
 
-/** A market's terms and the slots of the trading subaccount's holdings; a slot is 0 if there is no holding. */
-interface Terms {
-  market: number;
-  subaccount: number;
-  state: number;
-  lot: number;
-  tickValue: number;
-  /** The minimum value of a new order, in grains. */
-  valueMin: number;
-  /** X11: a sell order is valued at no more than this price, the best ask; 0 if there is no ask. The best bid is not used, because a
-   *  cheap low bid would then block sellers. */
-  sellPriceMax: number;
-  base: number;
-  quote: number;
+interface QuoteSide {
+  readonly flags: number;
+  readonly price: number;
+  readonly size: number;
+  readonly tillMs: number;
+}
+
+interface Layer {
+  readonly layer: number;
+  readonly number: number;
+  readonly buy: QuoteSide;
+  readonly sell: QuoteSide;
 }
 
 export class OrderExecutor {
@@ -42,10 +45,9 @@ export class OrderExecutor {
   readonly #reader: TransactionReader;
   readonly #words: Uint32Array;
   readonly #party: MarketParty;
-  readonly #terms: Terms = { market: 0, subaccount: 0, state: 0, lot: 0, tickValue: 0, valueMin: 0, sellPriceMax: 0, base: 0, quote: 0 };
-  readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
+  readonly #terms: OrderTerms;
   #context: MarketBlockContext = { height: 0, timeMs: 0 };
-  /** X11: this block's remaining budget of orders that `cancelAll` may scan where it could be rolled back, and by subaccount, the orders
+  /** X11, in version 1: this block's remaining budget of orders that `cancelAll` may scan where it could be rolled back, and by subaccount, the orders
    *  scanned by a `cancelAll` that leaves some open. */
   #undoableCancels = 0;
   readonly #looks = new Map<number, number>();
@@ -61,6 +63,7 @@ export class OrderExecutor {
     this.#reader = options.reader;
     this.#words = options.reader.words;
     this.#party = options.party;
+    this.#terms = new OrderTerms(options.state);
   }
 
   /** Call before anything of a block or a dry run is executed. */
@@ -79,14 +82,14 @@ export class OrderExecutor {
   place(at: number): number {
     const words = this.#words;
     const options = words[at + FIELD.options] as number;
-    const price = words[at + FIELD.price] as number;
+    const limit = words[at + FIELD.price] as number;
     const size = words[at + FIELD.size] as number;
-    const mode = options & ~ORDER_OPTIONS.sell;
+    const mode = options & ~(ORDER_OPTIONS.sell | (this.#isContract(at) ? ORDER_FLAGS.reduceOnly : 0));
     if (!MODES.includes(mode)) return CODES.optionUnknown;
     const id = readInteger(words, at + FIELD.last);
     const tillMs = readInteger(words, at + FIELD.tillMs);
     if (tillMs > Number.MAX_SAFE_INTEGER || id >= ORDER_ID_MAX) return CODES.integerTooLarge;
-    if (price === 0 || price >= PRICE_MAX) return CODES.priceOutOfRange;
+    if (limit === 0 || limit >= PRICE_MAX) return CODES.priceOutOfRange;
     if (size === 0) return CODES.sizeZero;
     if (tillMs !== 0 && tillMs <= this.#context.timeMs) return CODES.endPassed;
     const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
@@ -95,17 +98,40 @@ export class OrderExecutor {
     const isMaker = mode === ORDER_OPTIONS.postOnly;
     if (terms.state === MARKET_STATES.cancelsOnly) return CODES.marketClosed;
     if (terms.state === MARKET_STATES.noTakers && !isMaker) return CODES.takersRefused;
-    const { orders, holdings } = this.#state;
+    if (mode === ORDER_OPTIONS.fillOrKill && terms.isInAuction) return CODES.takersRefused;
+    if (mode === ORDER_OPTIONS.fillOrKill && terms.clearing !== undefined) return CODES.optionUnknown;
+    const { orders, marks, version } = this.#state;
+    if (!marks.settle(terms.subaccount)) return CODES.cancelTooCostly;
     if (orders.find(terms.subaccount, id) !== 0) return CODES.orderExists;
-    const unfit = this.#isTooSmall(options, price, size) ? CODES.orderTooSmall : this.#validateSize(options, price, size);
+    const price = terms.cut(options, limit);
+    const unfit = terms.isTooSmall(options, price, size) ? CODES.orderTooSmall : terms.validateBounds(options, price, size);
     if (unfit !== ok) return unfit;
-    const paying = (options & ORDER_OPTIONS.sell) !== 0 ? terms.base : terms.quote;
-    if (paying === 0 || holdings.free(paying) < orders.need(terms.market, options, price, size)) return CODES.freeTooLow;
-    const full = this.#validateCapacity(1);
+    const covered = this.#covered(options, price, size);
+    if (covered <= 0) return covered === 0 ? CODES.freeTooLow : -covered;
+    const neverRests = (mode & NEVER_RESTS) !== 0;
+    const full = this.#validateCapacity(1, version === 1 || !neverRests || terms.isInAuction);
     if (full !== ok) return full;
-    const slot = this.#add({ id, flags: options, price, size, tillMs, status: isMaker ? STATUS.entering : STATUS.taking });
+    const flags = neverRests && price !== limit ? options | ORDER_FLAG_CUT : options;
+    const slot = this.#add({ id, flags, price, size: covered, tillMs, status: isMaker ? STATUS.entering : STATUS.taking });
     if (!isMaker) this.#state.arrivals.add(slot, this.#reader.isSealed);
     return ok;
+  }
+
+  /** The lots with which a new order is accepted: all, fewer if it is reduce-only, or 0. Below 0 it is minus the clearing's code. */
+  #covered(flags: number, price: number, size: number): number {
+    const { orders, holdings } = this.#state;
+    const { clearing, subaccount, market, base, quote } = this.#terms;
+    if (clearing !== undefined) {
+      const lots = Math.min(size, clearing.accept(subaccount, market, flags, price, size, 0));
+      return lots > 0 && lots < size && (flags & ORDER_FLAGS.reduceOnly) === 0 ? 0 : lots;
+    }
+    const paying = (flags & ORDER_OPTIONS.sell) !== 0 ? base : quote;
+    return paying === 0 || holdings.free(paying) < orders.need(market, flags, price, size) ? 0 : size;
+  }
+
+  #isContract(at: number): boolean {
+    const market = this.#words[at + FIELD.subject] as number;
+    return market !== 0 && market <= this.#state.markets.count && this.#state.isContract(market);
   }
 
   /** X16: cancels an order, optionally only if a given size is still open. */
@@ -117,7 +143,7 @@ export class OrderExecutor {
     if (denied !== ok) return denied;
     const { orders } = this.#state;
     const slot = orders.find(this.#party.subaccount, id);
-    if (slot === 0 || orders.records.get(slot, ORDER.market) !== this.#terms.market) return CODES.orderNotFound;
+    if (slot === 0 || orders.records.get(slot, ORDER.market) !== words[at + FIELD.subject]) return CODES.orderNotFound;
     const openSize = words[at + FIELD.size] as number;
     if (openSize !== 0 && openSize !== orders.records.get(slot, ORDER.size)) return CODES.openSizeDiffers;
     orders.end(slot, GONE_REASONS.cancelled);
@@ -129,32 +155,41 @@ export class OrderExecutor {
     const sides = words[at + FIELD.options] as number;
     const market = words[at + FIELD.subject] as number;
     if (sides === 0 || sides > CANCEL_SIDES.both) return CODES.optionUnknown;
+    const number = readInteger(words, at + FIELD.last);
     const denied =
       market === ALL_MARKETS ? this.#validateParty(at, AGENT_RIGHTS.cancel, market) : this.#validateMarket(at, AGENT_RIGHTS.cancel);
     if (denied !== ok) return denied;
-    const { orders } = this.#state;
+    const { marks, version } = this.#state;
     const { subaccount } = this.#party;
-    const isWhole = market === ALL_MARKETS && sides === CANCEL_SIDES.both;
-    if (!this.#canLookThrough(subaccount, isWhole)) return CODES.cancelTooCostly;
-    for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
-      next = orders.lists.next(slot);
-      const side = (orders.records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) !== 0 ? CANCEL_SIDES.sell : CANCEL_SIDES.buy;
-      const isMeant = market === ALL_MARKETS || orders.records.get(slot, ORDER.market) === market;
-      if (isMeant && (sides & side) !== 0) orders.end(slot, GONE_REASONS.cancelled);
-    }
+    if (version > 1) {
+      this.#refuseQuotesBelow(Math.min(number, quoteNumberMax(this.#context.timeMs)), market);
+      marks.cancelAll(subaccount, { market, sides });
+    } else if (this.#canLookThrough(subaccount, isWhole({ market, sides }))) marks.endOrders(subaccount, { market, sides });
+    else return CODES.cancelTooCostly;
     return ok;
+  }
+
+  /** X75. Without room for a record, the number counts for all markets. */
+  #refuseQuotesBelow(number: number, market: number): void {
+    const { quoteNumbers, subaccounts, holdings, limits } = this.#state;
+    const { subaccount } = this.#party;
+    const slot = market === ALL_MARKETS ? 0 : quoteNumbers.find(subaccount, market);
+    if (number <= quoteNumbers.least(subaccount, slot)) return;
+    if (slot !== 0) quoteNumbers.set(slot, number);
+    else if (market !== ALL_MARKETS && holdings.records.count < limits.holdingsMax) quoteNumbers.set(quoteNumbers.add(subaccount), number);
+    else subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
   }
 
   /** X11: a permanent cancel is paid for by the fee of placing the order. A scan that is rolled back or cancels nothing could be repeated
    *  without limit, so it has a budget. */
-  #canLookThrough(subaccount: number, isWhole: boolean): boolean {
+  #canLookThrough(subaccount: number, endsAll: boolean): boolean {
     const { orders, limits } = this.#state;
     const count = orders.lists.countOf(subaccount);
     if (this.#undo.isOpen) {
       if (count > this.#undoableCancels) return false;
       this.#undoableCancels -= count;
     }
-    if (isWhole) return true;
+    if (endsAll) return true;
     const looks = (this.#looks.get(subaccount) ?? 0) + count;
     if (looks > limits.looksMax) return false;
     this.#looks.set(subaccount, looks);
@@ -188,53 +223,76 @@ export class OrderExecutor {
     if (tillMs !== 0 && tillMs <= this.#context.timeMs) return CODES.endPassed;
     const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
-    const { orders, subaccounts } = this.#state;
-    const { market, subaccount, state } = this.#terms;
-    if (state === MARKET_STATES.cancelsOnly && bidSize + askSize !== 0) return CODES.marketClosed;
-    const number = readInteger(words, at + FIELD.last);
-    if (number < subaccounts.getInteger(subaccount, SUBACCOUNT.quoteNumber)) return CODES.quoteTooOld;
-    const unfit = this.#validateSizes({ bid, bidSize, ask, askSize });
-    if (unfit !== ok) return unfit;
+    if (this.#terms.state === MARKET_STATES.cancelsOnly && bidSize + askSize !== 0) return CODES.marketClosed;
+    if (!this.#state.marks.settle(this.#terms.subaccount)) return CODES.cancelTooCostly;
+    const buy = { flags: ORDER_FLAG_QUOTE, price: this.#terms.cut(0, bid), size: bidSize, tillMs };
+    const sell = { flags: ORDER_FLAG_QUOTE | ORDER_OPTIONS.sell, price: this.#terms.cut(ORDER_OPTIONS.sell, ask), size: askSize, tillMs };
+    return this.#replaceLayer({ layer, number: readInteger(words, at + FIELD.last), buy, sell });
+  }
+
+  #replaceLayer({ layer, number, buy, sell }: Layer): number {
+    const { orders, subaccounts, holdings, quoteNumbers, limits, version } = this.#state;
+    const { market, subaccount } = this.#terms;
+    if (version > 1 && number > quoteNumberMax(this.#context.timeMs)) return CODES.quoteNumberAhead;
+    const record = version === 1 ? 0 : quoteNumbers.find(subaccount, market);
+    const least = quoteNumbers.least(subaccount, record);
+    if (number < least) return CODES.quoteTooOld;
+    const [bid, ask] = [this.#validateSide(buy), this.#validateSide(sell)];
+    if (bid !== ok || ask !== ok) return bid === ok || ask === ok ? bid + ask : Math.min(bid, ask);
     const bidId = quoteOrderId({ market, layer, side: "buy" });
     const bidSlot = orders.find(subaccount, bidId);
     const askSlot = orders.find(subaccount, bidId + 1);
-    const full = this.#validateCapacity((bidSlot === 0 && bidSize !== 0 ? 1 : 0) + (askSlot === 0 && askSize !== 0 ? 1 : 0));
+    const full = this.#validateCapacity((bidSlot === 0 && buy.size !== 0 ? 1 : 0) + (askSlot === 0 && sell.size !== 0 ? 1 : 0), true);
     if (full !== ok) return full;
-    subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
-    this.#setSide(bidSlot, { id: bidId, flags: ORDER_FLAG_QUOTE, price: bid, size: bidSize, tillMs });
-    this.#setSide(askSlot, { id: bidId + 1, flags: ORDER_FLAG_QUOTE | ORDER_OPTIONS.sell, price: ask, size: askSize, tillMs });
+    if (version === 1) subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
+    else if (number > least) {
+      if (record === 0 && holdings.records.count + 3 > limits.holdingsMax) return CODES.noRoom;
+      quoteNumbers.set(record === 0 ? quoteNumbers.add(subaccount) : record, number);
+    }
+    this.#setSide(bidSlot, bidId, buy);
+    this.#setSide(askSlot, bidId + 1, sell);
     return ok;
   }
 
+  #validateSide({ flags, price, size }: QuoteSide): number {
+    if (size === 0) return ok;
+    return this.#terms.isBelowLeast(price, size) ? CODES.orderTooSmall : this.#terms.validateBounds(flags, price, size);
+  }
+
   /** Sets one side of a quote layer. `slot` is its open order; 0 if there is none. */
-  #setSide(
-    slot: number,
-    side: { readonly id: number; readonly flags: number; readonly price: number; readonly size: number; readonly tillMs: number },
-  ): void {
-    const { orders, holdings } = this.#state;
+  #setSide(slot: number, id: number, side: QuoteSide): void {
+    const { orders } = this.#state;
     const { flags, price, tillMs } = side;
     if (side.size === 0) {
       if (slot !== 0) orders.end(slot, GONE_REASONS.cancelled);
       return;
     }
-    const { market, base, quote } = this.#terms;
-    const paying = (flags & ORDER_OPTIONS.sell) !== 0 ? base : quote;
     const reserved = slot === 0 ? 0 : orders.needOf(slot);
-    const grains = (paying === 0 ? 0 : holdings.free(paying)) + reserved;
-    const wanted = orders.need(market, flags, price, side.size);
-    const size = wanted <= grains ? side.size : this.#sizeFor(grains, flags, price);
-    const isTooSmall = this.#isTooSmall(flags, price, size);
+    const size = this.#coveredOfSide(slot, side, reserved);
+    const isTooSmall = this.#terms.isTooSmall(flags, price, size);
     if (slot === 0) {
-      const added = this.#add({ id: side.id, flags, price, size: isTooSmall ? 0 : size, tillMs, status: STATUS.entering });
+      const added = this.#add({ id, flags, price, size: isTooSmall ? 0 : size, tillMs, status: STATUS.entering });
       if (isTooSmall) orders.end(added, GONE_REASONS.money);
       return;
     }
     if (isTooSmall) return orders.end(slot, GONE_REASONS.money);
     if (orders.records.getInteger(slot, ORDER.tillMs) !== tillMs) orders.records.setInteger(slot, ORDER.tillMs, tillMs);
     if (orders.records.get(slot, ORDER.price) === price && orders.records.get(slot, ORDER.size) === size) return;
-    const needed = size === side.size ? wanted : orders.need(market, flags, price, size);
-    orders.replace(slot, { price, size, more: needed - reserved });
+    orders.replace(slot, { price, size, more: orders.need(this.#terms.market, flags, price, size) - reserved });
     orders.records.set(slot, ORDER.status, STATUS.entering);
+  }
+
+  /** X17: the lots of a side that money or margin covers. `reserved` is what the order in `slot` holds. */
+  #coveredOfSide(slot: number, { flags, price, size }: QuoteSide, reserved: number): number {
+    const { orders, holdings } = this.#state;
+    const { clearing, subaccount, market, base, quote } = this.#terms;
+    if (clearing !== undefined) {
+      const replaced = slot === 0 ? 0 : orders.records.get(slot, ORDER.size);
+      return Math.max(0, Math.min(size, clearing.accept(subaccount, market, flags, price, size, replaced)));
+    }
+    const paying = (flags & ORDER_OPTIONS.sell) !== 0 ? base : quote;
+    const grains = (paying === 0 ? 0 : holdings.free(paying)) + reserved;
+    return orders.need(market, flags, price, size) <= grains ? size : this.#sizeFor(grains, flags, price);
   }
 
   /** The number of lots that these funds cover. */
@@ -254,8 +312,9 @@ export class OrderExecutor {
   }): number {
     const terms = this.#terms;
     const { holdings, orders, markets } = this.#state;
-    if (terms.base === 0) terms.base = holdings.open(terms.subaccount, markets.get(terms.market, MARKET.base));
-    if (terms.quote === 0) terms.quote = holdings.open(terms.subaccount, markets.get(terms.market, MARKET.quote));
+    const isSpot = terms.clearing === undefined;
+    if (isSpot && terms.base === 0) terms.base = holdings.open(terms.subaccount, markets.get(terms.market, MARKET.base));
+    if (isSpot && terms.quote === 0) terms.quote = holdings.open(terms.subaccount, markets.get(terms.market, MARKET.quote));
     const { subaccount, market, base, quote } = terms;
     const { id, flags, price, size, tillMs, status } = order;
     return orders.add({ subaccount, market, base, quote, id, flags, price, size, tillMs, status });
@@ -265,57 +324,24 @@ export class OrderExecutor {
     return this.#party.authorize((this.#words[at] as number) >>> 16, { right, market, nowMs: this.#context.timeMs });
   }
 
-  /** Validates market, subaccount and rights, and loads the market's terms. */
+  /** Validates market, subaccount and rights. For an order it loads the market's terms, which a cancel does not need. */
   #validateMarket(at: number, right: number): number {
-    const { markets, assets, holdings, parameters, book } = this.#state;
     const market = this.#words[at + FIELD.subject] as number;
-    if (market === 0 || market > markets.count) return CODES.marketNotFound;
+    if (market === 0 || market > this.#state.markets.count) return CODES.marketNotFound;
     const denied = this.#validateParty(at, right, market);
-    if (denied !== ok) return denied;
-    const terms = this.#terms;
+    if (denied !== ok || right === AGENT_RIGHTS.cancel) return denied;
     const { subaccount } = this.#party;
-    if (terms.market === market && terms.subaccount === subaccount) return ok;
-    const base = markets.get(market, MARKET.base);
-    const quote = markets.get(market, MARKET.quote);
-    this.#assetKey[MARKET_ASSET.asset] = quote;
-    terms.market = market;
-    terms.subaccount = subaccount;
-    terms.state = markets.get(market, MARKET.state);
-    terms.lot = markets.getInteger(market, MARKET.lot);
-    terms.tickValue = markets.getInteger(market, MARKET.tickValue);
-    terms.valueMin = parameters.orderUnitsMin * assets.getInteger(assets.find(this.#assetKey), MARKET_ASSET.unit);
-    terms.sellPriceMax = book.best(market, true);
-    terms.base = holdings.find(subaccount, base);
-    terms.quote = holdings.find(subaccount, quote);
-    return ok;
+    const barred = this.#state.mayOrder(subaccount, market);
+    if (barred === ok) this.#terms.load(market, subaccount, this.#context.timeMs);
+    return barred;
   }
 
-  #validateSizes(quote: { readonly bid: number; readonly bidSize: number; readonly ask: number; readonly askSize: number }): number {
-    const bid = quote.bidSize === 0 ? ok : this.#validateSize(0, quote.bid, quote.bidSize);
-    const ask = quote.askSize === 0 ? ok : this.#validateSize(ORDER_OPTIONS.sell, quote.ask, quote.askSize);
-    return bid === ok || ask === ok ? bid + ask : Math.min(bid, ask);
-  }
-
-  /** X11: a sell order far above the market reserves almost nothing, so it is not valued at its own price. */
-  #isTooSmall(flags: number, price: number, size: number): boolean {
-    const { tickValue, valueMin, sellPriceMax } = this.#terms;
-    const isCapped = (flags & ORDER_OPTIONS.sell) !== 0 && sellPriceMax !== 0;
-    return (isCapped ? Math.min(price, sellPriceMax) : price) * size * tickValue < valueMin;
-  }
-
-  /** X2, X11: validates the size at the order's own price. A product that is inexact in a double is far beyond both bounds. */
-  #validateSize(flags: number, price: number, size: number): number {
-    const { market, tickValue, valueMin } = this.#terms;
-    if (price * size * tickValue < valueMin) return CODES.orderTooSmall;
-    return this.#state.orders.need(market, flags, price, size) >= GRAINS_MAX ? CODES.orderTooLarge : ok;
-  }
-
-  /** X11: checks that there is capacity for `more` orders and the holdings that they may need. */
-  #validateCapacity(more: number): number {
+  /** X11, X73: checks that there is capacity for `more` orders and the holdings that they may need. */
+  #validateCapacity(more: number, needsRoom: boolean): number {
     const { orders, holdings, limits } = this.#state;
     if (more === 0) return ok;
     if (orders.lists.countOf(this.#party.subaccount) + more > limits.subaccountOrdersMax) return CODES.tooManyOrders;
-    const hasRoom = orders.records.count + more <= limits.ordersMax && holdings.records.count + 2 <= limits.holdingsMax;
+    const hasRoom = (!needsRoom || orders.records.count + more <= limits.ordersMax) && holdings.records.count + 2 <= limits.holdingsMax;
     return hasRoom ? ok : CODES.noRoom;
   }
 }

@@ -1,337 +1,229 @@
-/** Matches one market after the last transaction of a block (X21, X23 to X27): new orders enter the book, sealed takers cross at the mid
- *  price, and the remaining takers trade against the book. Every step updates the order records and the book, and logs its events. */
+/** Continuous trading in one market after the last transaction of a block (X21, X23 to X26, X74, X79): new orders enter the book, sealed
+ *  takers cross at the middle, and the remaining takers trade against the book. */
 
-import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { NodeList } from "../../../ledger/tables/hash_batch.ts";
-import { ID_WORDS } from "../../../ledger/tables/record_layout.ts";
-import { recordOffset } from "../../../ledger/tables/record_table.ts";
-import { assert } from "../../../types/assert.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
-import type { EventLog, Fill } from "./event_log.ts";
-import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";
-import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
-import type { MarketsState } from "./markets_state.ts";
-import type { OrderBook } from "./order_book.ts";
+import { MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE } from "./market_layout.ts";
+import { isWithin, type MarketStep } from "./market_step.ts";
+import { findMiddle, middleOf } from "./middle.ts";
+import { ORDER_FLAGS, type SendOrder } from "./service.ts";
 
-const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
+export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
 
-/** The orders of one market, each list in the order in which it is processed. */
+/** The new orders of one market, each list in the order in which it is processed. */
 export interface MarketWork {
-  readonly ended: NodeList;
   readonly entering: NodeList;
   readonly sealed: NodeList;
   readonly open: NodeList;
+  /** X79: the middle of the book before the block; 0 if it was empty. */
+  readonly middleBefore: number;
 }
 
 export class MarketTrading {
-  readonly #state: MarketsState;
-  readonly #book: OrderBook;
-  readonly #log: EventLog;
-  #height = 0;
-  #timeMs = 0;
-  /** X27: the current 30-day period. */
-  #period = 0;
-  /** X26: the number of trades that this block and this market still allow. */
-  #room = 0;
-  #marketRoom = 0;
-  /** X26: this block's remaining budget of resting orders that failing fillOrKill orders may scan. */
-  #vainLooks = 0;
-  #market = 0;
-  #lot = 0;
-  #tickValue = 0;
-  #unit = 0;
-  /** The venue's net fees from this market's trades. */
-  #earned = 0;
+  readonly #step: MarketStep;
 
-  constructor(state: MarketsState, { book, log }: { readonly book: OrderBook; readonly log: EventLog }) {
-    this.#state = state;
-    this.#book = book;
-    this.#log = log;
+  constructor(step: MarketStep) {
+    this.#step = step;
   }
 
-  beginBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
-    this.#height = height;
-    this.#timeMs = timeMs;
-    this.#period = Math.floor(timeMs / FEE_PERIOD_MS);
-    this.#room = this.#state.limits.tradesMax;
-    this.#vainLooks = this.#state.limits.vainLooksMax;
-  }
-
-  run(market: number, { entering, sealed, open }: MarketWork): void {
-    const { markets, limits } = this.#state;
-    this.#marketRoom = limits.marketTradesMax;
-    this.#market = market;
-    this.#lot = markets.getInteger(market, MARKET.lot);
-    this.#tickValue = markets.getInteger(market, MARKET.tickValue);
-    const state = markets.get(market, MARKET.state);
-    for (let index = 0; index < entering.count; index++) this.#enter(entering.items[index] as number, state);
-    if (sealed.count + open.count === 0) return;
-    if (state !== MARKET_STATES.open) {
+  run({ entering, sealed, open, middleBefore }: MarketWork): void {
+    const step = this.#step;
+    const { clearing, market } = step;
+    const state = step.state.markets.get(market, MARKET.state);
+    const slidesLast = step.state.version > 1;
+    for (let index = 0; index < entering.count; index++) {
+      const order = entering.items[index] as number;
+      if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);
+      else if (slidesLast || !this.#crosses(order)) step.rest(order);
+      else this.#slide(order);
+    }
+    if (state === MARKET_STATES.open) {
+      clearing?.forcedOrders(market, this.#sender(ORDER_FLAGS.forced));
+      this.#crossAtMid(sealed);
+      this.#takeAll(sealed);
+      clearing?.triggeredOrders(market, this.#sender(ORDER_FLAGS.triggered));
+      this.#takeAll(open);
+    } else {
       for (const takers of [sealed, open]) {
-        for (let index = 0; index < takers.count; index++) this.#drop(takers.items[index] as number, GONE_REASONS.marketClosed);
+        for (let index = 0; index < takers.count; index++) step.drop(takers.items[index] as number, GONE_REASONS.marketClosed);
       }
-      return;
     }
-    const { assets } = this.#state;
-    const quote = markets.get(market, MARKET.quote);
-    this.#unit = assets.getInteger(assets.find(Uint32Array.of(quote)), MARKET_ASSET.unit);
-    this.#crossAtMid(sealed);
-    for (const takers of [sealed, open]) {
-      for (let index = 0; index < takers.count; index++) this.#take(takers.items[index] as number);
+    if (slidesLast && step.isCrossed()) this.#uncross(entering, middleBefore);
+  }
+
+  #crosses(order: number): boolean {
+    const step = this.#step;
+    const isSell = step.isSell(order);
+    const best = step.book.best(step.market, !isSell);
+    return best !== 0 && isWithin(isSell, best, step.priceOf(order));
+  }
+
+  /** X17, X73: an order that crosses the book, and is not in it, rests one tick off the other side if it is a quote. Others end. */
+  #slide(order: number): void {
+    const step = this.#step;
+    const { orders } = step.state;
+    const flags = step.flagsOf(order);
+    const isSell = step.isSell(order);
+    const best = step.book.best(step.market, !isSell);
+    const beside = isSell ? best + 1 : best - 1;
+    if ((flags & ORDER_FLAG_QUOTE) === 0 || beside === 0 || beside === PRICE_MAX) return step.drop(order, GONE_REASONS.wouldTake);
+    if (step.isDust(order, beside)) return step.drop(order, GONE_REASONS.money);
+    const size = step.sizeOf(order);
+    orders.replace(order, { price: beside, size, more: orders.need(step.market, flags, beside, size) - orders.needOf(order) });
+    step.rest(order);
+  }
+
+  /** X79. An order that keeps its price returns before any order that slides to that price, so each queue stays in the order of places. */
+  #uncross(entering: NodeList, middleBefore: number): void {
+    const step = this.#step;
+    const { book, market } = step;
+    const crossing = [...entering.items.subarray(0, entering.count)].filter((order) => step.isResting(order) && this.#crosses(order));
+    const middle = middleBefore === 0 ? middleOf(book, market) : middleBefore;
+    for (const order of crossing) book.remove(order, step.sizeOf(order));
+    const beyond = (order: number): number => (step.isSell(order) ? middle - step.priceOf(order) : step.priceOf(order) - middle);
+    crossing.sort((left, right) => beyond(left) - beyond(right));
+    for (const order of crossing) {
+      if (this.#crosses(order)) this.#slide(order);
+      else book.add(order, market, step.isSell(order), step.priceOf(order), step.sizeOf(order));
     }
-    this.#payVenue(quote);
   }
 
-  /** Adds an order to the book, behind all others at its price. */
-  #rest(order: number): void {
-    const { meta, orders } = this.#state;
-    const words = orders.records.prepare(order);
-    const at = recordOffset(order);
-    const place = readInteger(meta.words, MARKETS_META.place);
-    writeInteger(meta.words, MARKETS_META.place, place + 1);
-    writeInteger(words, at + ORDER.place, place);
-    words[at + ORDER.status] = STATUS.open;
-    this.#book.add(order, this.#market, this.#isSell(order), words[at + ORDER.price] as number, words[at + ORDER.size] as number);
-    this.#log.rested(order);
-  }
-
-  /** MC3: after its trading, a market's best bid lies below its best ask. */
-  assertNotCrossed(market: number): void {
-    const bid = this.#book.best(market, false);
-    const ask = this.#book.best(market, true);
-    assert(bid === 0 || ask === 0 || bid < ask, "MC3: no book is crossed");
-  }
-
-  /** X22, X17: enters a new order that may only rest. */
-  #enter(order: number, state: number): void {
-    if (state === MARKET_STATES.cancelsOnly) return this.#drop(order, GONE_REASONS.marketClosed);
-    const { orders } = this.#state;
-    const isSell = this.#isSell(order);
-    const price = orders.records.get(order, ORDER.price);
-    const best = this.#book.best(this.#market, !isSell);
-    if (best !== 0 && isWithin(isSell, best, price)) {
-      const beside = isSell ? best + 1 : best - 1;
-      const isQuote = (orders.records.get(order, ORDER.flags) & ORDER_FLAG_QUOTE) !== 0;
-      if (!isQuote || beside === 0 || beside === PRICE_MAX) return this.#drop(order, GONE_REASONS.wouldTake);
-      const size = orders.records.get(order, ORDER.size);
-      const needed = orders.need(this.#market, orders.records.get(order, ORDER.flags), beside, size);
-      orders.replace(order, { price: beside, size, more: needed - orders.needOf(order) });
-    }
-    this.#rest(order);
-  }
-
-  /** X24: crosses the sealed takers with each other at the mid price. */
+  /** X24: crosses the sealed takers with each other. */
   #crossAtMid(sealed: NodeList): void {
-    const bid = this.#book.best(this.#market, false);
-    const ask = this.#book.best(this.#market, true);
-    if (bid === 0 || ask - bid < 2) return;
-    const middle = Math.floor((bid + ask) / 2);
-    const { records } = this.#state.orders;
-    const sides: readonly [number[], number[]] = [[], []];
-    for (let index = 0; index < sealed.count; index++) {
-      const order = sealed.items[index] as number;
-      if ((records.get(order, ORDER.flags) & ORDER_OPTIONS.fillOrKill) !== 0) continue;
-      const isSell = this.#isSell(order);
-      if (isWithin(isSell, middle, records.get(order, ORDER.price))) sides[isSell ? 1 : 0].push(index);
-    }
-    const [buyers, sellers] = sides;
+    const step = this.#step;
+    const middle = findMiddle(step, sealed);
+    if (middle === undefined) return;
+    const { buyers, sellers } = middle;
+    const needsRoom = step.state.version === 1;
     for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
       const buyerAt = buyers[buying] as number;
       const sellerAt = sellers[selling] as number;
       const buyer = sealed.items[buyerAt] as number;
       const seller = sealed.items[sellerAt] as number;
-      if (this.#haveOneOwner(buyer, seller)) this.#drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
-      else if (this.#useRoom()) this.#trade({ buyer, seller, price: middle, taker: "both" });
-      else return;
-      if (!this.#isTaking(buyer)) buying++;
-      if (!this.#isTaking(seller)) selling++;
+      if (step.haveOneOwner(buyer, seller)) step.drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
+      else if (needsRoom && step.tradesLeft === 0) return;
+      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) && needsRoom) step.useRoom();
+      if (!step.isTaking(buyer)) buying++;
+      if (!step.isTaking(seller)) selling++;
     }
   }
 
+  #sender(origin: number): SendOrder {
+    const step = this.#step;
+    return (subaccount, flags, limit, size, id) => {
+      const order = step.addSent({ subaccount, flags: flags | origin, limit, size, id });
+      this.#take(order);
+      return size - step.sizeOf(order);
+    };
+  }
+
+  #takeAll(takers: NodeList): void {
+    for (let index = 0; index < takers.count; index++) this.#take(takers.items[index] as number);
+  }
+
   #take(order: number): void {
-    if (!this.#isTaking(order)) return;
-    const { records } = this.#state.orders;
-    const flags = records.get(order, ORDER.flags);
-    const limit = records.get(order, ORDER.price);
-    const isSell = this.#isSell(order);
+    const step = this.#step;
+    if (!step.isTaking(order)) return;
+    const { book, market } = step;
+    const flags = step.flagsOf(order);
+    const limit = step.priceOf(order);
+    const isSell = step.isSell(order);
     if ((flags & ORDER_OPTIONS.fillOrKill) !== 0) {
       const reason = this.#whyNotFilled(order);
-      if (reason !== undefined) return this.#drop(order, reason);
+      if (reason !== undefined) return step.drop(order, reason);
     }
+    const isForced = (flags & ORDER_FLAGS.forced) !== 0;
+    let isFree = step.state.version > 1 && !isForced;
     let band = 0;
-    while (this.#isTaking(order)) {
-      const best = this.#book.best(this.#market, !isSell);
-      if (best === 0 || !isWithin(isSell, best, limit)) {
-        return (flags & NEVER_RESTS) === 0 ? this.#rest(order) : this.#drop(order, GONE_REASONS.unfilled);
-      }
-      if (band === 0) band = this.#bandFrom(best, isSell);
-      if (!isWithin(isSell, best, band)) return this.#drop(order, GONE_REASONS.band);
-      const resting = this.#book.first(this.#market, !isSell, best);
+    while (step.isTaking(order)) {
+      const best = book.best(market, !isSell);
+      if (best === 0 || !isWithin(isSell, best, limit)) return this.#restOrEnd(order);
+      if (band === 0) band = this.#bandFrom(best, isSell, limit);
+      if (!isWithin(isSell, best, band)) return step.drop(order, GONE_REASONS.band);
+      const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
-      if (reason === undefined) {
-        if (!this.#useRoom()) return this.#drop(order, GONE_REASONS.room);
-        this.#trade({ buyer: isSell ? resting : order, seller: isSell ? order : resting, price: best, taker: isSell ? "sell" : "buy" });
-      } else {
-        this.#book.remove(resting, records.get(resting, ORDER.size));
-        this.#drop(resting, reason);
+      if (reason !== undefined) {
+        step.cancel(resting, reason);
+        continue;
       }
+      if (!isFree && (isForced ? step.room.forcedTrades : step.tradesLeft) === 0) return step.drop(order, GONE_REASONS.room);
+      const [buyer, seller] = [isSell ? resting : order, isSell ? order : resting];
+      if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) continue;
+      if (isForced) step.room.forcedTrades--;
+      else if (!isFree) step.useRoom();
+      isFree = false;
+      step.endIfDust(resting);
     }
+  }
+
+  /** For a taker that finds nothing more within its limit. */
+  #restOrEnd(order: number): void {
+    const step = this.#step;
+    if ((step.flagsOf(order) & NEVER_RESTS) !== 0) return step.drop(order, this.#whyUnfilled(order));
+    return step.isDust(order, step.priceOf(order)) ? step.drop(order, GONE_REASONS.money) : step.rest(order);
+  }
+
+  #whyUnfilled(order: number): number {
+    const step = this.#step;
+    const isStopped = (step.flagsOf(order) & ORDER_FLAG_CUT) !== 0 && step.book.best(step.market, !step.isSell(order)) !== 0;
+    return isStopped ? GONE_REASONS.band : GONE_REASONS.unfilled;
   }
 
   /** X14, X26: returns why a fillOrKill order cannot be filled completely, or undefined if it can. */
   #whyNotFilled(order: number): number | undefined {
-    const { fillOrKillOrdersMax, fillOrKillOrdersMin } = this.#state.limits;
-    const looksMax = this.#vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
+    const { state, room, tradesLeft } = this.#step;
+    const { fillOrKillOrdersMax, fillOrKillOrdersMin } = state.limits;
+    const looksMax = room.vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
     const { trades, looks } = this.#tradesToFill(order, looksMax);
-    if (trades !== undefined && trades <= Math.min(this.#room, this.#marketRoom)) return undefined;
-    this.#vainLooks -= looks;
+    if (trades !== undefined && trades <= tradesLeft + (state.version > 1 ? 1 : 0)) return undefined;
+    room.vainLooks -= looks;
     const isCutShort = looks === looksMax && looksMax < fillOrKillOrdersMax;
-    return trades !== undefined || isCutShort ? GONE_REASONS.room : GONE_REASONS.unfilled;
+    return trades !== undefined || isCutShort ? GONE_REASONS.room : this.#whyUnfilled(order);
   }
 
   /** Returns how many trades would fill the order, and how many resting orders were scanned. `trades` is undefined if the first
    *  `looksMax` orders are not enough. */
   #tradesToFill(order: number, looksMax: number): { readonly trades: number | undefined; readonly looks: number } {
-    const { records } = this.#state.orders;
-    const isSell = this.#isSell(order);
-    const limit = records.get(order, ORDER.price);
-    let price = this.#book.best(this.#market, !isSell);
-    const band = this.#bandFrom(price, isSell);
-    let missing = records.get(order, ORDER.size);
+    const step = this.#step;
+    const { book, market } = step;
+    const isSell = step.isSell(order);
+    const limit = step.priceOf(order);
+    let price = book.best(market, !isSell);
+    const band = this.#bandFrom(price, isSell, limit);
+    let missing = step.sizeOf(order);
     let looks = 0;
     let trades = 0;
-    for (
-      ;
-      price !== 0 && isWithin(isSell, price, limit) && isWithin(isSell, price, band);
-      price = this.#book.worse(this.#market, !isSell, price)
-    ) {
-      const first = this.#book.first(this.#market, !isSell, price);
+    for (; price !== 0 && isWithin(isSell, price, limit) && isWithin(isSell, price, band); price = book.worse(market, !isSell, price)) {
+      const first = book.first(market, !isSell, price);
       let resting = first;
       do {
         if (looks === looksMax) return { trades: undefined, looks };
         looks++;
         if (this.#whyNoTrade(order, resting) === undefined) {
-          missing -= records.get(resting, ORDER.size);
+          missing -= step.state.orders.records.get(resting, ORDER.size);
           trades++;
         }
         if (missing <= 0) return { trades, looks };
-        resting = this.#book.behind(resting);
+        resting = book.behind(resting);
       } while (resting !== first);
     }
     return { trades: undefined, looks };
   }
 
-  /** X25: the worst price at which a taker may trade if `first` is the first price that it meets. */
-  #bandFrom(first: number, isSell: boolean): number {
-    const { bandPpm } = this.#state.parameters;
-    return isSell ? mulDivCeil(first, PPM - bandPpm, PPM) : mulDivFloor(first, PPM + bandPpm, PPM);
+  /** X25: the worst price at which a taker may trade if `first` is the first price that it meets. X77 has cut the limit instead. */
+  #bandFrom(first: number, isSell: boolean, limit: number): number {
+    const { version, parameters } = this.#step.state;
+    if (version > 1) return limit;
+    return isSell ? mulDivCeil(first, PPM - parameters.bandPpm, PPM) : mulDivFloor(first, PPM + parameters.bandPpm, PPM);
   }
 
-  /** Why a resting order is cancelled instead of trading with this taker (X18, X23, X26); undefined: they trade. */
+  /** Why a resting order is cancelled instead of trading with this taker (X23); undefined: they trade. */
   #whyNoTrade(taker: number, resting: number): number | undefined {
-    const { orders, subaccounts } = this.#state;
-    const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
-    if (tillMs !== 0 && tillMs <= this.#timeMs) return GONE_REASONS.time;
-    const silentAfter = subaccounts.getInteger(orders.records.get(resting, ORDER.subaccount), SUBACCOUNT.cancelAfter);
-    if (silentAfter !== 0 && silentAfter < this.#height) return GONE_REASONS.silence;
-    return this.#haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined;
-  }
-
-  #haveOneOwner(left: number, right: number): boolean {
-    const { orders, subaccounts } = this.#state;
-    const one = orders.records.get(left, ORDER.subaccount);
-    const other = orders.records.get(right, ORDER.subaccount);
-    if (one === other) return true;
-    const words = subaccounts.table.words(one);
-    const otherWords = subaccounts.table.words(other);
-    const at = recordOffset(one);
-    const otherAt = recordOffset(other);
-    for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== otherWords[otherAt + word]) return false;
-    return true;
-  }
-
-  /** Trades the smaller of the two open sizes. */
-  #trade({ buyer, seller, price, taker }: Pick<Fill, "buyer" | "seller" | "price" | "taker">): void {
-    const { orders, holdings } = this.#state;
-    const { records } = orders;
-    const size = Math.min(records.get(buyer, ORDER.size), records.get(seller, ORDER.size));
-    const value = price * size * this.#tickValue;
-    const buyerQuote = records.get(buyer, ORDER.quote);
-    const sellerQuote = records.get(seller, ORDER.quote);
-    const buyerFee = this.#feeOf(buyerQuote, value, taker !== "sell");
-    const sellerFee = this.#feeOf(sellerQuote, value, taker !== "buy");
-    this.#earned += buyerFee + sellerFee;
-    const needed = orders.needOf(buyer);
-    this.#reduce(buyer, size);
-    this.#reduce(seller, size);
-    if (taker !== "both") this.#book.reduce(taker === "buy" ? seller : buyer, size);
-    const released = needed - orders.needOf(buyer);
-    holdings.change(buyerQuote, released - value - buyerFee, -released);
-    holdings.change(records.get(buyer, ORDER.base), size * this.#lot, 0);
-    holdings.change(records.get(seller, ORDER.base), 0, -size * this.#lot);
-    holdings.change(sellerQuote, value - sellerFee, 0);
-    holdings.addVolume(buyerQuote, this.#period, value);
-    holdings.addVolume(sellerQuote, this.#period, value);
-    this.#log.fill({ market: this.#market, price, size, taker, buyer, seller, buyerFee, sellerFee });
-    this.#endIfFilled(buyer);
-    this.#endIfFilled(seller);
-  }
-
-  #feeOf(holding: number, value: number, isTaker: boolean): number {
-    const { fees, holdings } = this.#state;
-    const level = fees.levelOf(holdings.volumeIn(holding, this.#period), this.#unit);
-    return feeOf(value, isTaker ? level.takerPpm : level.makerPpm);
-  }
-
-  #reduce(order: number, size: number): void {
-    const words = this.#state.orders.records.prepare(order);
-    const at = recordOffset(order) + ORDER.size;
-    words[at] = (words[at] as number) - size;
-  }
-
-  #endIfFilled(order: number): void {
-    const { records } = this.#state.orders;
-    if (records.get(order, ORDER.size) !== 0) return;
-    if (!this.#isTaking(order)) this.#book.remove(order, 0);
-    this.#state.orders.end(order, 0);
-  }
-
-  /** Ends an order that is not in the book. */
-  #drop(order: number, reason: number): void {
-    this.#log.gone(order, reason);
-    this.#state.orders.end(order, reason);
-  }
-
-  /** X26: counts a trade, and returns false if the limit was reached. Cancels do not count, because each order was paid for and is
-   *  cancelled only once. */
-  #useRoom(): boolean {
-    if (this.#room === 0 || this.#marketRoom === 0) return false;
-    this.#room--;
-    this.#marketRoom--;
-    return true;
-  }
-
-  /** X27: credits the venue with the taker fees less the maker rebates. */
-  #payVenue(quote: number): void {
-    if (this.#earned === 0) return;
-    assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
-    const { holdings, venueSubaccount } = this.#state;
-    holdings.change(holdings.find(venueSubaccount, quote), this.#earned, 0);
-    this.#earned = 0;
-  }
-
-  #isSell(order: number): boolean {
-    return (this.#state.orders.records.get(order, ORDER.flags) & ORDER_OPTIONS.sell) !== 0;
-  }
-
-  #isTaking(order: number): boolean {
-    return this.#state.orders.records.get(order, ORDER.status) === STATUS.taking;
+    const step = this.#step;
+    return step.whyDead(resting) ?? (step.haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined);
   }
 }
-
-/** Whether an order with this limit may trade at the price. */
-const isWithin = (isSell: boolean, price: number, limit: number): boolean => (isSell ? price >= limit : price <= limit);

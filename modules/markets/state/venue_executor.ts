@@ -13,6 +13,7 @@ import { type Admission, type Listing, MARKET_STATES, MARKETS_ACCOUNT } from "..
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX, MARKET_DEPTHS } from "../limits.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
+import { setAuction, setMarketState } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
 
 const { ok } = OPERATION_CODES;
@@ -65,15 +66,18 @@ export class VenueExecutor {
     return ok;
   }
 
-  setMarket(at: number): number {
+  setMarket(at: number, nowMs: number): number {
     const words = this.#words;
     const { markets } = this.#state;
     const state = words[at + FIELD.options] as number;
     if (!STATES.includes(state)) return CODES.optionUnknown;
+    const atMs = readInteger(words, at + FIELD.auctionAtMs);
+    if (atMs > Number.MAX_SAFE_INTEGER) return CODES.integerTooLarge;
     if (!this.#isVenue()) return CODES.notVenue;
     const market = words[at + FIELD.subject] as number;
     if (market === 0 || market > markets.count) return CODES.marketNotFound;
-    markets.set(market, MARKET.state, state);
+    setMarketState(this.#state, market, state);
+    setAuction(this.#state, market, { batchMs: words[at + FIELD.batchMs] as number, atMs, nowMs });
     return ok;
   }
 

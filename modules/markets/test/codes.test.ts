@@ -167,6 +167,19 @@ const ROWS: readonly Row[] = [
     limits: { undoableCancelsMax: 0 },
     operations: [bid, linked(cancelAll()), withdraw(1)],
   },
+  {
+    code: "quoteNumberAhead",
+    when: "a quote has the highest number",
+    operations: [quote(100, 20, 101, 20, { number: 2 ** 53 - 1 })],
+    limits: { versionFirst: 2 },
+  },
+  {
+    code: "orderAboveLimit",
+    when: "an order is worth more than its owner allows",
+    before: [[ALICE, { type: "orderLimitSet", subaccount: 0, units: 199 }]],
+    operations: [bid],
+    limits: { versionFirst: 2 },
+  },
 ];
 
 t.test("X19: every code of the markets has a row, and a meaning", async (t) => {

@@ -1,0 +1,135 @@
+/** X71: the step of a market that trades in auctions. New orders only rest, so its book may be crossed. When the auction is due, all that
+ *  can trade does so at one price. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { findAuctionPrice } from "./auction_price.ts";
+import { inOrderOfEntry } from "./entry_order.ts";
+import { MARKET, ORDER } from "./market_layout.ts";
+import type { MarketStep } from "./market_step.ts";
+import { ORDER_FLAGS, type SendOrder } from "./service.ts";
+import type { MarketWork } from "./trading.ts";
+
+export class MarketAuction {
+  readonly #step: MarketStep;
+  /** By market, the slots of the `immediateOrCancel` orders that wait. A slot may hold another order by now, so the record counts. */
+  readonly #waiting = new Map<number, Set<number>>();
+  /** The orders that have rested in this step, less the trades that they have paid for. */
+  #entered = 0;
+
+  constructor(step: MarketStep) {
+    this.#step = step;
+  }
+
+  /** Call for each order that rests in a market in auction, also when its book is rebuilt. */
+  note(order: number, market: number): void {
+    if ((this.#step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) return;
+    this.#waiting.set(market, (this.#waiting.get(market) ?? new Set<number>()).add(order));
+  }
+
+  /** `isTrading` false: no auction runs, even if it is due. */
+  run(work: MarketWork, { isTrading }: { readonly isTrading: boolean }): void {
+    const step = this.#step;
+    const { market, clearing, timeMs } = step;
+    const { markets } = step.state;
+    const state = markets.get(market, MARKET.state);
+    this.#entered = 0;
+    if (state === MARKET_STATES.open && isTrading) {
+      clearing?.forcedOrders(market, this.#sender(ORDER_FLAGS.forced));
+      clearing?.triggeredOrders(market, this.#sender(ORDER_FLAGS.triggered));
+    }
+    this.#collect(work, state);
+    if (state !== MARKET_STATES.open || !isTrading || markets.getInteger(market, MARKET.auctionAtMs) > timeMs) return;
+    if (clearing === undefined) step.band.load(step.state, market, timeMs);
+    const price = findAuctionPrice(step);
+    if (price !== 0 && !this.#tradeAt(price)) return;
+    this.#endLeftovers();
+    const batchMs = markets.get(market, MARKET.batchMs);
+    if (batchMs !== 0) return markets.setInteger(market, MARKET.auctionAtMs, timeMs + batchMs);
+    if (step.isCrossed()) return;
+    markets.setInteger(market, MARKET.auctionAtMs, 0);
+    step.log.market(market, markets.table);
+  }
+
+  /** X22: takers enter among the makers, so the order of the block gives no place. */
+  #collect({ entering, sealed, open }: MarketWork, state: number): void {
+    const step = this.#step;
+    const takers = [...sealed.items.subarray(0, sealed.count), ...open.items.subarray(0, open.count)];
+    if (state === MARKET_STATES.open && takers.length > 0) {
+      for (const order of takers) {
+        if ((step.flagsOf(order) & ORDER_OPTIONS.fillOrKill) !== 0) step.drop(order, GONE_REASONS.unfilled);
+        else entering.push(order);
+      }
+      inOrderOfEntry(entering, { records: step.state.orders.records, height: step.height });
+    }
+    for (let index = 0; index < entering.count; index++) {
+      const order = entering.items[index] as number;
+      if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);
+      else this.#rest(order);
+    }
+    if (state !== MARKET_STATES.open) for (const order of takers) step.drop(order, GONE_REASONS.marketClosed);
+  }
+
+  #rest(order: number): void {
+    this.#step.rest(order);
+    this.note(order, this.#step.market);
+    this.#entered++;
+  }
+
+  #sender(origin: number): SendOrder {
+    return (subaccount, flags, limit, size, id) => {
+      this.#rest(this.#step.addSent({ subaccount, flags: flags | origin, limit, size, id }));
+      return 0;
+    };
+  }
+
+  /** Returns false if a trade found no room. */
+  #tradeAt(price: number): boolean {
+    const step = this.#step;
+    const { book, market } = step;
+    step.marketRoom = step.state.limits.auctionTradesMax;
+    let [lastBuyer, lastSeller, hasRoom] = [0, 0, true];
+    for (;;) {
+      const [bid, ask] = [book.best(market, false), book.best(market, true)];
+      if (bid < price || ask === 0 || ask > price) break;
+      hasRoom = this.#entered > 0 || step.tradesLeft > 0;
+      if (!hasRoom) break;
+      const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
+      // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
+      if (step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller))) continue;
+      if (!step.trade({ buyer, seller, price, taker: "auction" })) continue;
+      lastBuyer = buyer;
+      lastSeller = seller;
+      if (this.#entered > 0) this.#entered--;
+      else step.useRoom();
+    }
+    for (const order of [lastBuyer, lastSeller]) {
+      if (order !== 0 && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) step.endIfDust(order);
+    }
+    return hasRoom;
+  }
+
+  #endIfDead(order: number): boolean {
+    const reason = this.#step.whyDead(order);
+    if (reason !== undefined) this.#step.cancel(order, reason);
+    return reason !== undefined;
+  }
+
+  /** Ends the orders that were for one auction, and those that cross beyond the band, which would keep the book crossed. */
+  #endLeftovers(): void {
+    const step = this.#step;
+    const { book, market, band } = step;
+    const { records } = step.state.orders;
+    for (const order of Uint32Array.from(this.#waiting.get(market) ?? []).sort()) {
+      const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === market;
+      if (isOurs && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) !== 0) step.cancel(order, GONE_REASONS.unfilled);
+    }
+    this.#waiting.delete(market);
+    while (step.isCrossed()) {
+      const [bid, ask] = [book.best(market, false), book.best(market, true)];
+      if (ask <= band.high && bid >= band.low) return;
+      step.cancel(ask > band.high ? book.first(market, false, bid) : book.first(market, true, ask), GONE_REASONS.band);
+    }
+  }
+}

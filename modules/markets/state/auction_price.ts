@@ -1,0 +1,133 @@
+/** X71: finds the one price of an auction. It cancels the orders that could not trade first, so that none of them moves the price. Its
+ *  work grows with the orders that would trade, and not with the book. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ORDER } from "./market_layout.ts";
+import type { MarketStep } from "./market_step.ts";
+import { ORDER_FLAGS } from "./service.ts";
+
+/** Prices that have the same surplus. It is empty if `from` is above `to`. */
+interface Range {
+  readonly from: number;
+  readonly to: number;
+  readonly surplus: number;
+}
+
+/** Returns 0 if nothing can trade within the band. */
+export function findAuctionPrice(step: MarketStep): number {
+  const { low, high, reference } = step.band;
+  const buys = new Walk(step, false);
+  const sales = new Walk(step, true);
+  let [volume, from, to] = [0, 0, 0];
+  while (buys.limit !== 0 && sales.limit !== 0 && Math.min(buys.limit, high) >= Math.max(sales.limit, low)) {
+    const size = Math.min(buys.left, sales.left);
+    volume += size;
+    from = Math.max(sales.limit, low);
+    to = Math.min(buys.limit, high);
+    buys.use(size);
+    sales.use(size);
+  }
+  if (volume === 0) return 0;
+  // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
+  const ranges = [{ from: Math.max(from, buys.limit + 1), to: sales.limit === 0 ? to : Math.min(to, sales.limit - 1), surplus: 0 }];
+  if (buys.limit >= from) {
+    const edge = Math.min(buys.limit, to);
+    const { lots, next } = depthTo(step, false, edge);
+    ranges.push({ from: Math.max(from, next + 1), to: edge, surplus: lots - volume });
+  }
+  if (sales.limit !== 0 && sales.limit <= to) {
+    const edge = Math.max(sales.limit, from);
+    const { lots, next } = depthTo(step, true, edge);
+    ranges.push({ from: edge, to: next === 0 ? to : Math.min(to, next - 1), surplus: lots - volume });
+  }
+  return bestOf(ranges, reference);
+}
+
+/** Without a reference, which is then 0, the nearest price is the lowest. */
+function bestOf(ranges: readonly Range[], reference: number): number {
+  const nearest = ranges
+    .filter(({ from, to }) => from <= to)
+    .map(({ from, to, surplus }) => ({ surplus, price: Math.min(Math.max(reference, from), to) }));
+  const distance = (price: number): number => Math.abs(price - reference);
+  nearest.sort((left, right) => left.surplus - right.surplus || distance(left.price) - distance(right.price) || left.price - right.price);
+  return nearest[0]?.price ?? 0;
+}
+
+/** The lots of a side whose limits allow `edge`, and the next worse price; 0 if there is none. */
+function depthTo({ book, market }: MarketStep, isSell: boolean, edge: number): { readonly lots: number; readonly next: number } {
+  let lots = 0;
+  let next = book.best(market, isSell);
+  for (; next !== 0 && (isSell ? next <= edge : next >= edge); next = book.worse(market, isSell, next)) {
+    lots += book.totalAt(market, isSell, next).size;
+  }
+  return { lots, next };
+}
+
+/** Goes through one side of the book by price and place, and stands only on orders that may trade. */
+class Walk {
+  /** Of the present order: its limit, 0 at the end of the side, and the lots that are not paired yet. */
+  limit = 0;
+  left = 0;
+  readonly #step: MarketStep;
+  readonly #isSell: boolean;
+  /** By subaccount, the lots of its contract orders so far. */
+  readonly #lots = new Map<number, number>();
+  #order = 0;
+
+  constructor(step: MarketStep, isSell: boolean) {
+    const { book, market } = step;
+    this.#step = step;
+    this.#isSell = isSell;
+    const best = book.best(market, isSell);
+    this.#arriveAt(best === 0 ? 0 : book.first(market, isSell, best));
+  }
+
+  use(size: number): void {
+    this.left -= size;
+    if (this.left === 0) this.#arriveAt(this.#after(this.#order));
+  }
+
+  #arriveAt(first: number): void {
+    const step = this.#step;
+    let order = first;
+    while (order !== 0) {
+      const reason = step.whyDead(order) ?? (this.#cover(order) ? undefined : GONE_REASONS.money);
+      if (reason === undefined) break;
+      const dead = order;
+      order = this.#after(dead);
+      step.cancel(dead, reason);
+    }
+    this.#order = order;
+    this.limit = order === 0 ? 0 : step.priceOf(order);
+    this.left = order === 0 ? 0 : step.sizeOf(order);
+  }
+
+  #after(order: number): number {
+    const { book, market } = this.#step;
+    const price = this.#step.priceOf(order);
+    const behind = book.behind(order);
+    if (behind !== book.first(market, this.#isSell, price)) return behind;
+    const worse = book.worse(market, this.#isSell, price);
+    return worse === 0 ? 0 : book.first(market, this.#isSell, worse);
+  }
+
+  /** X35: if this order trades, the subaccount's earlier ones trade too, and all at its limit or better. A reduce-only order is cut to what
+   *  is covered. Returns false if the order has to end. */
+  #cover(order: number): boolean {
+    const step = this.#step;
+    const { clearing, market, band } = step;
+    if (clearing === undefined) return true;
+    const { orders } = step.state;
+    const subaccount = orders.records.get(order, ORDER.subaccount);
+    const [flags, price, size] = [step.flagsOf(order), step.priceOf(order), step.sizeOf(order)];
+    const earlier = this.#lots.get(subaccount) ?? 0;
+    const covered = Math.min(size, clearing.covered(subaccount, market, flags, band.cut(this.#isSell, price), earlier + size) - earlier);
+    if (covered < size) {
+      if (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0) return false;
+      orders.replace(order, { price, size: covered, more: 0 });
+      step.book.reduce(order, size - covered);
+    }
+    this.#lots.set(subaccount, earlier + covered);
+    return true;
+  }
+}

@@ -1,0 +1,143 @@
+/** X76: `cancelAll` in version 2. Beyond the block's budget it only marks the subaccount. A marked subaccount gets no new order before it
+ *  is settled, so a mark needs no list of the orders that it means. */
+
+import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { ORDER_FLAGS } from "./service.ts";
+
+const PENALTY_MS = 60_000;
+
+/** One market or ALL_MARKETS, and bits of CANCEL_SIDES. */
+export interface CancelScope {
+  readonly market: number;
+  readonly sides: number;
+}
+
+export const WHOLE: CancelScope = { market: ALL_MARKETS, sides: CANCEL_SIDES.both };
+
+export const isWhole = ({ market, sides }: CancelScope): boolean => market === WHOLE.market && sides === WHOLE.sides;
+
+export class CancelMarks implements Undoable {
+  readonly #state: MarketsState;
+  readonly #undo: UndoLog;
+  /** Subaccounts that earlier blocks left marked. The record counts. */
+  readonly #waiting = new Set<number>();
+  /** Of this block, and never taken back: the orders that settling has looked through by subaccount, and whose settling was in vain. */
+  readonly #looks = new Map<number, number>();
+  readonly #wasted = new Set<number>();
+  #left = 0;
+  #nowMs = 0;
+
+  constructor(state: MarketsState, undo: UndoLog) {
+    this.#state = state;
+    this.#undo = undo;
+  }
+
+  /** Call before anything of a block or a dry run is executed. */
+  beginBlock(timeMs: number): void {
+    this.#nowMs = timeMs;
+    this.#left = this.#state.limits.undoableCancelsMax;
+    this.#looks.clear();
+    this.#wasted.clear();
+  }
+
+  cancelAll(subaccount: number, scope: CancelScope): void {
+    const count = this.#state.orders.lists.countOf(subaccount);
+    if (count <= this.#left) {
+      this.#left -= count;
+      return this.endOrders(subaccount, scope);
+    }
+    const marked = this.#markOf(subaccount);
+    if (marked.sides === 0 || marked.market === scope.market) {
+      return this.#mark(subaccount, { market: scope.market, sides: scope.sides | marked.sides });
+    }
+    // A record holds one mark. Cancelling too much is safer than refusing.
+    this.#mark(subaccount, isWhole(scope) || isWhole(marked) || !this.settle(subaccount) ? WHOLE : scope);
+  }
+
+  /** Ends the marked orders of a subaccount now. Returns false if it has used up its own budget for that. */
+  settle(subaccount: number): boolean {
+    const { subaccounts, orders, limits } = this.#state;
+    if (subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return true;
+    const hasPenalty = this.#wasted.has(subaccount) || subaccounts.getInteger(subaccount, SUBACCOUNT.penaltyTillMs) > this.#nowMs;
+    const looks = (this.#looks.get(subaccount) ?? 0) + orders.lists.countOf(subaccount);
+    if ((hasPenalty && this.#undo.isOpen) || looks > limits.looksMax) return false;
+    this.#looks.set(subaccount, looks);
+    this.#undo.saveAction(this, 0, subaccount);
+    this.#clear(subaccount);
+    return true;
+  }
+
+  undo(_: number, subaccount: number): void {
+    this.#wasted.add(subaccount);
+  }
+
+  isMarked(order: number): boolean {
+    const { subaccounts, orders } = this.#state;
+    const subaccount = orders.records.get(order, ORDER.subaccount);
+    return subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 && this.#isMeant(order, this.#markOf(subaccount));
+  }
+
+  endOrders(subaccount: number, scope: CancelScope, reason: number = GONE_REASONS.cancelled): void {
+    const { orders } = this.#state;
+    for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
+      next = orders.lists.next(slot);
+      if (this.#isMeant(slot, scope)) orders.end(slot, reason);
+    }
+  }
+
+  /** Before a block: settles subaccounts by slot until they had `budget` orders. */
+  settleWaiting(budget: number): void {
+    if (this.#waiting.size === 0) return;
+    let left = budget;
+    for (const subaccount of Uint32Array.from(this.#waiting).sort()) {
+      if (left <= 0) return;
+      this.#waiting.delete(subaccount);
+      if (this.#markOf(subaccount).sides === 0) continue;
+      left -= this.#state.orders.lists.countOf(subaccount);
+      this.#clear(subaccount);
+    }
+  }
+
+  /** Call for each subaccount that a block has changed or a restore has loaded. */
+  queue(subaccount: number): void {
+    if (this.#state.subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0) this.#waiting.add(subaccount);
+  }
+
+  /** After the last transaction of a block. */
+  penalize(): void {
+    const { subaccounts } = this.#state;
+    for (const slot of this.#wasted) {
+      const isOpen = slot < subaccounts.table.count && subaccounts.get(slot, SUBACCOUNT.status) === STATUS.open;
+      if (isOpen) subaccounts.setInteger(slot, SUBACCOUNT.penaltyTillMs, this.#nowMs + PENALTY_MS);
+    }
+  }
+
+  #clear(subaccount: number): void {
+    this.endOrders(subaccount, this.#markOf(subaccount));
+    this.#mark(subaccount, { market: 0, sides: 0 });
+  }
+
+  #markOf(subaccount: number): CancelScope {
+    const { subaccounts } = this.#state;
+    return { market: subaccounts.get(subaccount, SUBACCOUNT.markedMarket), sides: subaccounts.get(subaccount, SUBACCOUNT.markedSides) };
+  }
+
+  #mark(subaccount: number, { market, sides }: CancelScope): void {
+    this.#state.subaccounts.set(subaccount, SUBACCOUNT.markedMarket, market);
+    this.#state.subaccounts.set(subaccount, SUBACCOUNT.markedSides, sides);
+  }
+
+  #isMeant(order: number, { market, sides }: CancelScope): boolean {
+    const { records } = this.#state.orders;
+    const flags = records.get(order, ORDER.flags);
+    // An owner cannot cancel its own liquidation while that waits for an auction.
+    if ((flags & ORDER_FLAGS.forced) !== 0) return false;
+    const side = (flags & ORDER_OPTIONS.sell) !== 0 ? CANCEL_SIDES.sell : CANCEL_SIDES.buy;
+    return (sides & side) !== 0 && (market === ALL_MARKETS || records.get(order, ORDER.market) === market);
+  }
+}

@@ -1,0 +1,128 @@
+/** Runs the step of one market: continuous trading or an auction. From version 2 on the step has its own undo scope and its own checks, and
+ *  a failure halts that market alone (X47). */
+
+import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
+import { NodeList } from "../../../ledger/tables/hash_batch.ts";
+import { assert } from "../../../types/assert.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MarketAuction } from "./auction.ts";
+import type { EventLog } from "./event_log.ts";
+import { checkStep } from "./market_checks.ts";
+import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
+import { isInAuction } from "./market_mode.ts";
+import { MarketStep } from "./market_step.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { MarketTrading, type MarketWork } from "./trading.ts";
+
+export class MarketRunner {
+  readonly #state: MarketsState;
+  readonly #log: EventLog;
+  readonly #step: MarketStep;
+  readonly #trading: MarketTrading;
+  readonly #auction: MarketAuction;
+
+  constructor(state: MarketsState, log: EventLog) {
+    this.#state = state;
+    this.#log = log;
+    this.#step = new MarketStep(state, log);
+    this.#trading = new MarketTrading(this.#step);
+    this.#auction = new MarketAuction(this.#step);
+  }
+
+  beginBlock(context: { readonly height: number; readonly timeMs: number }): void {
+    this.#step.beginBlock(context);
+    this.#state.halts.length = 0;
+  }
+
+  /** Whether a market needs a step although it has no new order: its auction is due, or its clearing may send orders. */
+  isDue(market: number): boolean {
+    const { markets, version } = this.#state;
+    if (version === 1 || markets.get(market, MARKET.state) !== MARKET_STATES.open) return false;
+    const atMs = markets.getInteger(market, MARKET.auctionAtMs);
+    return (atMs !== 0 && atMs <= this.#step.timeMs) || this.#state.isContract(market);
+  }
+
+  run(market: number, work: MarketWork): void {
+    const { version, undo, meta } = this.#state;
+    if (version === 1) return this.#match(market, work);
+    const arrived = [work.entering, work.sealed, work.open].map(({ items, count }) => items.slice(0, count));
+    const before = { room: { ...this.#step.room }, place: readInteger(meta.words, MARKETS_META.place), events: this.#log.count };
+    undo.open();
+    const { depth } = undo;
+    try {
+      this.#match(market, work);
+      checkStep(this.#state);
+      undo.close();
+    } catch (error) {
+      // Another validator might not run out of stack or memory, and a scope that was left open is a failure of the kernel.
+      if (!(error instanceof Error) || error instanceof RangeError || undo.depth !== depth) throw error;
+      undo.rollBack();
+      this.#step.room = before.room;
+      writeInteger(meta.words, MARKETS_META.place, before.place);
+      this.#log.truncate(before.events);
+      this.#halt(market, Uint32Array.from(arrived.flatMap((orders) => [...orders])).sort());
+      this.#state.halts.push({ market, reason: error.message });
+    }
+  }
+
+  /** Adds the resting orders to the book by their places. `market` 0 stands for all. */
+  loadBook(market: number): void {
+    const { orders, book } = this.#state;
+    const { records } = orders;
+    const resting = new NodeList();
+    const places = new Float64Array(records.table.count);
+    for (let slot = 1; slot < records.table.count; slot++) {
+      if (records.get(slot, ORDER.status) !== STATUS.open || (market !== 0 && records.get(slot, ORDER.market) !== market)) continue;
+      resting.push(slot);
+      places[slot] = records.getInteger(slot, ORDER.place);
+    }
+    const byPlace = (left: number, right: number): number => (places[left] as number) - (places[right] as number);
+    for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) {
+      const own = records.get(slot, ORDER.market);
+      book.add(slot, own, this.#step.isSell(slot), records.get(slot, ORDER.price), records.get(slot, ORDER.size));
+      this.#auction.note(slot, own);
+    }
+  }
+
+  #match(market: number, work: MarketWork): void {
+    const [state, step] = [this.#state, this.#step];
+    step.begin(market);
+    const { clearing } = step;
+    if (state.version > 1) for (const list of [work.entering, work.sealed, work.open]) this.#dropMarked(list);
+    if (clearing !== undefined) step.band.load(state, market, step.timeMs);
+    const isTrading = clearing?.isTrading(market) ?? true;
+    if (!isTrading && !isInAuction(state, market)) {
+      state.markets.setInteger(market, MARKET.auctionAtMs, step.timeMs);
+      this.#log.market(market, state.markets.table);
+    }
+    if (isInAuction(state, market)) this.#auction.run(work, { isTrading });
+    else this.#trading.run(work);
+    step.finish();
+    assert(isInAuction(state, market) || !step.isCrossed(), "MC3: no book is crossed");
+    assert(clearing?.check(market) ?? true, "X47: the clearing's check holds");
+  }
+
+  /** X76: ends the new orders that a `cancelAll` of this block has marked, and takes them out of the list. */
+  #dropMarked(list: NodeList): void {
+    let kept = 0;
+    for (let index = 0; index < list.count; index++) {
+      const order = list.items[index] as number;
+      if (this.#state.marks.isMarked(order)) this.#step.drop(order, GONE_REASONS.cancelled);
+      else list.items[kept++] = order;
+    }
+    list.count = kept;
+  }
+
+  #halt(market: number, arrived: Uint32Array): void {
+    const { markets, book } = this.#state;
+    markets.set(market, MARKET.state, MARKET_STATES.cancelsOnly);
+    markets.set(market, MARKET.isHalted, 1);
+    this.#log.market(market, markets.table);
+    for (const order of arrived) this.#step.drop(order, GONE_REASONS.marketClosed);
+    for (const isSell of [false, true]) {
+      for (let left = book.countOf(market, isSell); left > 0; left--) book.remove(book.last(market, isSell), 0);
+    }
+    this.loadBook(market);
+  }
+}

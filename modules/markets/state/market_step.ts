@@ -1,0 +1,331 @@
+/** What continuous trading and auctions share while one market is matched: resting, ending and trading orders, and the room for trades
+ *  (X23, X26, X27). Each of these updates the order records and the book, and logs its events. */
+
+import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
+import { ID_WORDS } from "../../../ledger/tables/record_layout.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { assert } from "../../../types/assert.ts";
+import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import type { EventLog } from "./event_log.ts";
+import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
+import { mulDivFloor, PPM } from "./integers.ts";
+import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import type { OrderBook } from "./order_book.ts";
+import { Band, TradedPrices } from "./reference.ts";
+import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "./service.ts";
+
+const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
+/** X73: these orders close positions of any size. */
+const HAS_NO_LEAST = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
+const SENT_ID_FIRST = ORDER_ID_MAX + 2 ** 51;
+
+/** Two orders that meet, by their slots. */
+export interface Pair {
+  readonly buyer: number;
+  readonly seller: number;
+  readonly price: number;
+  readonly taker: keyof typeof TAKERS;
+}
+
+/** X26, X74: what a block still allows. */
+export interface Room {
+  trades: number;
+  forcedTrades: number;
+  /** The resting orders that failing fillOrKill orders may scan. */
+  vainLooks: number;
+}
+
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+export class MarketStep {
+  readonly state: MarketsState;
+  readonly book: OrderBook;
+  readonly log: EventLog;
+  /** Loaded only where an auction or a clearing needs it. */
+  readonly band = new Band();
+  room: Room = { trades: 0, forcedTrades: 0, vainLooks: 0 };
+  /** The trades that this market still allows. */
+  marketRoom = 0;
+  height = 0;
+  timeMs = 0;
+  market = 0;
+  clearing: Clearing | undefined;
+  readonly #prices = new TradedPrices();
+  readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
+  readonly #trade: Writable<Trade> = {
+    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0 },
+    ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0 },
+  };
+  /** X27: the current 30-day period. */
+  #period = 0;
+  #lot = 0;
+  #tickValue = 0;
+  #unit = 0;
+  /** The venue's net fees from this market's trades. */
+  #earned = 0;
+
+  constructor(state: MarketsState, log: EventLog) {
+    this.state = state;
+    this.book = state.book;
+    this.log = log;
+  }
+
+  beginBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
+    const { tradesMax, forcedTradesMax, vainLooksMax } = this.state.limits;
+    this.height = height;
+    this.timeMs = timeMs;
+    this.#period = Math.floor(timeMs / FEE_PERIOD_MS);
+    this.room = { trades: tradesMax, forcedTrades: forcedTradesMax, vainLooks: vainLooksMax };
+  }
+
+  begin(market: number): void {
+    const { markets, assets, limits } = this.state;
+    this.market = market;
+    this.marketRoom = limits.marketTradesMax;
+    this.clearing = this.state.clearingOf(market);
+    this.#lot = markets.getInteger(market, MARKET.lot);
+    this.#tickValue = markets.getInteger(market, MARKET.tickValue);
+    this.#assetKey[MARKET_ASSET.asset] = markets.get(market, MARKET.quote);
+    this.#unit = assets.getInteger(assets.find(this.#assetKey), MARKET_ASSET.unit);
+    this.#earned = 0;
+    this.#prices.clear();
+  }
+
+  /** Credits the venue with the taker fees less the maker rebates (X27), and notes the prices (X54). */
+  finish(): void {
+    const { holdings, markets, venueSubaccount, version } = this.state;
+    if (version > 1) this.#prices.store(markets, this.market, this.timeMs);
+    if (this.#earned === 0) return;
+    assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
+    holdings.change(holdings.find(venueSubaccount, markets.get(this.market, MARKET.quote)), this.#earned, 0);
+  }
+
+  /** Adds an order to the book, behind all others at its price. */
+  rest(order: number): void {
+    const { meta, orders } = this.state;
+    const words = orders.records.prepare(order);
+    const at = recordOffset(order);
+    const place = readInteger(meta.words, MARKETS_META.place);
+    writeInteger(meta.words, MARKETS_META.place, place + 1);
+    writeInteger(words, at + ORDER.place, place);
+    words[at + ORDER.status] = STATUS.open;
+    this.book.add(order, this.market, this.isSell(order), words[at + ORDER.price] as number, words[at + ORDER.size] as number);
+    this.log.rested(order);
+  }
+
+  /** Ends an order that is not in the book. */
+  drop(order: number, reason: number): void {
+    this.log.gone(order, reason);
+    this.state.orders.end(order, reason);
+  }
+
+  /** Ends an order, whether it rests or takes. */
+  cancel(order: number, reason: number): void {
+    if (this.isResting(order)) this.book.remove(order, this.sizeOf(order));
+    this.drop(order, reason);
+  }
+
+  /** Adds the record of an order that the clearing sends. It has not been matched yet. */
+  addSent(sent: {
+    readonly subaccount: number;
+    readonly flags: number;
+    readonly limit: number;
+    readonly size: number;
+    readonly id: number;
+  }): number {
+    const { orders } = this.state;
+    const { subaccount } = sent;
+    const flags = sent.flags | ORDER_OPTIONS.immediateOrCancel;
+    const id = SENT_ID_FIRST + sent.id;
+    const price = this.band.cut((flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
+    let { size } = sent;
+    // X65: what waits for the same auction adds up.
+    const earlier = orders.find(subaccount, id);
+    if (earlier !== 0) {
+      assert(orders.records.get(earlier, ORDER.market) === this.market, "X84: the id of a sent order is used in one market at a time");
+      if (orders.records.get(earlier, ORDER.flags) === flags) size = Math.min(size + this.sizeOf(earlier), 2 ** 32 - 1);
+      this.cancel(earlier, GONE_REASONS.cancelled);
+    }
+    return orders.add({ subaccount, market: this.market, base: 0, quote: 0, id, flags, price, size, tillMs: 0, status: STATUS.taking });
+  }
+
+  /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
+  whyDead(resting: number): number | undefined {
+    const { orders, subaccounts, marks } = this.state;
+    if (marks.isMarked(resting)) return GONE_REASONS.cancelled;
+    const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
+    if (tillMs !== 0 && tillMs <= this.timeMs) return GONE_REASONS.time;
+    const silentAfter = subaccounts.getInteger(orders.records.get(resting, ORDER.subaccount), SUBACCOUNT.cancelAfter);
+    const isSilent = silentAfter !== 0 && silentAfter < this.height;
+    return isSilent && (this.flagsOf(resting) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
+  }
+
+  /** X73: whether an order is worth less than the least order at this price. Never in version 1. */
+  isDust(order: number, price: number): boolean {
+    const { version, parameters } = this.state;
+    if (version === 1 || (this.flagsOf(order) & HAS_NO_LEAST) !== 0) return false;
+    return price * this.sizeOf(order) * this.#tickValue < parameters.orderUnitsMin * this.#unit;
+  }
+
+  endIfDust(order: number): void {
+    if (this.isResting(order) && this.isDust(order, this.priceOf(order))) this.cancel(order, GONE_REASONS.money);
+  }
+
+  haveOneOwner(left: number, right: number): boolean {
+    const { orders, subaccounts } = this.state;
+    const one = orders.records.get(left, ORDER.subaccount);
+    const other = orders.records.get(right, ORDER.subaccount);
+    if (one === other) return true;
+    const words = subaccounts.table.words(one);
+    const otherWords = subaccounts.table.words(other);
+    const at = recordOffset(one);
+    const otherAt = recordOffset(other);
+    for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== otherWords[otherAt + word]) return false;
+    return true;
+  }
+
+  /** X26: cancels do not count, because each order was paid for and is cancelled only once. */
+  get tradesLeft(): number {
+    return Math.min(this.room.trades, this.marketRoom);
+  }
+
+  useRoom(): void {
+    this.room.trades--;
+    this.marketRoom--;
+  }
+
+  /** Trades the smaller of the two open sizes, or what the clearing allows of it. Returns false if the clearing cancelled an order
+   *  instead. */
+  trade(pair: Pair): boolean {
+    const { buyer, seller, price } = pair;
+    const trade = this.#trade;
+    trade.size = Math.min(this.sizeOf(buyer), this.sizeOf(seller));
+    if (this.clearing === undefined) this.#settleSpot(pair);
+    else if (!this.#clear(this.clearing, pair)) return false;
+    const { size, buyerFee, sellerFee } = trade;
+    const taker = pair.taker === "auction" ? "both" : pair.taker;
+    this.log.fill({ market: this.market, price, size, taker, buyer, seller, buyerFee, sellerFee });
+    this.#afterFill(buyer, size);
+    this.#afterFill(seller, size);
+    return true;
+  }
+
+  #settleSpot({ buyer, seller, price, taker }: Pair): void {
+    const { orders, holdings, version } = this.state;
+    const { records } = orders;
+    const { size } = this.#trade;
+    const value = price * size * this.#tickValue;
+    const buyerQuote = records.get(buyer, ORDER.quote);
+    const sellerQuote = records.get(seller, ORDER.quote);
+    const isAuction = taker === "auction";
+    const buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, value) : this.#feeOf(buyerQuote, value, taker !== "sell");
+    const sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, value) : this.#feeOf(sellerQuote, value, taker !== "buy");
+    this.#trade.buyerFee = buyerFee;
+    this.#trade.sellerFee = sellerFee;
+    this.#earned += buyerFee + sellerFee;
+    const needed = orders.needOf(buyer);
+    this.#reduce(buyer, size);
+    this.#reduce(seller, size);
+    const released = needed - orders.needOf(buyer);
+    holdings.change(buyerQuote, released - value - buyerFee, -released);
+    holdings.change(records.get(buyer, ORDER.base), size * this.#lot, 0);
+    holdings.change(records.get(seller, ORDER.base), 0, -size * this.#lot);
+    holdings.change(sellerQuote, value - sellerFee, 0);
+    if (version > 1) this.#prices.add(price, size);
+    if (isAuction && this.haveOneOwner(buyer, seller)) return;
+    holdings.addVolume(buyerQuote, this.#period, value);
+    holdings.addVolume(sellerQuote, this.#period, value);
+  }
+
+  #clear(clearing: Clearing, { buyer, seller, price, taker }: Pair): boolean {
+    const { records } = this.state.orders;
+    const trade = this.#trade;
+    trade.market = this.market;
+    trade.price = price;
+    trade.taker = TAKERS[taker];
+    trade.buyer = records.get(buyer, ORDER.subaccount);
+    trade.buyerFlags = this.flagsOf(buyer);
+    trade.buyerOpen = this.sizeOf(buyer);
+    trade.buyerFee = 0;
+    trade.seller = records.get(seller, ORDER.subaccount);
+    trade.sellerFlags = this.flagsOf(seller);
+    trade.sellerOpen = this.sizeOf(seller);
+    trade.sellerFee = 0;
+    const allowed = clearing.mayFill(trade);
+    assert(Number.isInteger(allowed) && allowed !== 0 && allowed >= CANCEL.both && allowed <= trade.size, "X84: mayFill answers in range");
+    if (allowed < 0) {
+      if (allowed !== CANCEL.seller) this.cancel(buyer, GONE_REASONS.money);
+      if (allowed !== CANCEL.buyer) this.cancel(seller, GONE_REASONS.money);
+      return false;
+    }
+    trade.size = allowed;
+    clearing.fill(trade);
+    this.#reduce(buyer, allowed);
+    this.#reduce(seller, allowed);
+    return true;
+  }
+
+  #feeOf(holding: number, value: number, isTaker: boolean): number {
+    const { fees, holdings } = this.state;
+    const level = fees.levelOf(holdings.volumeIn(holding, this.#period), this.#unit);
+    return feeOf(value, isTaker ? level.takerPpm : level.makerPpm);
+  }
+
+  /** X71. The sum is never negative, because every taker's rate covers every rebate. */
+  #meanFeeOf(holding: number, value: number): number {
+    const { fees, holdings } = this.state;
+    const { takerPpm, makerPpm } = fees.levelOf(holdings.volumeIn(holding, this.#period), this.#unit);
+    return mulDivFloor(value, takerPpm + makerPpm, 2 * PPM);
+  }
+
+  #reduce(order: number, size: number): void {
+    const words = this.state.orders.records.prepare(order);
+    const at = recordOffset(order) + ORDER.size;
+    words[at] = (words[at] as number) - size;
+  }
+
+  #afterFill(order: number, size: number): void {
+    const isResting = this.isResting(order);
+    if (this.sizeOf(order) !== 0) {
+      if (isResting) this.book.reduce(order, size);
+      return;
+    }
+    if (isResting) this.book.remove(order, size);
+    this.state.orders.end(order, 0);
+  }
+
+  flagsOf(order: number): number {
+    return this.state.orders.records.get(order, ORDER.flags);
+  }
+
+  priceOf(order: number): number {
+    return this.state.orders.records.get(order, ORDER.price);
+  }
+
+  sizeOf(order: number): number {
+    return this.state.orders.records.get(order, ORDER.size);
+  }
+
+  isSell(order: number): boolean {
+    return (this.flagsOf(order) & ORDER_OPTIONS.sell) !== 0;
+  }
+
+  isTaking(order: number): boolean {
+    return this.state.orders.records.get(order, ORDER.status) === STATUS.taking;
+  }
+
+  isResting(order: number): boolean {
+    return this.state.orders.records.get(order, ORDER.status) === STATUS.open;
+  }
+
+  isCrossed(): boolean {
+    const ask = this.book.best(this.market, true);
+    return ask !== 0 && this.book.best(this.market, false) >= ask;
+  }
+}
+
+/** Whether an order with this limit may trade at the price. */
+export const isWithin = (isSell: boolean, price: number, limit: number): boolean => (isSell ? price >= limit : price <= limit);
