@@ -1,0 +1,88 @@
+/** The bounds and constants of the margin module (SPEC.md). Validators must agree on them, because they decide result codes and who is
+ *  liquidated when. */
+
+import { assert } from "../../types/assert.ts";
+import { BACKSTOPS_MAX, CONTRACTS_MAX, POSITIONS_MAX, TRIGGERS_MAX } from "../../types/margin/contracts.ts";
+import { margin } from "./api.ts";
+
+export interface MarginLimits {
+  readonly contractsMax: number;
+  /** On the chain. Funds and their positions count too, but are never refused. */
+  readonly accountsMax: number;
+  readonly positionsMax: number;
+  readonly triggersMax: number;
+  readonly offersMax: number;
+  /** X30, X70: of one account, and reduce-only orders of one position. */
+  readonly accountPositionsMax: number;
+  readonly accountTriggersMax: number;
+  readonly reducersMax: number;
+  /** In one block: triggers that fire (X70), accounts that X43 chooses, calls that begin or end (X52), and what X29 settles. */
+  readonly firedMax: number;
+  readonly forcedMax: number;
+  readonly callsMax: number;
+  readonly settledMax: number;
+  /** X44: the offers of one asset that a block uses. */
+  readonly backstopsMax: number;
+  /** X46: rounds in one block. */
+  readonly roundsMax: number;
+  /** X32: price levels on each side. */
+  readonly impactLevelsMax: number;
+  /** The slots of subaccounts that one `atRisk` query looks at. */
+  readonly riskPageSlots: number;
+}
+
+export const MARGIN_LIMITS: MarginLimits = {
+  contractsMax: CONTRACTS_MAX,
+  accountsMax: 2 ** 20,
+  positionsMax: 2 ** 21,
+  triggersMax: 2 ** 18,
+  offersMax: BACKSTOPS_MAX,
+  accountPositionsMax: POSITIONS_MAX,
+  accountTriggersMax: TRIGGERS_MAX,
+  reducersMax: 8,
+  firedMax: 1_024,
+  forcedMax: 1_024,
+  callsMax: 1_024,
+  settledMax: 8_192,
+  backstopsMax: 16,
+  roundsMax: 8,
+  impactLevelsMax: 64,
+  riskPageSlots: 2 ** 17,
+};
+
+/** X90: these keep all sums exact in doubles. The first three hold for each quote asset, in grains. */
+export const HELD_MAX = 2 ** 51;
+export const CAPS_MAX = 2 ** 50;
+export const EXPOSURE_MAX = 3 * 2 ** 50;
+export const LOT_VALUE_MAX = 2 ** 40;
+export const MARK_MAX = 2 ** 29;
+export const LOTS_MAX = 2 ** 32 - 1;
+export const COST_MAX = 2 ** 52;
+/** X2: prices of orders are below this. */
+export const PRICE_MAX = 2 ** 30;
+export const FUNDS_MAX = 2 ** 16 - 1;
+
+/** X36: the least initial margin of a position, and what a trigger keeps in its account. */
+export const POSITION_UNITS_MIN = 10;
+/** X43, X44: the least forced order and the least share, and the least strength of a new offer. */
+export const SHARE_UNITS_MIN = 1_000;
+
+/** X32. */
+export const IMPACT_UNITS = 10_000;
+export const INTEREST_PPM = 100;
+export const INTEREST_CLAMP_PPM = 500;
+export const FUNDING_PPM_MAX = 80_000;
+export const FUNDING_PERIOD_SECONDS = 8 * 3_600;
+
+/** X42, X65, X55. */
+export const GAP_MS = 30_000;
+export const GRACE_MS = 60_000;
+export const BREAKER_BATCH_MS = 5_000;
+export const ALLOWANCE_REFILL_MS = 8 * 3_600_000;
+
+const { tables } = margin;
+assert(MARGIN_LIMITS.accountsMax + FUNDS_MAX < 2 ** tables.accounts.depth, "accounts and funds fit their table");
+assert(MARGIN_LIMITS.positionsMax + CONTRACTS_MAX < 2 ** tables.positions.depth, "positions fit their table, those of funds included");
+assert(MARGIN_LIMITS.triggersMax < 2 ** tables.triggers.depth, "triggers fit their table");
+assert(MARGIN_LIMITS.offersMax < 2 ** tables.offers.depth, "offers fit their table");
+assert(CONTRACTS_MAX < 2 ** tables.listings.depth, "contracts fit their table");
