@@ -8,6 +8,7 @@ import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
+import { oracles } from "./oracles/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
 
@@ -45,4 +46,12 @@ export const MODULES: readonly ModuleEntry[] = [
     commands: () => import("./symbols/commands.ts"),
   },
   { api: venue, state: () => import("./venue/state/index.ts") },
+  {
+    api: oracles,
+    state: () => import("./oracles/state/index.ts"),
+    node: () => import("./oracles/node/index.ts"),
+    sim: () => import("./oracles/sim/index.ts"),
+    testnet: () => import("./oracles/sim/testnet/index.ts"),
+    commands: () => import("./oracles/commands/index.ts"),
+  },
 ];

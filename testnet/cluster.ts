@@ -9,6 +9,8 @@ import { commandLineOf, PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runt
 import { applicationArguments } from "../node/modules/application_option.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
+import type { AccountId } from "../types/ids.ts";
+import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import { type RunDirectory, writeApplicationFile } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
@@ -162,8 +164,9 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   async function start(): Promise<NetworkFiles> {
     const { path, kept } = options.directory;
-    const plan = await applicationPlanOf(options);
+    const plan = (operator?: AccountId) => applicationPlanOf(options, operator);
     if (kept !== undefined) {
+      await plan();
       const { openNetworkFiles } = await import("./kept_network.ts");
       return startOn(await openNetworkFiles(path, kept, options));
     }
@@ -277,9 +280,9 @@ export function createCluster(options: ClusterOptions): Cluster {
 }
 
 /** Also loads the file where no plan is needed, so that a mistake in it is reported once, and not as the crash of every validator. */
-async function applicationPlanOf(options: ClusterOptions): Promise<NetworkPlan["plan"]> {
+async function applicationPlanOf(options: ClusterOptions, operator?: AccountId): Promise<UpgradePlan | undefined> {
   const { activated = [], applicationFile, parameters, chain, directory } = options;
-  const ofModules = await activationPlanOf(activated, applicationFile === undefined ? parameters : undefined);
+  const ofModules = await activationPlanOf(activated, applicationFile === undefined ? parameters : undefined, operator);
   if (applicationFile === undefined) return ofModules;
   const { genesisPlanOf, loadApplication } = await import("../node/modules/application_file.ts");
   const loaded = await loadApplication(applicationFile);

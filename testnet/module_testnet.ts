@@ -3,6 +3,7 @@
 
 import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
+import type { AccountId } from "../types/ids.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
 import type { KeptNetwork } from "./directory.ts";
 import { FLOOD_NAME, FLOOD_OPTIONS, planFlood } from "./flood/options.ts";
@@ -18,6 +19,8 @@ export interface ModuleTestnet<Settings = unknown> {
   readonly help: { readonly example: string };
   /** Defaults for the parameters that `--parameters` leaves out. Without them, values are drawn from the field types. */
   readonly parameters?: Values;
+  /** In place of `parameters`, where they name the account that runs the venue. */
+  parametersOf?(network: { readonly operator: AccountId }): Values;
   /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** Resolves when the traffic runs. Called after the first final block. */
@@ -37,6 +40,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly accounts: number;
   /** Assets after the fee asset that these accounts own. Modules share them. */
   readonly extraAssets: number;
+  /** A new genesis activates the module, and those that it needs. */
+  readonly activates?: boolean;
   /** The option that switches this traffic off, for advice when a network has too few accounts. */
   readonly offOption: string;
   /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */
@@ -63,6 +68,8 @@ export interface RunningChain {
 
 export interface ModuleContext extends RunningChain {
   readonly accounts: readonly FundedAccount[];
+  /** The traffic of earlier modules, by their names. */
+  readonly earlier: ReadonlyMap<string, ModuleRun>;
 }
 
 export interface ModuleRun {
@@ -126,13 +133,16 @@ export async function* startModules(
 ): AsyncGenerator<readonly [name: string, run: ModuleRun]> {
   const { accounts } = chain.files;
   let from = accounts.length - extraAssetsOf(plans).owners;
+  const earlier = new Map<string, ModuleRun>();
   const flood = plans.find(({ name }) => name === FLOOD_NAME);
   const spammers = accounts.slice(from, from + (flood?.accounts ?? 0));
   from += spammers.length;
   for (const plan of plans.filter((each) => each !== flood)) {
     const module = modules.find(({ name }) => name === plan.name);
     assert(module?.start !== undefined, `the module ${plan.name} can start the traffic that it plans`);
-    yield [plan.name, await module.start(plan.settings, { ...chain, accounts: accounts.slice(from, from + plan.accounts) })];
+    const run = await module.start(plan.settings, { ...chain, earlier, accounts: accounts.slice(from, from + plan.accounts) });
+    earlier.set(plan.name, run);
+    yield [plan.name, run];
     from += plan.accounts;
   }
   // It begins last, since the modules set themselves up with ordinary transactions.

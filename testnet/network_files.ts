@@ -105,8 +105,8 @@ export interface NetworkPlan extends SignaturesChoice {
   readonly builders: number;
   readonly takesBids: boolean;
   readonly application: ApplicationName;
-  /** The modules that genesis activates, unless `chain` has a plan. */
-  readonly plan?: UpgradePlan | undefined;
+  /** The modules that genesis activates, unless `chain` has a plan. A function gets the result of `operatorOf`. */
+  readonly plan?: UpgradePlan | ((operator: AccountId) => Promise<UpgradePlan | undefined>) | undefined;
   readonly accounts: number;
   /** The state root covers the results of transactions. In genesis, the `markets` section switches this on. */
   readonly receipts?: boolean | undefined;
@@ -142,7 +142,11 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   assert(issuer !== undefined, "the first derived account is the issuer");
   const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...strategyIn(plan.chain, index) }));
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
-  const genesis = genesisOf(plan, { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts });
+  const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
+  const genesis = genesisOf(
+    { ...plan, plan: modules },
+    { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts },
+  );
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
@@ -293,7 +297,10 @@ interface Owners {
   readonly devAccounts: readonly FundedAccount[];
 }
 
-function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners, devAccounts }: Owners): Genesis {
+function genesisOf(
+  plan: NetworkPlan & { readonly plan: UpgradePlan | undefined },
+  { keys, accounts, issuer, extraAssetOwners, devAccounts }: Owners,
+): Genesis {
   const isDev = plan.devName !== undefined;
   const operator = operatorOf({ devAccounts, issuer }).account;
   // Symbols are a module, and every chain with a module has a root over results.

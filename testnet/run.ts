@@ -10,6 +10,7 @@ import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
 import { extraAssetsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
+import { withPlannedTraffic } from "./modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -170,7 +171,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,
-    activated: options.activated,
+    activated: withPlannedTraffic(options.activated ?? [], { modules: context.modules, modulePlans: options.modulePlans }),
     parameters: options.parameters,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,

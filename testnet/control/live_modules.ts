@@ -3,7 +3,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
 import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
-import { activatedOf } from "../modules/activation.ts";
+import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 
@@ -32,10 +32,11 @@ export interface LiveModulesOptions {
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
   const { validators, receipts, modules = [], modulePlans = [], onProgress } = options;
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
+  const activated = withPlannedTraffic(activatedOf(modules, options), { modules, modulePlans });
   const shutdown = new AbortController();
   const runs: ModuleRun[] = [];
   return {
-    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans), activated: activatedOf(modules, options) },
+    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans), activated },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, pause, nowMs: runningMs, say: onProgress, isMeasured: false };

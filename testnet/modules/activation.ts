@@ -4,11 +4,12 @@
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { readJson } from "../../node/config/json_text.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
-import type { TestnetModule } from "../module_testnet.ts";
+import type { ModulePlan, TestnetModule } from "../module_testnet.ts";
 
 export const MODULE_OPTION = {
   module: { type: "string", value: "NAME", about: "activate this declared module in genesis; the load is then its operations" },
@@ -18,6 +19,8 @@ export const MODULE_OPTION = {
     about: `the parameters of the module that --application or else --module names, such as '{"size":7}'`,
   },
 } as const;
+
+const NOBODY = "1".repeat(64) as AccountId;
 
 /** By name, as the user wrote them. */
 export type GivenParameters = Readonly<Record<string, string>>;
@@ -59,8 +62,23 @@ export function activatedOf(
   throw new CommandFailure("usage", `--module ${JSON.stringify(moduleName)} is not a module that a plan activates: ${advice}`);
 }
 
+/** Adds the modules whose traffic needs them in genesis. The module that `--module` names stays last, since `--parameters` are its. */
+export function withPlannedTraffic(
+  named: readonly TestnetModule[],
+  { modules, modulePlans }: { readonly modules: readonly TestnetModule[]; readonly modulePlans: readonly ModulePlan[] },
+): readonly TestnetModule[] {
+  const needed = modulePlans.flatMap(({ name, activates }) =>
+    activates ? activatedOf(modules, { moduleName: name, application: "ledger" }) : [],
+  );
+  return [...new Set(needed.filter((each) => !named.includes(each))), ...named];
+}
+
 /** The genesis plan that activates these modules, or undefined if there are none. Loads its code late, to keep the start fast. */
-export async function activationPlanOf(activated: readonly TestnetModule[], given: GivenParameters = {}): Promise<UpgradePlan | undefined> {
+export async function activationPlanOf(
+  activated: readonly TestnetModule[],
+  given: GivenParameters = {},
+  operator = NOBODY,
+): Promise<UpgradePlan | undefined> {
   const name = activated.at(-1)?.name;
   if (name === undefined) return undefined;
   const [{ plannedModuleOf }, { createDrawValues }, { createStream }] = await Promise.all([
@@ -70,11 +88,11 @@ export async function activationPlanOf(activated: readonly TestnetModule[], give
   ]);
   const draw = createDrawValues({
     stream: createStream(0, "parameters"),
-    accounts: ["1".repeat(64)],
+    accounts: [NOBODY],
     now: () => ({ height: 0, timeMs: 0 }),
   });
-  const modules = activated.map(({ api, parameters }) =>
-    plannedModuleOf(api, valuesOf(api, api.name === name ? given : {}, parameters ?? draw(api.parameters))),
+  const modules = activated.map(({ api, parameters, parametersOf }) =>
+    plannedModuleOf(api, valuesOf(api, api.name === name ? given : {}, parametersOf?.({ operator }) ?? parameters ?? draw(api.parameters))),
   );
   return { name, sequence: 0, height: 0, modules: modules.sort((left, right) => left.id - right.id) };
 }

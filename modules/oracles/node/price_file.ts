@@ -10,7 +10,12 @@ const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** It and `series` of its result throw CommandFailure, which names the file. */
 export async function readPriceFile(path: string): Promise<PriceTable> {
-  const decoded = decodeText(unpacked(await readBytes(path, "the price file"), path));
+  return decodePriceFile(await readBytes(path, "the price file"), path);
+}
+
+/** `readPriceFile` for the bytes of the file at `path`. */
+export function decodePriceFile(bytes: Uint8Array, path: string): PriceTable {
+  const decoded = decodeText(unpacked(bytes, path));
   if (!decoded.ok) throw usageFailure(`the price file ${path} ${decoded.message}`);
   const explained = <T>(read: () => T): T => {
     try {

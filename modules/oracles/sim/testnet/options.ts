@@ -1,0 +1,89 @@
+/** The options of `testnet` and `testnet up` that ask for price feeds with automatic reporters. */
+
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { durationOf } from "../../../../node/command/duration.ts";
+import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import { REPORTERS_MAX, REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+import { decodePriceFile } from "../../node/price_file.ts";
+import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
+
+export interface FeedSettings {
+  readonly feeds: number;
+  /** The first reporters lie. */
+  readonly lying: number;
+  /** Undefined: a random walk. */
+  readonly replay?: (Replay & { readonly file: string }) | undefined;
+  /** The prices stand still until the traffic of the perpetuals starts them. */
+  readonly isHeld: boolean;
+}
+
+const LYING_MAX = Math.floor((REPORTERS_MAX - 1) / 3);
+
+export const FEED_OPTIONS = {
+  feeds: { type: "string", value: "N", about: `price feeds with automatic reporters, up to ${TESTNET_FEEDS_MAX} (as many as --perps)` },
+  lying: { type: "string", value: "N", about: `so many of 3N + 1 reporters send wrong prices, up to ${LYING_MAX} (0); needs feeds` },
+  prices: { type: "string", value: "FILE", about: "the feeds replay the columns of this CSV file, which may be .gz (a random walk)" },
+  "prices-columns": { type: "string", value: "A,B", about: 'the columns of --prices, one for each feed ("price" or "close", or else all)' },
+  "prices-skip": { type: "string", value: "TIME", about: "begin so far into --prices, such as 45m (0s)" },
+  "prices-speed": { type: "string", value: "N", about: "seconds of --prices for each second of the run (about one row)" },
+} as const;
+
+type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly "no-receipts"?: boolean };
+
+export const perpsOf = ({ perps }: Pick<Values, "perps">): number =>
+  integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: 0 });
+
+/** Returns undefined without feeds. Reads the price file, so that its mistakes show before any validator starts. Throws CommandFailure. */
+export function planFeeds(values: Values, { application }: PlannedNetwork): ModuleNeeds<FeedSettings> | undefined {
+  const perps = perpsOf(values);
+  const feeds = integerOf(values.feeds, { name: "--feeds", min: 0, max: TESTNET_FEEDS_MAX, fallback: perps });
+  const lying = integerOf(values.lying, { name: "--lying", min: 0, max: LYING_MAX, fallback: 0 });
+  const ofPrices = (["prices-columns", "prices-skip", "prices-speed"] as const).find((name) => values[name] !== undefined);
+  const flag = perps > 0 ? "--perps" : "--feeds";
+  const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
+    [feeds < perps, "--feeds must be at least --perps: each perpetual follows a feed"],
+    [feeds === 0 && lying > 0, "--lying needs --feeds or --perps"],
+    [feeds === 0 && values.prices !== undefined, "--prices needs --perps or --feeds, as in: --perps 1 --prices FILE"],
+    [ofPrices !== undefined && values.prices === undefined, `--${ofPrices} needs --prices FILE`],
+    [feeds > 0 && application === "null", `${flag} needs --application ledger: the null application has no modules`],
+    [feeds > 0 && values["no-receipts"] === true, `--no-receipts goes without ${flag}: a chain with modules always certifies results`],
+  ];
+  const [, mistake] = mistakes.find(([isMade]) => isMade) ?? [];
+  if (mistake !== undefined) throw usageFailure(mistake);
+  if (feeds === 0) return undefined;
+  const reporters = Math.max(REPORTERS_MIN, 3 * lying + 1);
+  return {
+    settings: { feeds, lying, replay: replayOf(values, feeds), isHeld: perps > 0 },
+    accounts: reporters,
+    extraAssets: 0,
+    activates: true,
+    offOption: `${flag} 0`,
+    traffic: `${reporters} reporters on ${feeds} feed${feeds === 1 ? "" : "s"}`,
+  };
+}
+
+function replayOf(values: Values, feeds: number): FeedSettings["replay"] {
+  const { prices, "prices-columns": columns, "prices-skip": skip = "0", "prices-speed": speed } = values;
+  if (prices === undefined) return undefined;
+  const replay = {
+    file: resolve(prices),
+    columns: columns?.split(","),
+    skipMs: durationOf(skip, { name: "--prices-skip", plainUnit: "s", minMs: 0, maxMs: 36_500 * 86_400_000 }),
+    speed: speed === undefined ? undefined : integerOf(speed, { name: "--prices-speed", min: 1, max: 1e9, fallback: 1 }),
+  };
+  replayedFeeds(decodePriceFile(bytesOf(prices), prices), replay, feeds);
+  return replay;
+}
+
+function bytesOf(path: string): Uint8Array {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw usageFailure(
+      `the price file ${path} ${systemCodeOf(error) === "ENOENT" ? "does not exist" : `cannot be read (${messageOf(error)})`}`,
+    );
+  }
+}

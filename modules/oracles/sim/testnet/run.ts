@@ -1,0 +1,127 @@
+/** Opens the feeds of a testnet, runs their reporters, and reads from the chain's events how often the indices were valid. */
+
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { operatorOf } from "../../../../testnet/network_files.ts";
+import { encodePrices, encodeReporters, JUMP_PPM_DEFAULT, PRICE_LIMIT } from "../../../../types/oracles/feeds.ts";
+import { oracles } from "../../api.ts";
+import { untilPhase } from "../../commands/reporting.ts";
+import { readPriceFile } from "../../node/price_file.ts";
+import type { FeedSettings } from "./options.ts";
+import { type PricePath, replayedFeeds, walkingFeeds } from "./price_paths.ts";
+import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "./senders.ts";
+
+export interface OraclesSummary {
+  /** The share of all feeds and seconds with a valid index. A second without a block has none. */
+  readonly validShare: number;
+  /** From the report that gave a valid index to the block that computed it. */
+  readonly ageP99Ms: number | null;
+  /** Reports that were more than 5 % off, counted in each second. */
+  readonly outliers: number;
+}
+
+export interface RunningFeed extends Omit<PricePath, "at"> {
+  readonly feed: number;
+  /** The true price now. It changes at each full second. */
+  price(): number;
+}
+
+export interface FeedsRun extends ModuleRun {
+  readonly feeds: readonly RunningFeed[];
+  /** Lets the prices move. */
+  release(): void;
+}
+
+/** A testnet that stays up is mostly calm, so that its users can trade. */
+const CALM_SECONDS = { measured: 3, live: 120 } as const;
+const FIRST_INDEX_MS_MAX = 30_000;
+const POLL_MS = 200;
+
+const secondNow = (): number => Math.floor(Date.now() / 1_000);
+
+export async function startFeeds(settings: FeedSettings, context: ModuleContext): Promise<FeedsRun> {
+  const senders = createSenders(context);
+  const venue = senders.clientOf(operatorOf(context.files)).use(oracles);
+  const paths = await pathsOf(settings, context);
+  const reporters = encodeReporters(context.accounts.map(({ account }) => account));
+  const changes = paths.map(({ symbol, decimals }) =>
+    venue.oracles.operations.setFeed({ symbol, decimals, jumpPpm: JUMP_PPM_DEFAULT, reporters }),
+  );
+  await senders.require(venue, changes);
+  const readFeeds = async () =>
+    (readValue(await venue.oracles.feeds({}))?.feeds ?? []).filter(({ symbol }) => paths.some((each) => each.symbol === symbol));
+  const opened = await readFeeds();
+  let firstSecond = Infinity;
+  const feeds = paths.map(({ at, ...path }) => ({
+    ...path,
+    feed: opened.find(({ symbol }) => symbol === path.symbol)?.feed ?? 0,
+    price: () => at(Math.max(0, secondNow() - firstSecond)),
+  }));
+  senders.own(runReporters(senders, context, { feeds, lying: settings.lying }));
+  try {
+    for (const untilMs = context.nowMs() + FIRST_INDEX_MS_MAX; (await readFeeds()).some(({ status }) => status !== "valid"); ) {
+      if (context.nowMs() > untilMs) throw new CommandFailure("liveness", `no valid index within ${FIRST_INDEX_MS_MAX / 1_000} s`);
+      await context.pause(POLL_MS);
+    }
+  } catch (error) {
+    await senders.stop();
+    throw error;
+  }
+  context.say(
+    `${context.accounts.length} reporters, of which ${settings.lying} lie, report ${feeds.map(({ symbol }) => symbol).join(", ")}`,
+  );
+  const measured = { from: secondNow(), until: Infinity };
+  const release = (): void => {
+    firstSecond = secondNow();
+    measured.from = firstSecond;
+  };
+  if (!settings.isHeld) release();
+  return {
+    feeds,
+    release,
+    openTransactions: () => senders.executed,
+    stop() {
+      measured.until = Math.min(measured.until, Math.max(measured.from + 1, secondNow()));
+      return senders.stop();
+    },
+    async conclude() {
+      const isMeasured = ({ timeMs }: { readonly timeMs: number }): boolean => timeMs < 1_000 * measured.until;
+      const indexed = (await eventsSince(venue.oracles.events.indexed, 1_000 * measured.from)).filter(isMeasured);
+      const outliers = (await eventsSince(venue.oracles.events.outlier, 1_000 * measured.from)).filter(isMeasured).length;
+      const valid = indexed.filter(({ fields }) => fields.status === "valid" && feeds.some(({ feed }) => feed === fields.feed));
+      const validShare = Math.floor((1e4 * valid.length) / (feeds.length * (measured.until - measured.from))) / 1e4;
+      const ageP99Ms = quantileOf(
+        valid.map(({ timeMs, fields }) => timeMs - fields.reportedMs),
+        0.99,
+      );
+      const summary: OraclesSummary = { validShare, ageP99Ms, outliers };
+      return {
+        summary,
+        text: `indices valid ${(100 * validShare).toFixed(1)} % of the time, p99 of their age ${ageP99Ms ?? "-"} ms, ${outliers} outliers`,
+      };
+    },
+  };
+}
+
+async function pathsOf({ feeds, replay }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
+  if (replay !== undefined) return replayedFeeds(await readPriceFile(replay.file), replay, feeds);
+  return walkingFeeds({ feeds, calmSeconds: isMeasured ? CALM_SECONDS.measured : CALM_SECONDS.live, random: Math.random });
+}
+
+/** The liars agree on a side, which changes every ten seconds. */
+async function runReporters(
+  senders: Senders,
+  { accounts }: ModuleContext,
+  { feeds, lying }: { readonly feeds: readonly RunningFeed[]; readonly lying: number },
+): Promise<void> {
+  const clients = accounts.map((account) => senders.clientOf(account).use(oracles));
+  const signal = AbortSignal.any([senders.signal]);
+  for (; !signal.aborted; await untilPhase(signal)) {
+    for (const [index, client] of clients.entries()) {
+      const factor = index >= lying ? 1 : Math.floor(secondNow() / 10) % 2 === 0 ? 0.5 : 1.5;
+      const unitsOf = ({ price, decimals }: RunningFeed): number => Math.round(price() * factor * 10 ** decimals);
+      const prices = encodePrices(feeds.map((each) => ({ feed: each.feed, price: Math.max(1, Math.min(PRICE_LIMIT - 1, unitsOf(each))) })));
+      senders.own(senders.send(client, [client.oracles.operations.report({ timeMs: Date.now(), prices })]));
+    }
+  }
+}

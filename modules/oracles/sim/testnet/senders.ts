@@ -1,0 +1,120 @@
+/** The accounts of a module's traffic on a testnet. They use the SDK as a user's program does, with failover between the validators. */
+
+import { type Client, createClient } from "../../../../client/modules/client.ts";
+import { ClientError } from "../../../../client/modules/errors.ts";
+import type { EventMethod, EventPage, ReadResult, Receipt } from "../../../../client/modules/interface.ts";
+import type { ClientOptions } from "../../../../client/modules/session.ts";
+import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import type { RunningChain } from "../../../../testnet/module_testnet.ts";
+import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
+import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import type { Fields } from "../../../../types/modules/declaration.ts";
+import { pause } from "../../node/reporter/source.ts";
+
+export type Operations = Parameters<Client["send"]>[0];
+
+export interface Senders {
+  readonly signal: AbortSignal;
+  /** Transactions that are known to be executed. */
+  readonly executed: number;
+  /** Each new client begins with another validator. */
+  clientOf(account: FundedAccount): Client;
+  /** Sends an open transaction. Undefined if it has no result within five seconds. */
+  send(client: Client, operations: Operations): Promise<Receipt | undefined>;
+  /** For the start. `done` are errors which mean that an earlier run on this network has done it. Throws CommandFailure. */
+  require(client: Client, operations: Operations, done?: readonly string[]): Promise<void>;
+  /** Calls `act` again `everyMs` after it has ended, until `stop`. */
+  repeat(everyMs: number, act: () => Promise<unknown>): void;
+  /** `stop` waits for it, and throws what it throws. */
+  own(work: Promise<unknown>): void;
+  stop(): Promise<void>;
+}
+
+const RESULT_MS_MAX = 5_000;
+const OPEN = { sealed: false, prove: false, atomic: false } as const;
+
+/** `bls` speeds up proofs. */
+export function createSenders({ targets }: Pick<RunningChain, "targets">, bls?: ClientOptions["bls"]): Senders {
+  const ending = new AbortController();
+  const { signal } = ending;
+  const running = new Set<Promise<unknown>>();
+  const errors: unknown[] = [];
+  let [clients, executed] = [0, 0];
+
+  async function attempt(client: Client, operations: Operations, deadline?: AbortSignal): Promise<Receipt | ClientError> {
+    const result = await client.send(operations, { ...OPEN, signal: deadline }).catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error;
+      return error.receipt ?? error;
+    });
+    if (!(result instanceof ClientError)) executed++;
+    return result;
+  }
+
+  function own(work: Promise<unknown>): void {
+    const owned: Promise<unknown> = work.catch((error: unknown) => void (errors[0] ??= error)).finally(() => running.delete(owned));
+    running.add(owned);
+  }
+
+  async function repeat(everyMs: number, act: () => Promise<unknown>): Promise<void> {
+    const own = AbortSignal.any([signal]);
+    for (; !own.aborted; await pause(everyMs * (0.75 + Math.random() / 2), own)) await act();
+  }
+
+  return {
+    signal,
+    get executed() {
+      return executed;
+    },
+    clientOf({ account: id, seed }) {
+      const urls = targets().map(({ rpc }) => rpc);
+      if (urls.length === 0) throw new CommandFailure("liveness", "no validator serves");
+      const first = clients++ % urls.length;
+      return createClient({ url: [...urls.slice(first), ...urls.slice(0, first)], bls, account: { id, sign: createEd25519Signer(seed) } });
+    },
+    async send(client, operations) {
+      const result = await attempt(client, operations, AbortSignal.timeout(RESULT_MS_MAX));
+      return result instanceof ClientError ? undefined : result;
+    },
+    require: (client, operations, done = []) =>
+      retryAfterStandstill(async () => {
+        const result = await attempt(client, operations);
+        if (result instanceof ClientError)
+          throw new CommandFailure(
+            result.reason === "moduleInactive" ? "usage" : "liveness",
+            `the traffic cannot begin: ${result.message}`,
+          );
+        if (result.results.length === 0 || result.results.some((name) => name !== "ok" && !done.includes(name)))
+          throw new CommandFailure("liveness", `the traffic cannot begin: ${result.status.codeName}, ${result.results.join(", ")}`);
+      }),
+    repeat: (everyMs, act) => own(repeat(everyMs, act)),
+    own,
+    async stop() {
+      ending.abort();
+      while (running.size > 0) await Promise.all(running);
+      if (errors.length > 0) throw errors.pop();
+    },
+  };
+}
+
+/** Throws CommandFailure "liveness" for a failed read. */
+export function readValue<Value>(result: ReadResult<Value>): Value {
+  if (result.ok) return result.value;
+  throw new CommandFailure("liveness", `the chain cannot be read (${result.reason}): ${result.advice}`);
+}
+
+/** The events of blocks from this time on, the oldest first. */
+export async function eventsSince<F extends Fields>(read: EventMethod<F>, fromMs: number): Promise<EventPage<F>["events"]> {
+  const events: EventPage<F>["events"][number][] = [];
+  for (let before: string | undefined, hasMore = true; hasMore; ) {
+    const page = readValue(await read({ before, count: 100 }));
+    events.push(...page.events.filter(({ timeMs }) => timeMs >= fromMs));
+    before = page.next;
+    hasMore = before !== undefined && (page.events.at(-1)?.timeMs ?? fromMs) >= fromMs;
+  }
+  return events.reverse();
+}
+
+/** The nearest-rank quantile; null without values. */
+export const quantileOf = (values: readonly number[], share: number): number | null =>
+  values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(share * values.length) - 1)] ?? null;
