@@ -47,8 +47,7 @@ export interface OraclesClient {
   feed(symbol: string): Promise<FeedInfo>;
   /** The index of a feed. It is proven unless `prove` is false. Check `status` before you rely on `price`. */
   index(symbol: string, options?: ReadOptions & { readonly prove?: boolean | undefined }): Promise<IndexView>;
-  /** For a reporter: sends prices by symbol, as in `{ "BTC/USD": "117061.83" }`. `timeMs` is when they held; default: now. The transaction
-   *  is open unless `sealed` says otherwise, because only then is it urgent. */
+  /** For a reporter: sends prices by symbol, as in `{ "BTC/USD": "117061.83" }`. `timeMs` is when they held; default: now. It is urgent (CL22). */
   report(
     prices: Readonly<Record<string, Decimal>>,
     options?: OperationOptions & { readonly timeMs?: number | undefined },
@@ -112,7 +111,7 @@ async function report(
   const operations = Array.from({ length: Math.ceil(prices.length / REPORT_PRICES_MAX) }, (_, at) =>
     raw.operations.report({ timeMs: atMs, prices: encodePrices(prices.slice(at * REPORT_PRICES_MAX, (at + 1) * REPORT_PRICES_MAX)) }),
   );
-  return client.send(operations, { ...options, sealed: options.sealed ?? false, atomic: false });
+  return client.send(operations, { urgent: true, ...options });
 }
 
 async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[]> {

@@ -7,7 +7,7 @@ export type DecimalMark = "." | ",";
 export const isMissing = (cell: string): boolean => /^(|-+|–|—|#?n\/?a|nan|null|none|nil|\\n)$/i.test(cell);
 
 /** Without currency signs, and without the spaces and apostrophes that group digits. */
-const bare = (cell: string): string => cell.replace(/^(US\$|USD|EUR)|(USD|EUR)$|[$€£¥\s'’]/g, "").replace("−", "-");
+const bare = (cell: string): string => cell.normalize("NFKC").replace(/^(US\$|USD|EUR)|(USD|EUR)$|[$€£¥\s'’]/g, "").replace("−", "-");
 
 const NUMBERS: Readonly<Record<DecimalMark, RegExp>> = {
   ".": /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:,\d{2,3})*,\d{3})(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i,
@@ -31,6 +31,9 @@ export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined
 const CLOCK = /(?:^|[T ,]+)(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?))? ?([ap]m)? ?(?:Z|UTC|GMT)?(?:([+-])(\d\d):?(\d\d)?)?$/i;
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
 
+/** Spreadsheets count days from the end of 1899. */
+const SERIAL_DAYS = { of1970: 25_569, of2100: 73_051 } as const;
+
 type DateOrder = "dayFirst" | "monthFirst";
 
 export const isDateOrClock = (cell: string): boolean => (dateMsOf(cell, "dayFirst") ?? dateMsOf(cell, "monthFirst")) !== undefined;
@@ -41,6 +44,11 @@ export function timesOf(
   cells: readonly string[],
   { mark, name }: { readonly mark: DecimalMark; readonly name: string },
 ): (number | undefined)[] {
+  const counts = cells.map((cell) => numberOf(cell, mark) ?? Number.NaN);
+  if (counts.every((count) => count >= SERIAL_DAYS.of1970 && count < SERIAL_DAYS.of2100) && !/second|ms\b/i.test(name)) {
+    if (/date|day/i.test(name)) return counts.map((days) => Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000);
+    throw new InputError(`"${cells[0]}" may be seconds, or days as a spreadsheet counts them; name the column "seconds" or "date"`);
+  }
   const [dayFirst = [], monthFirst = []] = (["dayFirst", "monthFirst"] as const).map((order) =>
     cells.map((cell) => dateMsOf(cell, order) ?? countedMsOf(numberOf(cell, mark), name)),
   );

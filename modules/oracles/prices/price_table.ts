@@ -24,6 +24,7 @@ export interface PriceTable {
 }
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
+const UNIT = /^(|[(\[].*[)\]]|[^\p{L}\p{N}]+|m?s|UTC|USDT?|EUR)$/u;
 const PRICE_NAMES = ["price", "close", "last"];
 
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
@@ -80,13 +81,14 @@ export function pointAt(series: readonly PricePoint[], atMs: number): PricePoint
   return series[low - 1];
 }
 
-/** The header is the row before the first one that is mostly values. Titles above it, repeated headers, and notes and totals below the
+/** The header is the row before the first one that is mostly values. Titles above it, a row of units, repeated headers, and notes and totals below the
  *  last row are left out. */
 function splitHeader(all: readonly CsvRow[]): { readonly names: readonly string[]; readonly rows: readonly CsvRow[] } {
   const hasValue = ({ cells }: CsvRow): boolean => cells.some(isValue);
   const first = all.findIndex((row, at) => hasValue(row) && all.slice(at + 1, at + 3).every((next) => !isHeaderBelow(next, row)));
   if (first < 0) throw new InputError("no row holds prices");
-  const names = all[first - 1]?.cells ?? plainNamesOf(all[first] as CsvRow);
+  const hasUnits = first > 1 && all[first - 1]?.cells.every((cell) => UNIT.test(cell));
+  const names = all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow);
   const last = all.findLastIndex((row) => hasValue(row) && !/^(grand )?(total|sum|average|mean)\b/i.test(row.cells[0] ?? ""));
   const rows = all.slice(first, last + 1).filter(({ cells }) => cells.join() !== names.join());
   const long = rows.find(({ cells }) => cells.length > names.length);

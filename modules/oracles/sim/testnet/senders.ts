@@ -32,7 +32,8 @@ export interface Senders {
 }
 
 const RESULT_MS_MAX = 5_000;
-const OPEN = { sealed: false, prove: false, atomic: false } as const;
+/** Open and unlinked. The node decides which transactions are urgent. */
+const OPEN = { urgent: true, prove: false } as const;
 
 /** `bls` speeds up proofs. */
 export function createSenders({ targets }: Pick<RunningChain, "targets">, bls?: ClientOptions["bls"]): Senders {

@@ -1,0 +1,190 @@
+/** X89: the reporter's sources against a mock on this machine that responds late, empty, wrong and with 429, and its configuration. */
+
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import { WebSocketServer } from "ws";
+import { ClientError } from "../../../client/index.ts";
+import { runReporter, sendReports } from "../commands/reporting.ts";
+import { readReporterConfig } from "../node/reporter/config.ts";
+import { parsePath, priceAt } from "../node/reporter/json_path.ts";
+import { createPriceBoard } from "../node/reporter/price_board.ts";
+
+const SECRET = "s3cr3t";
+const TIMES = { deadlineMs: 60_000, silenceMs: 60_000, backoffMsMin: 1, backoffMsMax: 150 };
+const directory = mkdtempSync(join(tmpdir(), "sealstone-reporter-"));
+t.teardown(() => rmSync(directory, { recursive: true }));
+
+function configOf(json) {
+  writeFileSync(join(directory, "sources.json"), JSON.stringify(json));
+  return readReporterConfig(join(directory, "sources.json"), { KEY: SECRET });
+}
+
+/** Each request or handshake gets the next of `turns`, and the last one from then on. */
+async function openMock(t, turns) {
+  const requests = [];
+  const next = (request) => turns[Math.min(requests.push(request), turns.length) - 1];
+  const server = createServer((request, response) => next(request)(response));
+  const sockets = new WebSocketServer({ noServer: true });
+  const raw = [];
+  server.on("upgrade", (request, socket, head) => {
+    raw.push(socket.on("error", () => undefined));
+    next(request)({ socket, accept: (use) => sockets.handleUpgrade(request, socket, head, (peer) => use(peer.on("error", () => undefined))) });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => {
+    for (const socket of raw) socket.destroy();
+    server.closeAllConnections();
+    server.close();
+  });
+  return { host: `127.0.0.1:${server.address().port}`, requests };
+}
+
+/** Runs one source until it has given so many prices and failures. */
+async function observe(source, selector, { count, times = {} }) {
+  const { sources } = await configOf({ sources: { a: source }, feeds: { "BTC/USD": { a: selector } }, sourcesMin: 1 });
+  const stopping = new AbortController();
+  const seen = [];
+  const note = (each) => seen.push(each) >= count && stopping.abort();
+  await sources.get("a")({ signal: stopping.signal, times: { ...TIMES, ...times }, onPrice: ({ price }) => note(price), onFailure: note });
+  return seen;
+}
+
+const body = (text) => (response) => response.end(text);
+
+t.test("X89: an HTTP source survives empty, wrong, huge and refused responses, and backs off", async (t) => {
+  const { host, requests } = await openMock(t, [
+    body('{"data":[{"last":"101.5"}]}'),
+    body(""),
+    body(`<html>your key ${SECRET}</html>`),
+    body('{"data":[{"last":-1}]}'),
+    (response) => response.writeHead(302, { location: "/elsewhere" }).end(),
+    body(`"${"9".repeat(1024 * 1024)}"`),
+    (response) => response.writeHead(429, { "retry-after": "0.2" }).end(),
+    body('\uFEFF{"data":[{"last":102}]}'),
+    (response) => response.writeHead(429, { "retry-after": "86400" }).end(),
+  ]);
+  const source = { http: `http://${host}/ticker?key=\${KEY}`, headers: { "X-Key": "${KEY}" }, everyMs: 100 };
+  const seen = await observe(source, "$.data[0].last", { count: 9 });
+  t.same(seen, [
+    101.5,
+    { reason: "sent an empty response", retryMs: 100 },
+    { reason: "sent no JSON", retryMs: 150 },
+    { reason: "has no price above 0 at the path of BTC/USD", retryMs: 150 },
+    { reason: "responded with HTTP 302 (redirects are not followed)", retryMs: 150 },
+    { reason: "sent more than 1 MiB at once", retryMs: 150 },
+    { reason: "responded with HTTP 429 (too many requests)", retryMs: 200 },
+    102,
+    { reason: "responded with HTTP 429 (too many requests)", retryMs: 600_000 },
+  ]);
+  t.same([...new Set(requests.map(({ url, headers }) => `${url} ${headers["x-key"]}`))], [`/ticker?key=${SECRET} ${SECRET}`]);
+});
+
+t.test("X89: a source that is late, before its headers or within its body, is given up", async (t) => {
+  const { host } = await openMock(t, [() => undefined, (response) => response.write?.("{")]);
+  const late = { reason: "did not respond within 100 ms" };
+  const how = { count: 2, times: { deadlineMs: 100 } };
+  t.match(await observe({ http: `http://${host}`, everyMs: 100 }, "price", how), [late, late]);
+  t.match(await observe({ webSocket: `ws://${host}` }, "price", how), [late, late]);
+});
+
+t.test("X89: a WebSocket source subscribes again after each failure, and skips what holds no price", async (t) => {
+  const subscriptions = [];
+  const after = (use) => (turn) => turn.accept((peer) => peer.once("message", (text) => use(peer, subscriptions.push(`${text}`))));
+  const wrong = ["", "pong", "{}", '{"s":"ETH","p":"7"}', '{"s":"BTC","p":"NaN"}', '{"s":"BTC","p":0}'];
+  const { host } = await openMock(t, [
+    ({ socket }) => socket.end("HTTP/1.1 429 Too Many Requests\r\nRetry-After: 0.05\r\nContent-Length: 0\r\n\r\n"),
+    after((peer) => {
+      for (const text of [...wrong, '{"s":"BTC","p":"101"}']) peer.send(text);
+      peer.close(1001, SECRET);
+    }),
+    after((peer) => peer.send("9".repeat(1024 * 1024 + 1))),
+    after((peer) => peer.send('[{"s":"ETH","p":1},{"s":"BTC","p":102}]')),
+  ]);
+  const source = { webSocket: `ws://${host}`, subscribe: { op: "subscribe", key: "${KEY}" } };
+  t.same(await observe(source, "[s=BTC].p", { count: 5 }), [
+    { reason: "responded with HTTP 429 (too many requests)", retryMs: 50 },
+    101,
+    { reason: "closed the connection (code 1001)", retryMs: 2 },
+    { reason: "sent more than 1 MiB at once", retryMs: 4 },
+    102,
+  ]);
+  t.same(subscriptions, Array(3).fill(`{"op":"subscribe","key":"${SECRET}"}`));
+  const silent = await openMock(t, [(turn) => turn.accept((peer) => peer.send("{}"))]);
+  const seen = await observe({ webSocket: `ws://${silent.host}` }, "p", { count: 1, times: { silenceMs: 50 } });
+  t.match(seen, [{ reason: "sent no price for 50 ms" }]);
+});
+
+t.test("X89: a CSV source replays its rows, is silent in gaps, and refuses an empty or wrong file at the start", async (t) => {
+  const file = join(directory, "prices.csv");
+  writeFileSync(file, "time,btc\n0,100\n1,\n3600,101\n");
+  t.same(await observe({ csv: "prices.csv" }, "btc", { count: 1 }), [100]);
+  const seen = await observe({ csv: "prices.csv", speed: 1e6 }, "BTC", { count: 9 });
+  t.same(seen.slice(-2), [101, { reason: "has reached the end of its file" }]);
+  for (const [text, message] of [["", /no row holds prices/], ["time,btc\n0,1\n1,oops\n2,3", /line 3: "oops"/], ["time,eth\n0,1", /no column "btc"/]]) {
+    writeFileSync(file, text);
+    await t.rejects(observe({ csv: "prices.csv" }, "btc", { count: 1 }), { code: "usage", message });
+  }
+});
+
+t.test("X89: a price is the lower median of three sources that spoke within 10 s", async (t) => {
+  const board = createPriceBoard({ sourcesMin: 3 });
+  for (const [source, price, atMs] of [["a", 100, 0], ["b", 9e9, 1], ["c", 102, 2], ["d", 101, 3]]) board.note({ source, symbol: "A/B", price, atMs });
+  t.same([10_000, 10_001, 10_002].map((nowMs) => board.read("A/B", nowMs).price), [101, 102, undefined]);
+});
+
+t.test("priceAt: paths find numbers and decimal text, and nothing inherited", async (t) => {
+  const json = { "a.b": { c: [1, "2.5e1", null, " 3", true] }, list: [{ id: 7, p: 8 }] };
+  const paths = ['["a.b"].c[0]', "$['a.b'].c.1", '["a.b"].c[-3]', '["a.b"].c[3]', '["a.b"].c[4]', "list[id=7].p", "list.length"];
+  t.same(paths.map((path) => priceAt(json, parsePath(path))), [1, 25, undefined, undefined, undefined, 8, undefined]);
+  t.equal(priceAt(4, parsePath("$")), 4);
+  t.same(["", "a..b", "a[", "a[]"].map(parsePath), Array(4).fill(undefined));
+});
+
+t.test("X89: mistakes in the configuration are named, without its secrets", async (t) => {
+  const { host } = await openMock(t, [body("")]);
+  const http = `http://${host}/${SECRET}`;
+  const mistakes = [
+    [{ http }, {}, /at least 3 sources/],
+    [{}, { sourcesMin: 1 }, /exactly one of/],
+    [{ http: `${host}/${SECRET}` }, { sourcesMin: 1 }, /must begin with http:/],
+    [{ http: `http://me:${SECRET}@${host}` }, { sourcesMin: 1 }, /Authorization/],
+    [{ http, headers: { a: `${SECRET}\n${SECRET}` } }, { sourcesMin: 1 }, /a header has/],
+    [{ http: `${http}\${OTHER}` }, { sourcesMin: 1 }, /OTHER is not set/],
+    [{ http, speed: 2 }, { sourcesMin: 1 }, /"speed" does not go with "http"/],
+    [{ http }, { feeds: { "BTC/USD": { b: "p" } } }, /no source "b"/],
+    [{ http }, { feeds: { BTC: {} } }, /such as BTC\/USD/],
+  ];
+  for (const [a, rest, message] of mistakes) {
+    const error = await configOf({ sources: { a }, feeds: { "BTC/USD": { a: "p" } }, ...rest }).catch((caught) => caught);
+    t.match(error, { code: "usage", message });
+    t.notMatch(error.message, SECRET);
+  }
+  writeFileSync(join(directory, "broken.json"), `{"sources": {"a": {"http": "${http}" oops}}}`);
+  t.notMatch((await readReporterConfig(join(directory, "broken.json"), {}).catch((caught) => caught)).message, SECRET);
+});
+
+t.test("X89: the reporter rounds its median, goes on after a failed report, and logs each problem once", async (t) => {
+  const { host } = await openMock(t, [body('{"a":100.004,"b":100.016,"c":250,"tiny":0.001}')]);
+  const dead = await openMock(t, [(response) => response.destroy()]);
+  const source = { http: `http://${host}/?key=\${KEY}` };
+  const config = await configOf({
+    sources: { a: source, b: source, c: source, d: { http: `http://${dead.host}/?key=\${KEY}` } },
+    feeds: { "btc/usd": { a: "a", b: "b", c: "c", d: "a" }, "TINY/USD": { a: "tiny", b: "tiny", c: "tiny" } },
+  });
+  const [stopping, sent, lines, counts] = [new AbortController(), [], [], { accepted: 0, failed: 0 }];
+  async function report(prices) {
+    if (sent.push(prices) === 1) throw new ClientError("", { type: "notSent", reason: "unanswered", advice: "Ask another node." });
+    stopping.abort();
+  }
+  const publish = sendReports({ oracles: { report }, decimals: new Map([["BTC/USD", 2], ["TINY/USD", 2]]) }, counts);
+  await runReporter({ config, signal: stopping.signal, log: (line) => lines.push(line), publish });
+  t.same(sent, Array(2).fill({ "BTC/USD": "100.02" }));
+  t.same(counts, { accepted: 1, failed: 1 });
+  for (const start of ["source d: the connection failed", "report: unanswered", "feed TINY/USD: the price 0.001 does not fit"])
+    t.equal(lines.filter((line) => line.startsWith(start)).length, 1, start);
+  t.notMatch(lines.join(), new RegExp(`${SECRET}|127.0.0.1`));
+});
