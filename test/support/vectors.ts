@@ -23,3 +23,6 @@ export function readVectors<T>(name: string): Vectors<T> {
     },
   };
 }
+
+/** Where a file of vectors is, if it exists. */
+export const vectorPath = (name: string): string => path.join(DIRECTORY, name);

@@ -7,7 +7,11 @@ export type DecimalMark = "." | ",";
 export const isMissing = (cell: string): boolean => /^(|-+|–|—|#?n\/?a|nan|null|none|nil|\\n)$/i.test(cell);
 
 /** Without currency signs, and without the spaces and apostrophes that group digits. */
-const bare = (cell: string): string => cell.normalize("NFKC").replace(/^(US\$|USD|EUR)|(USD|EUR)$|[$€£¥\s'’]/g, "").replace("−", "-");
+const bare = (cell: string): string =>
+  cell
+    .normalize("NFKC")
+    .replace(/^(US\$|USD|EUR)|(USD|EUR)$|[$€£¥\s'’]/g, "")
+    .replace("−", "-");
 
 const NUMBERS: Readonly<Record<DecimalMark, RegExp>> = {
   ".": /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:,\d{2,3})*,\d{3})(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i,

@@ -24,7 +24,7 @@ export interface PriceTable {
 }
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
-const UNIT = /^(|[(\[].*[)\]]|[^\p{L}\p{N}]+|m?s|UTC|USDT?|EUR)$/u;
+const UNIT = /^(|[([].*[)\]]|[^\p{L}\p{N}]+|m?s|UTC|USDT?|EUR)$/u;
 const PRICE_NAMES = ["price", "close", "last"];
 
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");

@@ -20,7 +20,8 @@ t.test("decodePriceFile: every ordinary spelling gives the same prices", async (
     "UTF-16 with CRLF": Buffer.from(`\uFEFF${CLEAN.replaceAll("\n", "\r\n")}`, "utf16le"),
     "semicolons and decimal commas": "sep=;\nZeit;Price\n10.10.2025 20:30;1.200,50 €\n10.10.2025 20:31;990\n",
     "tabs, newest first": "Timestamp\tPRICE\n1760128260000\t990\n1760128200000\t1200.5\n",
-    "a title, units, quotes and a total": 'BTC on 10 October,2025\n\ntime,price,note\n(UTC),$,-\n2025-10-10T22:30+02:00,"$1,200.50","a ""b"",\nc"\n2025-10-10T20:31:00Z,990\nTotal,2190.5\n',
+    "a title, units, quotes and a total":
+      'BTC on 10 October,2025\n\ntime,price,note\n(UTC),$,-\n2025-10-10T22:30+02:00,"$1,200.50","a ""b"",\nc"\n2025-10-10T20:31:00Z,990\nTotal,2190.5\n',
     "a date and a time of day": "Date,Time,Open,Close\n10/13/2025,11:59 PM,1,1200.5\n10/14/2025,12:00 AM,2,990\n",
     "days of a spreadsheet": "date,price\n45940.854166667,1200.5\n45940.854861111,990\n",
     "no header": "0,1200.5\n30,n/a\n60,990",
@@ -45,29 +46,42 @@ t.test("decodePriceFile: what is wrong or can be read in two ways is refused wit
     [gzipSync(Buffer.alloc(65 * 1024 * 1024), { level: 1 }), /more than 64 MiB/],
     ["PK\u0003\u0004", /save it as CSV/],
   ];
-  for (const [bytes, message] of files) t.throws(() => decodePriceFile(Buffer.from(bytes), "p.csv").series("price"), { code: "usage", message });
+  for (const [bytes, message] of files)
+    t.throws(() => decodePriceFile(Buffer.from(bytes), "p.csv").series("price"), { code: "usage", message });
 });
 
 t.test("replayedFeeds: each feed gets a column and a symbol of its own, at about a row a second", async (t) => {
   const table = parsePriceTable("time,pol_a,pol_b\n0,0.2,0.3\n600,0.1,\n1200,0.15,0.4\n");
   const feeds = replayedFeeds(table, { skipMs: 0 }, 3);
-  t.same(feeds.map(({ symbol, decimals }) => `${symbol}:${decimals}`), ["POL/USD:6", "POLB/USD:6", "POLA/USD:6"]);
+  t.same(
+    feeds.map(({ symbol, decimals }) => `${symbol}:${decimals}`),
+    ["POL/USD:6", "POLB/USD:6", "POLA/USD:6"],
+  );
   t.same([0, 1, 2, 3].map(feeds[1].at), [0.3, 0.3, 0.4, 0.4]);
   t.same([0, 1, 2].map(replayedFeeds(table, { skipMs: 300_000, speed: 200 }, 1)[0].at), [0.2, 0.2, 0.1]);
   t.throws(() => replayedFeeds(table, { skipMs: 1_200_001 }, 1), /beyond the end/);
 });
 
-t.test("walkingFeeds: for a day the price swings by more than 8 %, never by the jump limit at once, and stays near its start", async (t) => {
-  const [{ at }] = walkingFeeds({ feeds: 1, calmSeconds: 3, random: createStream(1, "walk").real });
-  const prices = Array.from({ length: 86_400 }, (_, second) => at(second) / 60_000);
-  t.ok(prices[6] < 0.92);
-  t.ok(prices.every((price, second) => price > 0.75 && price < 1.15 && Math.abs(price / (prices[second - 1] ?? 1) - 1) < 0.05));
-});
+t.test(
+  "walkingFeeds: for a day the price swings by more than 8 %, never by the jump limit at once, and stays near its start",
+  async (t) => {
+    const [{ at }] = walkingFeeds({ feeds: 1, calmSeconds: 3, random: createStream(1, "walk").real });
+    const prices = Array.from({ length: 86_400 }, (_, second) => at(second) / 60_000);
+    t.ok(prices[6] < 0.92);
+    t.ok(prices.every((price, second) => price > 0.75 && price < 1.15 && Math.abs(price / (prices[second - 1] ?? 1) - 1) < 0.05));
+  },
+);
 
 t.test("planFeeds: liars are fewer than a third, and options without their feeds are refused", async (t) => {
   const plan = (values) => planFeeds(values, { application: "ledger", kept: undefined });
   t.equal(plan({}), undefined);
   t.match(plan({ perps: "2", lying: "5" }), { accounts: 16, settings: { feeds: 2 } });
-  const mistakes = [{ lying: "1" }, { feeds: "1", lying: "6" }, { feeds: "1", perps: "2" }, { prices: "p" }, { feeds: "1", prices: "no such file" }];
+  const mistakes = [
+    { lying: "1" },
+    { feeds: "1", lying: "6" },
+    { feeds: "1", perps: "2" },
+    { prices: "p" },
+    { feeds: "1", prices: "no such file" },
+  ];
   for (const values of mistakes) t.throws(() => plan(values), { code: "usage" }, JSON.stringify(values));
 });

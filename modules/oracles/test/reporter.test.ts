@@ -14,6 +14,7 @@ import { parsePath, priceAt } from "../node/reporter/json_path.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
 
 const SECRET = "s3cr3t";
+const KEY = `\${KEY}`;
 const TIMES = { deadlineMs: 60_000, silenceMs: 60_000, backoffMsMin: 1, backoffMsMax: 150 };
 const directory = mkdtempSync(join(tmpdir(), "sealstone-reporter-"));
 t.teardown(() => rmSync(directory, { recursive: true }));
@@ -32,7 +33,10 @@ async function openMock(t, turns) {
   const raw = [];
   server.on("upgrade", (request, socket, head) => {
     raw.push(socket.on("error", () => undefined));
-    next(request)({ socket, accept: (use) => sockets.handleUpgrade(request, socket, head, (peer) => use(peer.on("error", () => undefined))) });
+    next(request)({
+      socket,
+      accept: (use) => sockets.handleUpgrade(request, socket, head, (peer) => use(peer.on("error", () => undefined))),
+    });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.teardown(() => {
@@ -67,7 +71,7 @@ t.test("X89: an HTTP source survives empty, wrong, huge and refused responses, a
     body('\uFEFF{"data":[{"last":102}]}'),
     (response) => response.writeHead(429, { "retry-after": "86400" }).end(),
   ]);
-  const source = { http: `http://${host}/ticker?key=\${KEY}`, headers: { "X-Key": "${KEY}" }, everyMs: 100 };
+  const source = { http: `http://${host}/ticker?key=${KEY}`, headers: { "X-Key": KEY }, everyMs: 100 };
   const seen = await observe(source, "$.data[0].last", { count: 9 });
   t.same(seen, [
     101.5,
@@ -104,7 +108,7 @@ t.test("X89: a WebSocket source subscribes again after each failure, and skips w
     after((peer) => peer.send("9".repeat(1024 * 1024 + 1))),
     after((peer) => peer.send('[{"s":"ETH","p":1},{"s":"BTC","p":102}]')),
   ]);
-  const source = { webSocket: `ws://${host}`, subscribe: { op: "subscribe", key: "${KEY}" } };
+  const source = { webSocket: `ws://${host}`, subscribe: { op: "subscribe", key: KEY } };
   t.same(await observe(source, "[s=BTC].p", { count: 5 }), [
     { reason: "responded with HTTP 429 (too many requests)", retryMs: 50 },
     101,
@@ -124,7 +128,11 @@ t.test("X89: a CSV source replays its rows, is silent in gaps, and refuses an em
   t.same(await observe({ csv: "prices.csv" }, "btc", { count: 1 }), [100]);
   const seen = await observe({ csv: "prices.csv", speed: 1e6 }, "BTC", { count: 9 });
   t.same(seen.slice(-2), [101, { reason: "has reached the end of its file" }]);
-  for (const [text, message] of [["", /no row holds prices/], ["time,btc\n0,1\n1,oops\n2,3", /line 3: "oops"/], ["time,eth\n0,1", /no column "btc"/]]) {
+  for (const [text, message] of [
+    ["", /no row holds prices/],
+    ["time,btc\n0,1\n1,oops\n2,3", /line 3: "oops"/],
+    ["time,eth\n0,1", /no column "btc"/],
+  ]) {
     writeFileSync(file, text);
     await t.rejects(observe({ csv: "prices.csv" }, "btc", { count: 1 }), { code: "usage", message });
   }
@@ -132,14 +140,26 @@ t.test("X89: a CSV source replays its rows, is silent in gaps, and refuses an em
 
 t.test("X89: a price is the lower median of three sources that spoke within 10 s", async (t) => {
   const board = createPriceBoard({ sourcesMin: 3 });
-  for (const [source, price, atMs] of [["a", 100, 0], ["b", 9e9, 1], ["c", 102, 2], ["d", 101, 3]]) board.note({ source, symbol: "A/B", price, atMs });
-  t.same([10_000, 10_001, 10_002].map((nowMs) => board.read("A/B", nowMs).price), [101, 102, undefined]);
+  for (const [source, price, atMs] of [
+    ["a", 100, 0],
+    ["b", 9e9, 1],
+    ["c", 102, 2],
+    ["d", 101, 3],
+  ])
+    board.note({ source, symbol: "A/B", price, atMs });
+  t.same(
+    [10_000, 10_001, 10_002].map((nowMs) => board.read("A/B", nowMs).price),
+    [101, 102, undefined],
+  );
 });
 
 t.test("priceAt: paths find numbers and decimal text, and nothing inherited", async (t) => {
   const json = { "a.b": { c: [1, "2.5e1", null, " 3", true] }, list: [{ id: 7, p: 8 }] };
   const paths = ['["a.b"].c[0]', "$['a.b'].c.1", '["a.b"].c[-3]', '["a.b"].c[3]', '["a.b"].c[4]', "list[id=7].p", "list.length"];
-  t.same(paths.map((path) => priceAt(json, parsePath(path))), [1, 25, undefined, undefined, undefined, 8, undefined]);
+  t.same(
+    paths.map((path) => priceAt(json, parsePath(path))),
+    [1, 25, undefined, undefined, undefined, 8, undefined],
+  );
   t.equal(priceAt(4, parsePath("$")), 4);
   t.same(["", "a..b", "a[", "a[]"].map(parsePath), Array(4).fill(undefined));
 });
@@ -170,9 +190,9 @@ t.test("X89: mistakes in the configuration are named, without its secrets", asyn
 t.test("X89: the reporter rounds its median, goes on after a failed report, and logs each problem once", async (t) => {
   const { host } = await openMock(t, [body('{"a":100.004,"b":100.016,"c":250,"tiny":0.001}')]);
   const dead = await openMock(t, [(response) => response.destroy()]);
-  const source = { http: `http://${host}/?key=\${KEY}` };
+  const source = { http: `http://${host}/?key=${KEY}` };
   const config = await configOf({
-    sources: { a: source, b: source, c: source, d: { http: `http://${dead.host}/?key=\${KEY}` } },
+    sources: { a: source, b: source, c: source, d: { http: `http://${dead.host}/?key=${KEY}` } },
     feeds: { "btc/usd": { a: "a", b: "b", c: "c", d: "a" }, "TINY/USD": { a: "tiny", b: "tiny", c: "tiny" } },
   });
   const [stopping, sent, lines, counts] = [new AbortController(), [], [], { accepted: 0, failed: 0 }];
@@ -180,7 +200,16 @@ t.test("X89: the reporter rounds its median, goes on after a failed report, and 
     if (sent.push(prices) === 1) throw new ClientError("", { type: "notSent", reason: "unanswered", advice: "Ask another node." });
     stopping.abort();
   }
-  const publish = sendReports({ oracles: { report }, decimals: new Map([["BTC/USD", 2], ["TINY/USD", 2]]) }, counts);
+  const publish = sendReports(
+    {
+      oracles: { report },
+      decimals: new Map([
+        ["BTC/USD", 2],
+        ["TINY/USD", 2],
+      ]),
+    },
+    counts,
+  );
   await runReporter({ config, signal: stopping.signal, log: (line) => lines.push(line), publish });
   t.same(sent, Array(2).fill({ "BTC/USD": "100.02" }));
   t.same(counts, { accepted: 1, failed: 1 });

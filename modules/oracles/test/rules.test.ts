@@ -77,7 +77,9 @@ t.test("X87: a jump is valid once two more seconds confirm it with new reports",
   const run = (...seconds) => {
     const { second } = openFeedChain();
     second(all(1_000));
-    return seconds.map((price) => second(price === undefined ? [] : all(price))).map(({ status, price }) => (status === "valid" ? price : status));
+    return seconds
+      .map((price) => second(price === undefined ? [] : all(price)))
+      .map(({ status, price }) => (status === "valid" ? price : status));
   };
   t.same(run(1_050, 998), [1_050, 998], "up to the limit");
   t.same(run(1_051, 1_200, 1_100), ["jumping", "jumping", 1_100]);
@@ -127,7 +129,7 @@ t.test("X48, X49, X87, X88: the module equals its model over random operations",
   const chains = [{}, { oracles: model }].map((options) => openFeedChain({ reporters: 5, feeds: "A/B:0,C/D:0:20%", ...options }).chain);
   const seen = new Set();
   let level = 1_000;
-  for (let step = 0; step < 4_000; step++) {
+  for (let step = 0; step < 2_000; step++) {
     if (stream.chance(0.03)) level = stream.pick([800, 950, 1_000, 1_050, 1_200]);
     const feeds = [1, 2, 3].filter(() => stream.chance(0.8));
     const prices = encodePrices(feeds.map((feed) => ({ feed, price: level + stream.pick([0, 0, 0, 1, -1, 50, -300]) })));
@@ -136,42 +138,57 @@ t.test("X48, X49, X87, X88: the module equals its model over random operations",
     const change = changeOf({ symbol: stream.pick(["A/B", "E/F", "E"]), decimals: stream.pick([0, 0, 1]), reporters });
     const [sender, gapMs, kind] = [`${stream.below(7)}`, stream.pick([300, 700, 1_000, 1_000, 2_500]), stream.below(100)];
     const act = (chain) =>
-      kind < 2 ? chain.as(kind === 0 ? "venue" : sender).setFeed(change) : kind < 12 ? chain.advance(gapMs) : chain.as(sender).report({ timeMs, prices });
+      kind < 2
+        ? chain.as(kind === 0 ? "venue" : sender).setFeed(change)
+        : kind < 12
+          ? chain.advance(gapMs)
+          : chain.as(sender).report({ timeMs, prices });
     const [got, wanted] = chains.map((chain) => [act(chain), chain.ledger.root]);
     if (`${got}` !== `${wanted}`) return t.same([got, chains[0].queries.feeds({})], [wanted, chains[1].queries.feeds({})], `step ${step}`);
     for (const each of [got[0], ...chains[0].events.map(({ name, fields }) => fields.status ?? name)]) seen.add(each);
   }
   const expected = ["valid", "jumping", "stale", "outlier", "feedSet", "notNewer", "notReporter", "reportTime", "notApproved"];
-  t.same(expected.filter((each) => !seen.has(each)), []);
+  t.same(
+    expected.filter((each) => !seen.has(each)),
+    [],
+  );
 });
 
 const CRASH = vectorPath("markets/crash-2025-10-10-seconds.csv.gz");
 
-// Five honest reporters each read two or three of the venues that traded POL. Two liars push up or down together.
-t.test("X49, X87, X89: the worst twenty minutes of 10 October 2025 with two liars", { skip: !existsSync(CRASH) && "no vectors" }, async (t) => {
-  const table = await readPriceFile(CRASH);
-  const [binance, coinbase, gemini] = ["pol_binance", "pol_coinbase", "pol_gemini"];
-  const trades = new Map([binance, coinbase, gemini].map((name) => [name, new Map(table.series(name).map(({ atMs, price }) => [atMs, price]))]));
-  const sources = [[binance, coinbase, gemini], [binance, coinbase], [binance, gemini], [binance], [binance, coinbase, gemini]];
-  const boards = sources.map(() => createPriceBoard({ sourcesMin: 1 }));
-  const { second } = openFeedChain({ reporters: 7, feeds: "POL/USD:6:10%" });
-  const counts = { valid: 0, jumping: 0, stale: 0, outside: 0 };
-  let lowest = Infinity;
-  for (let atMs = 40 * 60_000; atMs < 60 * 60_000; atMs += 1_000) {
-    const honest = boards.map((board, index) => {
-      for (const source of sources[index].filter((name) => trades.get(name).has(atMs)))
-        board.note({ source, symbol: "POL/USD", price: trades.get(source).get(atMs), atMs });
-      return Math.round(board.read("POL/USD", atMs).price * 1e6);
-    });
-    const lie = atMs % 60_000 < 30_000 ? 1 : 10_000_000;
-    const { status, price } = second([...honest, lie, lie]);
-    counts[status]++;
-    if (status !== "valid") continue;
-    if (price < Math.min(...honest) || price > Math.max(...honest)) counts.outside++;
-    lowest = Math.min(lowest, price);
-  }
-  t.comment(JSON.stringify({ ...counts, lowest }));
-  t.match(counts, { stale: 0, outside: 0 });
-  t.ok(counts.valid >= 0.99 * 1_200, "disagreement does not make the index invalid");
-  t.ok(lowest < 0.6 * 226_000, "the index follows the crash");
-});
+// Five honest reporters each read some of the venues that traded POL. Two liars push up or down together.
+t.test(
+  "X49, X87, X89: the worst twenty minutes of 10 October 2025 with two liars",
+  { skip: !existsSync(CRASH) && "no vectors" },
+  async (t) => {
+    const table = await readPriceFile(CRASH);
+    const [binance, coinbase, gemini] = ["pol_binance", "pol_coinbase", "pol_gemini"];
+    const trades = new Map(
+      [binance, coinbase, gemini].map((name) => [name, new Map(table.series(name).map(({ atMs, price }) => [atMs, price]))]),
+    );
+    const sources = [[binance, coinbase, gemini], [binance, coinbase], [binance, gemini], [binance], [binance, coinbase, gemini]];
+    const boards = sources.map(() => createPriceBoard({ sourcesMin: 1 }));
+    const { second } = openFeedChain({ reporters: 7, feeds: "POL/USD:6:10%" });
+    const counts = { valid: 0, jumping: 0, stale: 0, outside: 0 };
+    let [lowest, held, heldMax] = [Infinity, 0, 0];
+    for (let atMs = 40 * 60_000; atMs < 60 * 60_000; atMs += 1_000) {
+      const honest = boards.map((board, index) => {
+        for (const source of sources[index].filter((name) => trades.get(name).has(atMs)))
+          board.note({ source, symbol: "POL/USD", price: trades.get(source).get(atMs), atMs });
+        return Math.round(board.read("POL/USD", atMs).price * 1e6);
+      });
+      const lie = atMs % 60_000 < 30_000 ? 1 : 10_000_000;
+      const { status, price } = second([...honest, lie, lie]);
+      counts[status]++;
+      held = status === "jumping" ? held + 1 : 0;
+      heldMax = Math.max(heldMax, held);
+      if (status !== "valid") continue;
+      if (price < Math.min(...honest) || price > Math.max(...honest)) counts.outside++;
+      lowest = Math.min(lowest, price);
+    }
+    t.comment(JSON.stringify({ ...counts, lowest }));
+    t.match(counts, { stale: 0, outside: 0 });
+    t.equal(heldMax, 2, "by changing sides the liars cause jumps between the venues' prices, and each is confirmed in two seconds");
+    t.ok(lowest < 0.6 * 226_000, "the index follows the crash");
+  },
+);

@@ -53,7 +53,9 @@ export function createSenders({ targets }: Pick<RunningChain, "targets">, bls?: 
   }
 
   function own(work: Promise<unknown>): void {
-    const owned: Promise<unknown> = work.catch((error: unknown) => void (errors[0] ??= error)).finally(() => running.delete(owned));
+    const owned: Promise<unknown> = work
+      .catch((error: unknown) => errors.length === 0 && errors.push(error))
+      .finally(() => running.delete(owned));
     running.add(owned);
   }
 
