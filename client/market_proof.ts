@@ -117,16 +117,22 @@ export function verifyHoldings(
 }
 
 /** The slot that identifies a subaccount in events since it was opened. Earlier, the slot may have belonged to another. `certified` is as
- *  for `verifyHoldings`. */
+ *  for `verifyHoldings`. Give the `height` of an event, and the result is `wrongSubaccount` unless the slot was this subaccount's at that
+ *  height (X78). Version 1 of the markets does not record the opening, so there `fromHeight` is missing and an earlier owner of the slot
+ *  is not ruled out. */
 export function verifySlot(
-  { certified, ...id }: SubaccountId & { readonly certified: CertifiedAccount | undefined },
+  { certified, height, ...id }: SubaccountId & { readonly certified: CertifiedAccount | undefined; readonly height?: number | undefined },
   trust: ChainTrust,
-): ProvenMarket<{ readonly slot: number }> {
-  return verify(
-    certified,
-    { trust, codec: subaccountProofCodec },
-    (proof, root) => findSubaccountError(id, proof, root) ?? { slot: proof.subaccount.slot },
-  );
+): ProvenMarket<{ readonly slot: number; readonly fromHeight?: number }> {
+  const proven = verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
+    const { slot, record } = proof.subaccount;
+    const fromHeight = integerAt(record, AT.fromHeight);
+    return findSubaccountError(id, proof, root) ?? (fromHeight === 0 ? { slot } : { slot, fromHeight });
+  });
+  if (!proven.ok || height === undefined) return proven;
+  // A proof from before the event does not rule out that the subaccount was closed in between.
+  const isOwn = height >= (proven.value.fromHeight ?? 0) && height <= proven.header.executedHeight;
+  return isOwn ? proven : { ok: false, reason: "wrongSubaccount" };
 }
 
 /** Verifies a transaction's result, in any lane. `shown` is the response of `receiptProof`. A code for a used nonce does not rule out
@@ -199,7 +205,7 @@ function isInHistory(
 }
 
 /** Byte offsets of the fields of a subaccount record, then of a holding record. */
-const AT = { number: 32, holding: 36, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
+const AT = { number: 32, holding: 36, fromHeight: 64, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
 const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
 const OPEN = 1;
 

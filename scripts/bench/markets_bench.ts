@@ -7,6 +7,8 @@ import { runInNewContext } from "node:vm";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
+import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
+import { marketsWithLimits } from "../../modules/markets/state/index.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
@@ -51,17 +53,17 @@ export interface MarketsBenchReport {
 const [FEE_ASSET, COIN, CASH] = [0, 1, 2] as const;
 /** The number of price levels per side. A gap in the middle is left for the orders of each round. */
 const LEVELS = 10_000;
-const MIDDLE = 1_000_000;
+export const MIDDLE = 1_000_000;
 const SIZE = 100;
 /** Makers that act in a round, and operations of one transaction. */
-const MAKERS = 128;
-const OPERATIONS = 64;
+export const MAKERS = 128;
+export const OPERATIONS = 64;
 const LAYERS = 16;
 const ORDERS_OF_MAKER = 2_000;
 const ROUNDS = 9;
 
 /** Numbers of one operation; how `types/markets/market_operation.ts` lays them out. */
-interface Fields {
+export interface Fields {
   readonly kind: number;
   readonly options?: number;
   readonly price?: number;
@@ -72,18 +74,19 @@ interface Fields {
   readonly last?: number;
 }
 
-class MarketsWorld {
+export class MarketsWorld {
   readonly ledger: Ledger;
   readonly #accounts: readonly AccountId[];
   readonly #nonces: number[];
   readonly #template: Uint8Array;
 
-  constructor(accounts: number, hasher: Awaited<ReturnType<typeof loadHasher>>) {
+  constructor(accounts: number, hasher: Awaited<ReturnType<typeof loadHasher>>, versionFirst = 1) {
     this.#accounts = Array.from({ length: accounts }, (_, index) => toHex<AccountId>(sha256(Uint8Array.of(7, index, index >> 8))));
     this.#nonces = this.#accounts.map(() => 0);
     const genesis = genesisOf(this.#accounts);
     const chainId = chainIdOf(genesis);
-    this.ledger = createLedger({ genesis, chainId, modules: STATES, hasher });
+    const markets = marketsWithLimits({ ...MARKET_LIMITS, versionFirst });
+    this.ledger = createLedger({ genesis, chainId, modules: STATES.map((state) => (state.api === markets.api ? markets : state)), hasher });
     const payload = { chainId, sender: this.#accounts[0] as AccountId, nonce: 0, expiryHeight: Height.of(2 ** 40), feeMax: 10n ** 9n };
     const operations = Array.from(
       { length: OPERATIONS },
@@ -95,11 +98,11 @@ class MarketsWorld {
       { type: "assetAdmit", asset: CASH, grainDigits: 0, unit: 1 },
       { type: "marketOpen", market: 1, base: COIN, quote: CASH, lot: 1, tickValue: 1 },
     ];
-    this.#runEncoded(0, venue);
+    this.runEncoded(0, venue);
     const grains = Math.floor(2 ** 51 / accounts);
     for (let account = 0; account < accounts; account++) {
-      if (account > 0) this.#runEncoded(account, [{ type: "subaccountOpen", subaccount: 0 }]);
-      this.#runEncoded(
+      if (account > 0) this.runEncoded(account, [{ type: "subaccountOpen", subaccount: 0 }]);
+      this.runEncoded(
         account,
         [COIN, CASH].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains }) as const),
       );
@@ -142,7 +145,7 @@ class MarketsWorld {
     return { us: user + system, fills };
   }
 
-  #runEncoded(account: number, operations: readonly MarketOperation[]): void {
+  runEncoded(account: number, operations: readonly MarketOperation[]): void {
     const { ledger } = this;
     const payload = {
       ...{ chainId: ledger.chainId, sender: this.#accounts[account] as AccountId, nonce: this.#nonces[account] as number },
@@ -179,7 +182,7 @@ function genesisOf(accounts: readonly AccountId[]): Genesis {
 }
 
 /** Orders that stay in the book: half to buy, half to sell, at prices around the middle. */
-function fillBook(world: MarketsWorld, { orders, firstMaker }: { readonly orders: number; readonly firstMaker: number }): void {
+export function fillBook(world: MarketsWorld, { orders, firstMaker }: { readonly orders: number; readonly firstMaker: number }): void {
   let placed = 0;
   for (let maker = firstMaker; placed < orders; maker++) {
     const ofMaker = Math.min(ORDERS_OF_MAKER, orders - placed);
@@ -198,7 +201,7 @@ function fillBook(world: MarketsWorld, { orders, firstMaker }: { readonly orders
 }
 
 /** One transaction from each of the makers that act in a round. */
-const byMaker = (
+export const byMaker = (
   world: MarketsWorld,
   fieldsOf: (maker: number, index: number) => Fields,
   count = OPERATIONS,
@@ -213,7 +216,7 @@ const byMaker = (
 
 const OF_ROUND = MAKERS * OPERATIONS;
 
-function measure(world: MarketsWorld): MarketsFigures {
+export function measure(world: MarketsWorld): MarketsFigures {
   const rest = (maker: number, index: number): Fields => {
     const isSell = index % 2 === 1;
     const distance = 20 + ((maker * 7 + index) % 60);

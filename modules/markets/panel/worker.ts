@@ -26,9 +26,9 @@ async function checkFill(question: FillQuestion, node: Node): Promise<Verdict<Pr
   const { height, index, event } = proven.value;
   if (height !== question.height || index !== question.index || event.type !== "fill") return { ok: false, reason: "otherEvent" };
   const own = await verified(node, await subaccountProof(node.rpc, question), (certified, trust) =>
-    verifySlot({ ...question, certified }, trust),
+    verifySlot({ ...question, height, certified }, trust),
   );
-  if (!own.ok) return own;
+  if (!own.ok) return own.reason === "wrongSubaccount" ? { ok: false, reason: "otherOwner" } : own;
   return own.value.slot === event[question.party].subaccount ? proven : { ok: false, reason: "otherOwner" };
 }
 

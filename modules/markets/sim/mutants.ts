@@ -161,9 +161,9 @@ const BUGS: readonly MarketsMutant[] = [
     name: "agent-withdraws",
     rule: "X10",
     file: ACCOUNTS,
-    find: "    const subaccount = this.#party.findOwn(this.#numberOf(at));\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    const payee",
+    find: "    const subaccount = this.#party.findOwn(this.#numberOf(at));\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    if (!this.#state.marks.settle(subaccount))",
     replace:
-      "    this.#party.authorize(this.#numberOf(at), { right: AGENT_RIGHTS.trade, market: ALL_MARKETS, nowMs: 0 });\n    const { subaccount } = this.#party;\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    const payee",
+      "    this.#party.authorize(this.#numberOf(at), { right: AGENT_RIGHTS.trade, market: ALL_MARKETS, nowMs: 0 });\n    const { subaccount } = this.#party;\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    if (!this.#state.marks.settle(subaccount))",
     what: "An agent withdraws the money of whom it serves.",
   },
   {

@@ -1,0 +1,55 @@
+/** What version 2 of the markets costs beside version 1, in turns within one run, and what a full auction costs (X71). All times are CPU
+ *  time, with events, checks and root. Run: node scripts/bench/markets_2_bench.ts */
+
+import process from "node:process";
+import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
+import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { medianOf } from "./harness.ts";
+import { loadHasher } from "./ledger_bench.ts";
+import { byMaker, type Fields, fillBook, MAKERS, type MarketsFigures, MarketsWorld, MIDDLE, measure } from "./markets_bench.ts";
+
+const TURNS = 5;
+const AUCTIONS = 9;
+
+type Hasher = Awaited<ReturnType<typeof loadHasher>>;
+
+/** By operation: the microseconds of version 1, and the time of version 2 as a multiple of it. */
+function compareVersions(hasher: Hasher) {
+  const worlds = [1, 2].map((version) => new MarketsWorld(3 + MAKERS, hasher, version));
+  for (const world of worlds) fillBook(world, { orders: 1_000, firstMaker: MAKERS + 1 });
+  worlds.forEach(measure);
+  const turns = Array.from({ length: TURNS }, () => worlds.map(measure) as [MarketsFigures, MarketsFigures]);
+  const of = (name: keyof MarketsFigures) => ({
+    firstUs: medianOf(turns.map(([first]) => first[name])),
+    secondOverFirst: medianOf(turns.map(([first, second]) => second[name] / first[name])),
+  });
+  return { place: of("placeUs"), cancel: of("cancelUs"), quote: of("quoteUs"), fill: of("fillUs") };
+}
+
+/** 8,192 orders on each side rest in two blocks, at 1,000 prices and with unequal sizes. The block of the auction fills nearly all. */
+function measureAuction(hasher: Hasher) {
+  const world = new MarketsWorld(3 + MAKERS, hasher, 2);
+  const orderOf =
+    (isSell: boolean) =>
+    (maker: number, index: number): Fields => {
+      const distance = (maker * 61 + index * 17) % 1_000;
+      const options = ORDER_OPTIONS.immediateOrCancel | (isSell ? ORDER_OPTIONS.sell : 0);
+      const size = 100 + ((maker * (isSell ? 7 : 11) + index) % 97);
+      return { kind: KINDS.place, options, price: isSell ? MIDDLE - distance : MIDDLE + distance, size, last: 2 * index + Number(isSell) };
+    };
+  const auctions = Array.from({ length: AUCTIONS }, () => {
+    // A block of the bench lasts 1 ms, so the auction is due in the third block after this one.
+    world.runEncoded(0, [{ type: "marketSet", market: 1, state: "open", batchMs: 3 }]);
+    for (const isSell of [false, true]) world.run(byMaker(world, orderOf(isSell)));
+    return world.run([]);
+  });
+  const fills = medianOf(auctions.map((auction) => auction.fills));
+  if (fills < 0.95 * MARKET_LIMITS.auctionTradesMax) throw new Error(`the auction of the bench is not full: ${fills} trades`);
+  return { fills, ms: medianOf(auctions.map(({ us }) => us / 1_000)) };
+}
+
+if (import.meta.main) {
+  const hasher = await loadHasher();
+  const report = { ...compareVersions(hasher), auction: measureAuction(hasher) };
+  process.stdout.write(`${JSON.stringify(report, (_, value) => (typeof value === "number" ? Number(value.toPrecision(3)) : value), 2)}\n`);
+}
