@@ -8,7 +8,7 @@ import { medianOf } from "./harness.ts";
 import { loadHasher } from "./ledger_bench.ts";
 import { byMaker, type Fields, fillBook, MAKERS, type MarketsFigures, MarketsWorld, MIDDLE, measure } from "./markets_bench.ts";
 
-const TURNS = 5;
+const TURNS = 6;
 const AUCTIONS = 9;
 
 type Hasher = Awaited<ReturnType<typeof loadHasher>>;
@@ -18,7 +18,11 @@ function compareVersions(hasher: Hasher) {
   const worlds = [1, 2].map((version) => new MarketsWorld(3 + MAKERS, hasher, version));
   for (const world of worlds) fillBook(world, { orders: 1_000, firstMaker: MAKERS + 1 });
   worlds.forEach(measure);
-  const turns = Array.from({ length: TURNS }, () => worlds.map(measure) as [MarketsFigures, MarketsFigures]);
+  const turns = Array.from({ length: TURNS }, (_, turn) => {
+    // The one that runs first inherits the other's garbage.
+    const figures = turn % 2 === 0 ? worlds.map(measure) : worlds.toReversed().map(measure).reverse();
+    return figures as [MarketsFigures, MarketsFigures];
+  });
   const of = (name: keyof MarketsFigures) => ({
     firstUs: medianOf(turns.map(([first]) => first[name])),
     secondOverFirst: medianOf(turns.map(([first, second]) => second[name] / first[name])),

@@ -164,7 +164,7 @@ t.test("X71: orders that cross beyond the band end, so the market can open", asy
   t.strictSame([fillsOf(events), endsOf(events), auctionOf(world)], [[], ["7 band"], undefined]);
 });
 
-/** Bugs that strike only at the price 777, which market 2 alone has. Each returns how to remove it. */
+/** Bugs that strike only in the trades of market 2. Each returns how to remove it. */
 const BUGS: Readonly<Record<string, () => () => void>> = {
   MC1: () =>
     patch(HoldingStore.prototype, "addVolume", function (slot: number, _: number, value: number) {
@@ -175,8 +175,8 @@ const BUGS: Readonly<Record<string, () => () => void>> = {
       if (value % 777 === 0) this.change(slot, -1, 1);
     }),
   "the book is lost": () =>
-    patch(OrderBook.prototype, "reduce", function () {
-      if (this.best(2, true) === 777) throw new TypeError("the book is lost");
+    patch(OrderBook.prototype, "reduce", (_: number, size: number) => {
+      if (size === 2) throw new TypeError("the book is lost");
     }),
 };
 
