@@ -56,6 +56,8 @@ export interface MarketInfo extends MarketTerms {
   /** The best prices when the catalog was read, in ticks. */
   readonly bid: number | undefined;
   readonly ask: number | undefined;
+  /** Its band and auctions then. Absent on version 1 of the markets. */
+  readonly conditions?: MarketList["markets"][number]["conditions"];
 }
 
 export interface Catalog {
@@ -65,12 +67,14 @@ export interface Catalog {
   /** Both are empty on a chain without markets. */
   readonly traded: readonly TradedAsset[];
   readonly markets: readonly MarketInfo[];
+  /** Of the rules of the markets. Absent: 1. */
+  readonly version?: number;
   /** What new markets must fit. Undefined on a chain without markets, and from a node of release 0.2.0. */
   readonly rules: Pick<MarketParameters, "orderUnitsMin" | "feeLevels"> | undefined;
 }
 
 type AssetList = Pick<ResponseOf<typeof assetsRoute>, "feeAsset" | "assets">;
-type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels" | "orderUnitsMin">;
+type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels" | "orderUnitsMin" | "version">;
 
 /** A message lists so many of the known names. */
 const NAMES_SHOWN = 8;
@@ -104,11 +108,11 @@ export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketL
     const suffix = newest.get(`${base.asset}/${quote.asset}`) === market ? "" : `#${market}`;
     const symbol = base.isNamed && quote.isNamed ? `${base.symbol}/${quote.symbol}${suffix}` : `market ${market}`;
     const shown = { tickSize: formatPrice(terms, 1), lotSize: formatSize(terms, 1), minimum: formatGrains(quote, orderValueMin) };
-    const best = { bid: bid ?? undefined, ask: ask ?? undefined };
+    const best = { bid: bid ?? undefined, ask: ask ?? undefined, ...(pair.conditions && { conditions: pair.conditions }) };
     return [{ market, symbol, state, ...terms, ...shown, orderValueMin, feeLevels: list?.feeLevels ?? [], ...best }];
   });
   const rules = list?.orderUnitsMin === undefined ? undefined : { orderUnitsMin: list.orderUnitsMin, feeLevels: list.feeLevels };
-  return { feeAsset, assets, traded, markets, rules };
+  return { feeAsset, assets, traded, markets, rules, ...(list?.version === undefined ? {} : { version: list.version }) };
 }
 
 /** Finds an asset by its symbol in any case, or by its number. Throws InputError. */

@@ -79,6 +79,7 @@ export {
   serve,
   setAgent,
   setMarketState,
+  setOrderLimit,
   withdraw,
 } from "./market_operations.ts";
 export { type OrderPreview, previewOrder } from "./market_preview.ts";

@@ -35,6 +35,7 @@ const subaccount = select(subaccountRoute.response, [
   { orders: OPEN_ORDER },
   "cancelAfter",
   "quoteNumber",
+  "orderUnitsMax?",
 ]);
 const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?"]);
 const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks"]);

@@ -5,15 +5,7 @@ import "./codecs.ts";
 
 import type { AccountId, Height } from "../types/ids.ts";
 import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/markets/market_operation.ts";
-import {
-  type Admission,
-  type AgentRights,
-  ALL_MARKETS,
-  type Listing,
-  type MarketState,
-  ORDER_ID_MAX,
-  type Side,
-} from "../types/markets/markets.ts";
+import { type Admission, type AgentRights, ALL_MARKETS, type Listing, ORDER_ID_MAX, type Side } from "../types/markets/markets.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { linked } from "./operations.ts";
 
@@ -47,7 +39,7 @@ export interface Quote extends OfMarket {
   readonly layer?: number | undefined;
   readonly bid?: Offer | undefined;
   readonly ask?: Offer | undefined;
-  /** Must not be below the number of the subaccount's last quote. */
+  /** Must not be below the number of the subaccount's last quote in that market, nor above the time in microseconds by 10 s. */
   readonly number: number;
   readonly tillMs?: number | undefined;
 }
@@ -87,13 +79,15 @@ export function replaceOrder(old: OrderName, order: NewOrder): readonly Operatio
   return linked([cancelOrder(old), placeOrder(order)]);
 }
 
-/** Cancels all orders of a subaccount. `market` defaults to all markets, and `sides` to both. */
+/** Cancels all orders of a subaccount. `market` defaults to all markets, and `sides` to both. From version 2 of the markets on, quotes
+ *  below `number` are refused there afterwards. */
 export function cancelAllOrders({
   subaccount = 0,
   market = ALL_MARKETS,
   sides = "both",
-}: Partial<OfMarket> & { readonly sides?: Side | "both" } = {}): Operation {
-  return encode({ type: "cancelAll", subaccount, market, sides });
+  number,
+}: Partial<OfMarket> & { readonly sides?: Side | "both"; readonly number?: number | undefined } = {}): Operation {
+  return encode({ type: "cancelAll", subaccount, market, sides, ...(number === undefined ? {} : { number }) });
 }
 
 /** A dead man's switch: all orders of the subaccount are cancelled above this height, unless it is extended first. Undefined turns it
@@ -107,6 +101,10 @@ export function quoteLayer({ subaccount = 0, layer = 0, bid, ask, tillMs = 0, ma
   const sides = { bid: bid?.price ?? 0, bidSize: bid?.size ?? 0, ask: ask?.price ?? 0, askSize: ask?.size ?? 0 };
   return encode({ type: "quote", subaccount, layer, tillMs, market, number, ...sides });
 }
+
+/** From version 2 of the markets on: limits the value of one order, in units of its quote asset. 0 removes the limit. */
+export const setOrderLimit = ({ subaccount = 0, units }: OfSubaccount & { readonly units: number }): Operation =>
+  encode({ type: "orderLimitSet", subaccount, units });
 
 /** Authorizes a key that serves this subaccount to trade or cancel for it. `market` defaults to all markets. */
 export function setAgent(
@@ -134,8 +132,9 @@ export const admitAsset = ({ asset, grainDigits, unit }: Admission): Operation =
  *  `quote`. */
 export const openMarket = (terms: Listing & { readonly market: number }): Operation => encode({ ...terms, type: "marketOpen" });
 
-/** For the venue: opens a market for trading, or restricts it to resting orders or to cancels. */
-export const setMarketState = (change: { readonly market: number; readonly state: MarketState }): Operation =>
+/** For the venue: opens a market for trading, or restricts it to resting orders or to cancels. From version 2 of the markets on, it trades
+ *  in an auction every `batchMs`, the first at `auctionAtMs`. `auctionAtMs` alone is an opening auction. */
+export const setMarketState = (change: Omit<Extract<MarketOperation, { readonly type: "marketSet" }>, "type">): Operation =>
   encode({ ...change, type: "marketSet" });
 
 const NOBODY = "0".repeat(64) as AccountId;

@@ -49,8 +49,7 @@ export function previewOrder(market: MarketInfo, order: PreviewedOrder): OrderPr
   const lots = parseSize(market, order.size);
   const opposite = (side === "buy" ? book?.asks : book?.bids) ?? [];
   const ticks = order.price === undefined ? marketPriceOf(market, order, opposite[0]) : parsePrice(market, order.price);
-  // X11: a sell order counts at no more than the best ask.
-  requireMinimum(market, { lots, ticks: side === "sell" ? Math.min(ticks, book?.asks[0]?.price ?? ticks) : ticks });
+  requireMinimum(market, { lots, ticks: countedPriceOf(market, order, ticks) });
   const value = grainsOf(market, { price: ticks, size: lots });
   const volume = Math.max(holding?.volume ?? 0, holding?.volumeBefore ?? 0);
   const { takerPpm = 0, makerPpm = 0 } = feeLevels.findLast(({ fromUnits }) => volume >= fromUnits * quote.unit) ?? {};
@@ -83,6 +82,13 @@ function marketPriceOf(market: MarketInfo, { side, slippagePpm = SLIPPAGE_PPM }:
       `nobody ${side === "buy" ? "sells" : "buys"} in ${market.symbol} now; give a price (--price) to place a resting order`,
     );
   return priceBeyond(side, best.price, slippagePpm);
+}
+
+/** X11: a sell order counts at no more than the best ask. X73: in version 2 a buy order too, and a sale at the best bid at least. */
+function countedPriceOf({ conditions }: MarketInfo, { side, book }: PreviewedOrder, ticks: number): number {
+  const capped = Math.min(ticks, book?.asks[0]?.price ?? ticks);
+  if (conditions === undefined) return side === "sell" ? capped : ticks;
+  return side === "sell" ? Math.max(capped, book?.bids[0]?.price ?? 0) : capped;
 }
 
 function requireMinimum(market: MarketInfo, { ticks, lots }: { readonly ticks: number; readonly lots: number }): void {

@@ -83,6 +83,12 @@ export class MarketsContext {
     return this.#quoteNumber;
   }
 
+  /** X75: the number with which `cancelAll` refuses this client's quotes that are on their way. Undefined: it has not quoted, or the
+   *  chain has version 1. */
+  cancelNumber(): number | undefined {
+    return this.#quoteNumber > 0 && (this.#catalog?.version ?? 1) > 1 ? ++this.#quoteNumber : undefined;
+  }
+
   own({ subaccount = 0 }: OfSubaccount): SubaccountId {
     return { owner: this.account, number: wholeNumberOf(subaccount, "subaccount", 2 ** 16) };
   }
@@ -102,6 +108,10 @@ export class MarketsContext {
       throw error;
     }
   }
+}
+
+export function requireVersion2({ version = 1 }: Catalog, what: string): void {
+  if (version < 2) throw inputError(`${what} need version 2 of the markets, which an upgrade plan activates. This chain has version 1.`);
 }
 
 export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);

@@ -45,6 +45,10 @@ export interface MarketsClient {
   /** Moves money back, and opens the account in that asset if it is new. */
   withdraw(movement: orders.Movement): Promise<Receipt>;
 
+  /** Refuses the subaccount's orders above this value, also those of its agents; "0" removes the limit. In another quote asset the limit
+   *  is the same multiple of the minimum order. */
+  limitOrders(limit: orders.Movement): Promise<Receipt>;
+
   /** What the subaccount holds. */
   balances(options?: OfSubaccount): Promise<readonly views.HoldingView[]>;
   /** The subaccount's open orders. */
@@ -57,7 +61,9 @@ export interface MarketsClient {
   /** For the venue: opens a market, and admits its assets if they are new to the markets. */
   open(market: venue.NewMarket): Promise<venue.Sent<views.MarketView>>;
   /** For the venue. In "noTakers" only orders that rest are accepted, and in "cancelsOnly" none. */
-  setState(change: { readonly market: MarketName; readonly state: MarketState } & OperationOptions): Promise<venue.Sent<views.MarketView>>;
+  setState(
+    change: { readonly market: MarketName; readonly state: MarketState } & venue.Auctions & OperationOptions,
+  ): Promise<venue.Sent<views.MarketView>>;
   /** For the venue: admits an asset before its first market, to choose the minimum order of markets that will be quoted in it. */
   admit(admission: { readonly asset: string | number; readonly minimum: string } & OperationOptions): Promise<venue.Sent<AssetInfo>>;
   /** Registers an asset whose issuer is this account. The issuer issues it by paying it. */
@@ -82,6 +88,7 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
       cancel: (request) => orders.cancel(context, request),
       deposit: (movement) => orders.move(context, "deposit", movement),
       withdraw: (movement) => orders.move(context, "withdraw", movement),
+      limitOrders: (limit) => orders.limitOrders(context, limit),
       open: (market) => venue.open(context, market),
       setState: (change) => venue.setState(context, change),
       admit: (admission) => venue.admit(context, admission),

@@ -1,11 +1,11 @@
 /** Orders in decimals, and the deposits and withdrawals that go with them. */
 
 import type { OrderMode } from "../../types/markets/market_operation.ts";
-import { ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { findTradedAsset, formatAmount, formatGrains, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
-import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../market_operations.ts";
+import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
@@ -13,7 +13,16 @@ import type { OperationOptions, Receipt } from "../modules/interface.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { openAccount } from "../operations.ts";
 import { parsePercent } from "../units.ts";
-import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS, wholeNumberOf } from "./context.ts";
+import {
+  decimalOf,
+  type MarketName,
+  type MarketsContext,
+  type OfSubaccount,
+  orUndefined,
+  requireVersion2,
+  SEND_KEYS,
+  wholeNumberOf,
+} from "./context.ts";
 import { type OrderView, orderViewOf } from "./views.ts";
 
 export interface OrderTerms extends OfSubaccount {
@@ -126,15 +135,38 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   checkKeys(request, ["id", "market", "subaccount", ...SEND_KEYS], "cancel({ id })");
   const { id, market: name, subaccount: given, ...options } = request;
   const how = { ...options, urgent: true };
+  const number = context.cancelNumber();
   // An `id` that is undefined by mistake must not cancel everything.
   if ("id" in request) wholeNumberOf(id as number, "id", ORDER_ID_MAX);
   const owner = await context.tradedFor({ subaccount: given });
   const named = name === undefined ? undefined : (await context.market(name)).market;
-  if (id === undefined)
-    return context.send([cancelAllOrders({ subaccount: owner.number, ...(named === undefined ? {} : { market: named }) })], how);
+  if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
   const market = named ?? (await context.subaccount(owner))?.orders.find((order) => order.id === id)?.market;
   if (market === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
   return context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
+}
+
+/** A clock that is ahead of the chain's must not keep orders open. */
+async function cancelAll(context: MarketsContext, all: Parameters<typeof cancelAllOrders>[0], how: OperationOptions): Promise<Receipt> {
+  try {
+    return await context.send([cancelAllOrders(all)], how);
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.reason !== "quoteNumberAhead") throw error;
+    return context.send([cancelAllOrders({ ...all, number: undefined })], how);
+  }
+}
+
+/** X54. The ledger counts in units, of which the minimum order has `orderUnitsMin`. The amount "0" removes the limit. */
+export async function limitOrders(context: MarketsContext, request: Movement): Promise<Receipt> {
+  checkKeys(request, ["amount", "asset", "subaccount", ...SEND_KEYS], 'limitOrders({ amount: "50000", asset: "USD" })');
+  const { amount, asset: name, subaccount, ...how } = request;
+  const catalog = await context.readCatalog();
+  requireVersion2(catalog, "Limits on an order's value");
+  const asset = asInput(() => findTradedAsset(catalog, name));
+  if (asset.unit === 0) throw inputError(`No market is quoted in ${asset.symbol}. Give the limit in a quote asset.`);
+  const grains = amount === "0" ? 0 : asInput(() => parseGrains(asset, decimalOf(amount, "amount")));
+  if (grains % asset.unit !== 0) throw inputError(`The limit must be a multiple of ${formatGrains(asset, asset.unit)} ${asset.symbol}.`);
+  return context.send([setOrderLimit({ subaccount: context.own({ subaccount }).number, units: grains / asset.unit })], how);
 }
 
 export async function move(context: MarketsContext, direction: "deposit" | "withdraw", request: Movement): Promise<Receipt> {

@@ -9,10 +9,18 @@ import { asInput } from "../modules/assets.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
 import type { ModuleOperation, OperationOptions, Receipt } from "../modules/interface.ts";
 import { registerAsset } from "../operations.ts";
-import { decimalOf, type MarketName, type MarketsContext, SEND_KEYS, wholeNumberOf } from "./context.ts";
+import { decimalOf, type MarketName, type MarketsContext, requireVersion2, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type MarketView, marketViewOf } from "./views.ts";
 
-export interface NewMarket extends OperationOptions {
+/** X71. Both need version 2 of the markets. A change without them ends a market's auctions, with a last one. */
+export interface Auctions {
+  /** Trades in one auction every so many ms; 1 is every block. */
+  readonly batchMs?: number | undefined;
+  /** The block time of the first auction, in ms since 1970. Without `batchMs` it is an opening auction, and continuous trading follows. */
+  readonly auctionAtMs?: number | undefined;
+}
+
+export interface NewMarket extends Auctions, OperationOptions {
   /** BASE/QUOTE, such as "ETH/USD". An asset without a symbol is named by its number, as in "2/1". */
   readonly symbol: string;
   /** The step of prices, such as "0.01". */
@@ -37,14 +45,15 @@ export type Sent<T> = T & { readonly receipt: Receipt };
 type Request<T> = T & OperationOptions;
 
 const DECIMALS_MAX = 38;
+const AUCTION_KEYS = ["batchMs", "auctionAtMs"];
 
 export async function open(context: MarketsContext, request: NewMarket): Promise<Sent<MarketView>> {
   checkKeys(
     request,
-    ["symbol", "tick", "lot", "minimum", "state", ...SEND_KEYS],
+    ["symbol", "tick", "lot", "minimum", "state", ...AUCTION_KEYS, ...SEND_KEYS],
     'open({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" })',
   );
-  const { symbol, tick, lot, minimum, state = "open", ...how } = request;
+  const { symbol, tick, lot, minimum, state = "open", batchMs, auctionAtMs, ...how } = request;
   const sizes = {
     tick: decimalOf(tick, "tick"),
     lot: decimalOf(lot, "lot"),
@@ -63,7 +72,8 @@ export async function open(context: MarketsContext, request: NewMarket): Promise
     );
   const { assets, markets } = asInput(() => planListings([{ base, quote, ...sizes }], rules, catalog.traded));
   const market = catalog.markets.length + 1;
-  const setting = state === "open" ? [] : [setMarketState({ market, state: stateOf(state) })];
+  const isPlain = state === "open" && batchMs === undefined && auctionAtMs === undefined;
+  const setting = isPlain ? [] : [setMarketState({ market, state: stateOf(state), ...auctionsOf(request, catalog) })];
   const receipt = await context.send(
     [...assets.map(admitAsset), ...markets.map((terms) => openMarket({ market, ...terms })), ...setting],
     how,
@@ -73,14 +83,17 @@ export async function open(context: MarketsContext, request: NewMarket): Promise
 
 export async function setState(
   context: MarketsContext,
-  request: Request<{ readonly market: MarketName; readonly state: MarketState }>,
+  request: Request<Auctions & { readonly market: MarketName; readonly state: MarketState }>,
 ): Promise<Sent<MarketView>> {
-  checkKeys(request, ["market", "state", ...SEND_KEYS], 'setState({ market: "ETH/USD", state: "cancelsOnly" })');
-  const { market: name, state, ...how } = request;
+  checkKeys(request, ["market", "state", ...AUCTION_KEYS, ...SEND_KEYS], 'setState({ market: "ETH/USD", state: "cancelsOnly" })');
+  const { market: name, state, batchMs, auctionAtMs, ...how } = request;
   const catalog = await context.readCatalog();
   const market = asInput(() => findMarket(catalog, name));
-  const receipt = await context.send([setMarketState({ market: market.market, state: stateOf(state) })], how);
-  return { ...marketViewOf(market), state, receipt };
+  const receipt = await context.send(
+    [setMarketState({ market: market.market, state: stateOf(state), ...auctionsOf({ batchMs, auctionAtMs }, catalog) })],
+    how,
+  );
+  return { ...(await currentViewOf(context, market.market)), receipt };
 }
 
 export async function admit(
@@ -129,6 +142,12 @@ function symbolOf(given: string): string {
   const symbol = typeof given === "string" ? given.trim().replace(/[a-z]/g, (letter) => letter.toUpperCase()) : "";
   if (isSymbol(symbol)) return symbol;
   throw inputError(`A symbol has ${SYMBOL_RULE}, unlike ${show(given)}.`);
+}
+
+function auctionsOf({ batchMs, auctionAtMs }: Auctions, catalog: Catalog): { readonly batchMs?: number; readonly auctionAtMs?: number } {
+  if (batchMs === undefined && auctionAtMs === undefined) return {};
+  requireVersion2(catalog, "Auctions");
+  return { batchMs: wholeNumberOf(batchMs ?? 0, "batchMs", 2 ** 32), auctionAtMs: wholeNumberOf(auctionAtMs ?? 0, "auctionAtMs", 2 ** 52) };
 }
 
 function stateOf(state: MarketState): MarketState {

@@ -14,7 +14,18 @@ interface OfMarket {
   readonly symbol: string;
 }
 
+/** How a market trades. On version 1 of the markets it is absent. */
+export interface ConditionsView {
+  /** X77: the price that the band lies around, and its edges, to which limits are cut. Undefined: the market has not traded yet. */
+  readonly band: Readonly<Record<"reference" | "low" | "high", string>> | undefined;
+  /** X71: the time between auctions, which is 0 before the last one, and the time of the next. Undefined: trading is continuous. */
+  readonly auction: { readonly batchMs: number; readonly atMs: number } | undefined;
+  /** X47: a failed check has made the market cancel-only. */
+  readonly isHalted: boolean;
+}
+
 export interface MarketView extends OfMarket {
+  readonly conditions?: ConditionsView;
   readonly base: string;
   readonly quote: string;
   readonly state: MarketState;
@@ -47,6 +58,7 @@ export interface LevelView {
 export interface TickerView
   extends OfMarket,
     Readonly<Record<"last" | "bid" | "ask" | "open" | "high" | "low" | "change", string | undefined>> {
+  readonly conditions?: ConditionsView;
   /** Such as "-0.57". */
   readonly changePercent: string | undefined;
   readonly volume: string;
@@ -130,7 +142,16 @@ export function marketViewOf(market: MarketInfo): MarketView {
     makerFee: formatPercent(makerPpm),
     bid: priceIn(market, market.bid),
     ask: priceIn(market, market.ask),
+    ...conditionsIn(market, market),
   };
+}
+
+function conditionsIn(market: MarketInfo, { conditions }: Pick<TickerAnswer, "conditions">): { readonly conditions?: ConditionsView } {
+  if (conditions === undefined) return {};
+  const { reference, low, high, auction, isHalted } = conditions;
+  const edges = { low: formatPrice(market, low), high: formatPrice(market, high) };
+  const band = reference === 0 ? undefined : { reference: formatPrice(market, reference), ...edges };
+  return { conditions: { band, auction, isHalted } };
 }
 
 export function bookViewOf(market: MarketInfo, { height, timeMs, bids, asks }: BookAnswer): BookView {
@@ -159,6 +180,7 @@ export function tickerViewOf(market: MarketInfo, ticker: TickerAnswer): TickerVi
     trades,
     height,
     timeMs,
+    ...conditionsIn(market, ticker),
   };
 }
 

@@ -92,3 +92,9 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The table of {{ $labels.table }} is {{ $value | humanizePercentage }} full. In a full one, operations that need a new record fail."
+
+      - alert: MarketHalted
+        expr: max by (job) (sealstone_markets_halted) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "A failed check has halted {{ $value }} markets. The log names the check; the venue reopens them."

@@ -183,6 +183,8 @@ export interface OpenOrder {
 
 /** Reads of the state after the last executed block. */
 export interface MarketsReader {
+  /** X72. */
+  readonly version: number;
   readonly parameters: MarketParameters;
   assets(): readonly MarketAsset[];
   markets(): readonly Market[];

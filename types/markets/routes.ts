@@ -54,6 +54,21 @@ const place = count.describe("in the queue: at one price the lower one trades fi
 const stateTimeMs = wholeMs.describe("the time of the block at `height`, in ms since 1970");
 const toHeight = height.describe("the last height that is indexed");
 
+const auction = t
+  .optional(t.object({ batchMs: count.describe("between auctions; 0: the next is the last"), atMs: wholeMs.describe("the next auction") }))
+  .describe("while the market trades in batch auctions");
+const conditions = t
+  .optional(
+    t.object({
+      reference: ticks.describe("the middle of the band, in ticks; 0: there is none"),
+      low: ticks.describe("a seller's limit is raised to this"),
+      high: ticks.describe("a buyer's limit is lowered to this"),
+      auction,
+      isHalted: t.bool.describe("a failed check has made the market cancel-only"),
+    }),
+  )
+  .describe("from version 2 of the markets on");
+
 const terms = {
   market,
   base: count.describe("the asset that is traded"),
@@ -64,9 +79,10 @@ const terms = {
 };
 const listedMarket = t.object({
   ...terms,
+  conditions,
   clearing: t.optional(count.describe("only for a contract market, whose base equals its quote: the id of the module that clears it")),
   orderValueMin: count.describe("least value of a new order, in grains of the quote asset; a sell counts at no more than the best price"),
-  bandPpm: count.describe("how far beyond the first price that it meets a taker trades, in millionths"),
+  bandPpm: count.describe("the band in millionths: around the reference, or in version 1 beyond the first price that a taker meets"),
   bid: t.nullable(ticks),
   ask: t.nullable(ticks),
 });
@@ -92,6 +108,7 @@ export const marketsRoute = defineRoute({
       markets: t.list(listedMarket, LIST_MAX),
       assets: t.list(asset, LIST_MAX),
       feeLevels: t.list(feeLevel, LIST_MAX),
+      version: t.optional(count).describe("of the rules of the markets; left out: 1"),
       venue: t.optional(t.account).describe("the account that opens markets"),
       orderUnitsMin: t.optional(t.integer(1, 2 ** 32 - 1)).describe("the least value of a new order, in units of its quote asset"),
     })
@@ -135,6 +152,7 @@ export const tickerRoute = defineRoute({
       change: t.nullable(signed).describe("last - open, in ticks"),
       volume: count.describe("lots traded in the 24 hours"),
       trades: count,
+      conditions,
     })
     .named("Ticker"),
   errors: NO_HISTORY,
@@ -168,7 +186,7 @@ const orderOwner = {
   layer: t.nullable(count).describe("of a quote; null: it is an order with an id of its own"),
 };
 const party = t.object({ ...orderOwner, fee, left: count.describe("lots that are open afterwards") });
-const taker = t.literal("buy", "sell", "both").describe("both: sealed orders crossed");
+const taker = t.literal("buy", "sell", "both").describe("both: sealed orders crossed, or an auction");
 const orderChange = { ...position, market, side, price: ticks, size: lots, ...orderOwner };
 
 export const fill = t.object({ ...position, market, price: ticks, size: lots, taker, buyer: party, seller: party });
@@ -179,7 +197,7 @@ export const marketEvent = t.union(
   t.object({ type: t.literal("fill"), ...fill.shape }),
   t.object({ type: t.literal("rested"), ...orderChange, place, tillMs }),
   t.object({ type: t.literal("gone"), ...orderChange, why }),
-  t.object({ type: t.literal("market"), ...position, ...terms }),
+  t.object({ type: t.literal("market"), ...position, ...terms, auction, isHalted: t.optional(t.bool) }),
 );
 
 /** More than the chain has orders, and a block new ones. */
@@ -256,6 +274,7 @@ export const subaccountRoute = defineRoute({
       openOrders: count,
       cancelAfter: count.describe("above this height all its orders are cancelled; 0: never"),
       quoteNumber: count.describe("a quote needs this number or a higher one"),
+      orderUnitsMax: t.optional(count).describe("the owner's limit on the value of one order, in units of its quote asset"),
       orders: t.list(openOrder, LIST_MAX),
       proof: t.nullable(certifiedProof.shape.proof),
       header: t.nullable(certifiedProof.shape.header),

@@ -26,10 +26,11 @@ export const commands: ModuleCommands = {
     cancel: ["cancel --from 1", "cancel 7 --seed-file alice.seed"],
     deposit: ["deposit 500 USD --from 1"],
     withdraw: ["withdraw 0.5 ETH --from 1"],
+    "order-limit": ["order-limit 50000 USD --from 1"],
     place: ["place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly"],
     market: ["market open ETH/USD --tick 0.01 --lot 0.001 --from 0", "market set ETH/USD cancel-only --seed-file venue.seed"],
     "market open": ["market open ETH/USD --tick 0.01 --lot 0.001 --from 0"],
-    "market set": ["market set ETH/USD cancel-only --seed-file venue.seed"],
+    "market set": ["market set ETH/USD cancel-only --seed-file venue.seed", "market set ETH/USD open --batch-ms 500 --from 0"],
     "market admit": ["market admit BTC --minimum 0.005 --from 0"],
   },
 };

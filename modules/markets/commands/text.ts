@@ -22,7 +22,7 @@ const WHY_GONE: Readonly<Record<GoneReason, string>> = {
   band: "the next price was too far from the first",
   room: "the block or the book had no capacity left",
   sameOwner: "it met an order of the same owner",
-  money: "the subaccount had too little money",
+  money: "the subaccount had too little money or margin, or the rest was below the minimum order",
   marketClosed: "the venue closed the market",
 };
 
@@ -31,12 +31,19 @@ const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : ne
 export function describeMarkets(markets: readonly views.MarketView[]): string {
   const [first] = markets;
   if (first === undefined) return NO_MARKETS;
-  const rows = markets.map(({ market, symbol, base, quote, bid = NONE, ask = NONE, tick, lot, minimum, state }) => {
+  const rows = markets.map(({ market, symbol, base, quote, bid = NONE, ask = NONE, tick, lot, minimum, ...view }) => {
     const name = symbol.includes("/") ? symbol : `${base}/${quote}`;
-    return [String(market), name, bid, ask, tick, lot, `${minimum} ${quote}`, STATE_WORDS[state]];
+    return [String(market), name, bid, ask, tick, lot, `${minimum} ${quote}`, describeState(view)];
   });
   const table = formatTable([["#", "market", "bid", "ask", "tick", "lot", "minimum", "state"], ...rows], { right: [0, 2, 3, 4, 5, 6] });
   return `${table}\nFees: ${first.takerFee} for takers, ${first.makerFee} for makers.`;
+}
+
+function describeState({ state, conditions }: Pick<views.MarketView, "state" | "conditions">): string {
+  const { auction, isHalted } = conditions ?? {};
+  if (isHalted === true) return "halted by a failed check";
+  if (auction === undefined) return STATE_WORDS[state];
+  return `${STATE_WORDS[state]}, auction ${auction.batchMs === 0 ? `at ${timeOf(auction.atMs)}` : `every ${auction.batchMs} ms`}`;
 }
 
 export function describeTickers(tickers: readonly views.TickerView[]): string {

@@ -100,6 +100,11 @@ export function addTrading(program: Command, ending: Ending): void {
         amount === undefined ? moveGrains(direction, options, ending) : move(direction, { amount, asset }, options),
       );
   }
+  withSubaccount(program.command("order-limit").description("limit the value of one order of your subaccount, against fat fingers"))
+    .argument("<amount>", "such as 50000; 0 removes the limit")
+    .argument("<asset>", "a quote asset, such as USD")
+    .addOption(nodeOption())
+    .action(limitOrders);
   const place = program
     .command("place")
     .description("place an order in ticks and lots; buy and sell take decimals")
@@ -167,6 +172,13 @@ async function move(
   const { hash, height } = await sent(client.markets[direction]({ amount, asset, subaccount, prove: false }));
   const name = /^\d+$/.test(asset) ? `of asset ${asset}` : asset.toUpperCase();
   print(options, { hash, height }, `Block ${height}: ${direction === "deposit" ? "deposited" : "withdrew"} ${amount} ${name}`);
+}
+
+async function limitOrders(amount: string, asset: string, options: Trading): Promise<void> {
+  const client = clientOf(options, await readSigner(options)).use(markets);
+  const { hash, height } = await sent(client.markets.limitOrders({ amount, asset, subaccount: subaccountOf(options), prove: false }));
+  const what = amount === "0" ? "orders have no limit" : `an order may be worth ${amount} ${asset.toUpperCase()}`;
+  print(options, { hash, height }, `Block ${height}: ${what}`);
 }
 
 const howToMove = (direction: Direction): string =>

@@ -33,6 +33,11 @@ export const node: NodeModule<MarketsService> = {
     ]);
     const others = () => othersOf(view).map(({ validator }) => [{ validator: String(validator) }, 1] as const);
     gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
+    const halted = () => {
+      const { reader, timeMs = 0 } = view.service?.current ?? {};
+      return reader?.markets().filter(({ market }) => reader.conditions({ market, timeMs })?.isHalted === true).length;
+    };
+    gauge("markets_halted", "Markets that a failed check has made cancel-only, until the venue reopens them.", halted);
   },
   topics: {
     types: ["fill", "rested", "gone", "market", "depth"],

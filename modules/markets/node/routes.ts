@@ -5,7 +5,7 @@ import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { Height } from "../../../types/ids.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
-import { ALL_MARKETS, type MarketsReader } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import {
   agentRoute,
   bookRoute,
@@ -55,7 +55,7 @@ export const marketRoutes = (view: MarketsView): readonly ServedRoute[] => [...r
 function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(marketsRoute, (_, { reader }, height) => listMarkets(reader, height)),
+    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height)),
     serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
       return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
@@ -65,7 +65,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
       const book = reader.book({ market, depth: 1 });
       if (book === undefined) return failureResponse(NO_MARKET);
       const best = { bid: book.bids[0]?.price ?? null, ask: book.asks[0]?.price ?? null };
-      return { height, timeMs, market, ...best, ...history.day({ market, timeMs }) };
+      return { height, timeMs, market, ...best, ...history.day({ market, timeMs }), conditions: reader.conditions({ market, timeMs }) };
     }),
     serveMarkets(candlesRoute, ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
@@ -86,16 +86,17 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
 }
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
-function listMarkets(reader: MarketsReader, height: Height) {
+function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height) {
   const { venue, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
   const assets = reader.assets();
   const units = new Map(assets.map(({ asset, unit }) => [asset, unit]));
   const markets = reader.markets().map((terms) => {
     const book = reader.book({ market: terms.market, depth: 1 });
     const orderValueMin = orderUnitsMin * (units.get(terms.quote) ?? 0);
-    return { ...terms, orderValueMin, bandPpm, bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
+    const conditions = reader.conditions({ market: terms.market, timeMs });
+    return { ...terms, conditions, orderValueMin, bandPpm, bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
   });
-  return { height, markets, assets, feeLevels, venue, orderUnitsMin };
+  return { height, markets, assets, feeLevels, version: reader.version > 1 ? reader.version : undefined, venue, orderUnitsMin };
 }
 
 function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {

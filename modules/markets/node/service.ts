@@ -91,7 +91,9 @@ export function startMarkets(context: ServiceContext): MarketsService {
     onExecuted(block, result) {
       const reader = marketsOf(ledger);
       kept?.recorder.note(block, result, reader);
-      if (reader !== undefined) depth.note(block, reader);
+      if (reader === undefined) return;
+      depth.note(block, reader);
+      for (const halt of reader.halts()) log.warn({ height: block.height, ...halt }, "a check failed, so this market is halted");
     },
     beforeSnapshot: () => kept?.recorder.flush(),
     onFinal: () => kept?.index.noteFinal(),

@@ -94,6 +94,8 @@ function Head({ node, catalog: { markets }, market }: MarketProps) {
         </span>
       </h1>
       {market.state !== "open" && <b class="warn">{MARKET_STATE_WORDS[market.state]}</b>}
+      {ticker?.conditions?.isHalted && <b class="warn">halted by a failed check</b>}
+      {ticker?.conditions?.auction && <b class="warn">batch auction</b>}
       <dl>
         {figures.map(([name, value, tone]) => (
           <div key={name}>

@@ -103,6 +103,9 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
   const isMarket = (market: number): boolean => market > 0 && market <= markets.count;
 
   return {
+    get version() {
+      return state.version;
+    },
     parameters: state.parameters,
     assets: () =>
       slotsOf(assets.count).map(

@@ -157,6 +157,7 @@ tests:
       - { series: 'sealstone_ledger_records{instance="well",table="orders"}', values: 95x30 }
       - { series: 'sealstone_ledger_records_max{instance="well",table="assets"}', values: 100x30 }
       - { series: 'sealstone_ledger_records_max{instance="well",table="orders"}', values: 100x30 }
+      - { series: 'sealstone_markets_halted{instance="well"}', values: 0x20 1x10 }
     promql_expr_test:
       - expr: count by (alertname, instance, table) (ALERTS{alertstate="firing"})
         eval_time: 25m
@@ -167,3 +168,4 @@ tests:
           - { labels: '{alertname="SnapshotOverdue",instance="ill"}', value: 1 }
           - { labels: '{alertname="ExecutionAtItsLimit",instance="ill"}', value: 1 }
           - { labels: '{alertname="LedgerTableFillsUp",table="orders"}', value: 1 }
+          - { labels: '{alertname="MarketHalted"}', value: 1 }
