@@ -35,7 +35,7 @@ export const node: NodeModule<MarketsService> = {
     gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
     const halted = () => {
       const { reader, timeMs = 0 } = view.service?.current ?? {};
-      return reader?.markets().filter(({ market }) => reader.conditions({ market, timeMs })?.isHalted === true).length;
+      return reader?.markets().filter(({ market }) => reader.conditions({ market, timeMs })?.isHalted === true).length ?? 0;
     };
     gauge("markets_halted", "Markets that a failed check has made cancel-only, until the venue reopens them.", halted);
   },
