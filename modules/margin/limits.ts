@@ -27,8 +27,8 @@ export interface MarginLimits {
   readonly roundsMax: number;
   /** X32: price levels on each side. */
   readonly impactLevelsMax: number;
-  /** The slots of subaccounts that one `atRisk` query looks at. */
-  readonly riskPageSlots: number;
+  /** The accounts that one `atRisk` query looks at. */
+  readonly riskPageAccounts: number;
 }
 
 export const MARGIN_LIMITS: MarginLimits = {
@@ -47,7 +47,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   backstopsMax: 16,
   roundsMax: 8,
   impactLevelsMax: 64,
-  riskPageSlots: 2 ** 17,
+  riskPageAccounts: 2 ** 17,
 };
 
 /** X90: these keep all sums exact in doubles. The first three hold for each quote asset, in grains. */

@@ -187,7 +187,7 @@ export const margin = defineModule({
     closeAccount: { subaccount: t.u16 },
     setTopUp: { subaccount: t.u16, source: t.u16, grains: t.u64 },
     placeTrigger: { subaccount: t.u16, id: t.u32, ...trigger },
-    cancelTrigger: { subaccount: t.u16, id: t.u32 },
+    cancelTrigger: { subaccount: t.u16, market: t.u32, id: t.u32 },
     /** `subaccount` takes from the subaccount `target` of `owner`. */
     takeOver: { subaccount: t.u16, target: t.u16, owner: t.account, sharePpm: t.u32 },
     takeFromFund: { subaccount: t.u16, market: t.u32, size: t.u32 },
@@ -292,7 +292,7 @@ export const margin = defineModule({
     badTrigger: "Give prices from 1 tick and below 2^30, and a size. Unless the trigger is reduce-only, it must be worth the least order.",
     triggerReached: "The mark has already reached this price. Place an order instead.",
     triggerExists: "This subaccount has a trigger with this id. Cancel it, or use another id.",
-    triggerNotFound: "This subaccount has no trigger with this id. It has fired or ended.",
+    triggerNotFound: "This subaccount has no trigger with this id in this market. It has fired or ended.",
     tooManyTriggers: `An account has at most ${bounds.TRIGGERS_MAX} triggers. Cancel one.`,
     sameSubaccount: "Name two different subaccounts.",
     notOpenToTakeover: "This account is not below two thirds of its maintenance margin, or none of its contracts is trading.",

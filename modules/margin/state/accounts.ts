@@ -1,0 +1,128 @@
+/** What an owner does with a margin account: money in and out (X35, X50, X55), its mode (X30), top-ups (X52) and offers (X44). */
+
+import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
+import { offersOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
+import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
+import type { MarginError, Outcome } from "./context.ts";
+import { isDepositValid } from "./listing.ts";
+import { type Account, MODE, type Pool, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { equityOf, grossValueOf, initialOf } from "./valuation.ts";
+
+export function deposit(store: Store, input: { readonly subaccount: number; readonly asset: number; readonly grains: number }): Outcome {
+  const { bank, emit, sender } = store.context;
+  const { subaccount, asset, grains } = input;
+  if (ownSlotOf(store, subaccount) === 0) return "subaccountNotFound";
+  const pool = store.pools.get(asset);
+  if (pool === undefined) return "wrongAsset";
+  if (!isDepositValid(pool, grains)) return "badAmount";
+  const account = openAccount(store, subaccount, pool);
+  if (typeof account === "string") return account;
+  bank.take(amountOf(pool, grains));
+  payIn(store, account, grains);
+  emit.deposited({ owner: sender.id, subaccount, asset, grains });
+  return "ok";
+}
+
+export function withdraw(store: Store, account: Account, grains: number): Outcome {
+  const { bank, emit, block, sender } = store.context;
+  const { pool } = account;
+  const refusal = whyNotReleased(account, grains);
+  if (refusal !== undefined) return refusal;
+  const own = Math.min(grains, account.paidIn);
+  if (grains - own > allowanceOf(pool, block.timeMs)) return "allowanceUsedUp";
+  bank.pay({ to: sender.id, ...amountOf(pool, grains) });
+  changeHeld(store, pool, -grains);
+  addCash(store, account, -grains);
+  account.paidIn -= own;
+  pool.allowance -= grains - own;
+  emit.withdrawn({ ...store.keyOf(account), asset: pool.asset, grains });
+  return "ok";
+}
+
+export function move(store: Store, account: Account, { to, grains }: { readonly to: number; readonly grains: number }): Outcome {
+  const slot = ownSlotOf(store, to);
+  if (slot === account.slot) return "sameSubaccount";
+  if (slot === 0) return "subaccountNotFound";
+  const target = whyNotReleased(account, grains) ?? openAccount(store, to, account.pool);
+  if (typeof target === "string") return target;
+  const own = Math.min(grains, account.paidIn);
+  addCash(store, account, -grains);
+  addCash(store, target, grains);
+  account.paidIn -= own;
+  addPaidIn(target, own);
+  store.context.emit.moved({ ...store.keyOf(account), to, grains });
+  return "ok";
+}
+
+export function setMode(store: Store, account: Account, mode: "cross" | "isolated"): Outcome {
+  if (mode === "isolated" && account.positions.length > 1) return "tooManyPositions";
+  store.editAccount(account);
+  account.mode = MODE[mode];
+  return "ok";
+}
+
+export function closeAccount(store: Store, account: Account): Outcome {
+  if (account.cash !== 0 || account.positions.length + account.triggers.length > 0) return "notEmpty";
+  if (!store.context.markets.unclaim(account.slot)) return "notEmpty";
+  store.removeAccount(account);
+  return "ok";
+}
+
+export function setTopUp(store: Store, account: Account, { source, grains }: { readonly source: number; readonly grains: number }): Outcome {
+  const slot = ownSlotOf(store, source);
+  if (grains > 0 && slot === account.slot) return "sameSubaccount";
+  if (grains > 0 && slot === 0) return "subaccountNotFound";
+  store.editAccount(account);
+  account.topUpSource = source;
+  account.topUpLimit = grains;
+  return "ok";
+}
+
+export function setBackstop(store: Store, account: Account, grains: number): Outcome {
+  const { emit } = store.context;
+  const units = strengthUnitsOf({ account, strength: strengthOf(account, grains) });
+  if (grains > 0 && units < SHARE_UNITS_MIN) return "marginTooLow";
+  if (grains > 0 && !store.offers.has(account.slot) && store.offers.size >= store.limits.offersMax) {
+    const weakest = offersOf(store, strengthUnitsOf).at(-1);
+    if (weakest === undefined || strengthUnitsOf(weakest) >= units) return "noRoom";
+    store.setOffer(weakest.account, 0);
+    emit.backstopSet({ ...store.keyOf(weakest.account), grains: 0 });
+  }
+  store.setOffer(account, grains);
+  emit.backstopSet({ ...store.keyOf(account), grains });
+  return "ok";
+}
+
+/** X35, X50, X55. */
+export function withdrawableOf(account: Account, nowMs: number): number {
+  return hasUnknownMark(account) ? 0 : Math.min(releasableOf(account), account.paidIn + allowanceOf(account.pool, nowMs));
+}
+
+/** The slot of the sender's subaccount; 0 if there is none. */
+export const ownSlotOf = ({ context }: Store, subaccount: number): number => context.markets.findSubaccount(context.sender.words, 0, subaccount);
+
+function whyNotReleased(account: Account, grains: number): MarginError | undefined {
+  if (grains === 0) return "badAmount";
+  if (hasUnknownMark(account)) return "indexNotValid";
+  return grains > releasableOf(account) ? "marginTooLow" : undefined;
+}
+
+const hasUnknownMark = ({ positions }: Account): boolean =>
+  positions.some(({ size, contract }) => size !== 0 && (contract.status === STATUS.stale || contract.status === STATUS.grace));
+
+function releasableOf(account: Account): number {
+  const forTriggers = account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
+  return Math.max(0, equityOf(account) - Math.max(initialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers));
+}
+
+/** X30: the margin account of a subaccount of the sender, which exists. */
+function openAccount(store: Store, subaccount: number, pool: Pool): Account | MarginError {
+  const { markets, tables, sender } = store.context;
+  const slot = ownSlotOf(store, subaccount);
+  const account = store.accounts[slot];
+  if (account !== undefined) return account.pool === pool ? account : "wrongAsset";
+  if (tables.accounts.count >= store.limits.accountsMax) return "noRoom";
+  if (!markets.claim(slot)) return "subaccountInUse";
+  return store.addAccount({ owner: sender.id, subaccount }, { slot, pool, mode: MODE.cross });
+}

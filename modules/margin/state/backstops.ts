@@ -1,0 +1,91 @@
+/** X44: standing offers to take over accounts and to buy from funds, and the line in which a block asks them. */
+
+import { mulDivFloor, PPM } from "./numbers.ts";
+import type { Account, Contract, Pool } from "./records.ts";
+import type { Store } from "./store.ts";
+import { lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
+import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf } from "./valuation.ts";
+
+export interface Offer {
+  readonly account: Account;
+  readonly grains: number;
+  readonly strength: number;
+}
+
+export const strengthOf = (account: Account, grains: number): number => Math.min(grains, freeMarginOf(account));
+
+/** All offers, the strongest first. `measure` says how strong one is. */
+export function offersOf(store: Store, measure: (offer: Offer) => number): Offer[] {
+  const offers = Array.from(store.offers, ([slot, grains]) => {
+    const account = store.accounts[slot] as Account;
+    return { account, grains, strength: strengthOf(account, grains) };
+  });
+  return offers.sort((left, right) => measure(right) - measure(left) || left.account.slot - right.account.slot);
+}
+
+/** The measure by which offers in different assets compare. */
+export const strengthUnitsOf = ({ strength, account }: Omit<Offer, "grains">): number => Math.floor(strength / account.pool.unit);
+
+/** The backstops of one block. */
+export class Backstops {
+  readonly #store: Store;
+  readonly #lines = new Map<Pool, Account[]>();
+
+  constructor(store: Store) {
+    this.#store = store;
+    const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
+    for (const [pool, own] of Map.groupBy(offers, ({ account }) => account.pool)) {
+      const line = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
+      const first = store.context.block.height % line.length;
+      this.#lines.set(pool, [...line.slice(first), ...line.slice(0, first)]);
+    }
+  }
+
+  /** X45. */
+  relieveFund(contract: Contract): void {
+    const store = this.#store;
+    const isDue = (): boolean => lotsForSale(store, contract) > 0;
+    this.#ask(contract.pool, isDue, (taker, grains) => {
+      const covered = mulDivFloor(freeMarginOf(taker), PPM, initialPpmAt(contract, contract.longs));
+      const sale = planFundSale(store, taker, contract, Math.floor(Math.min(grains, covered) / contract.price.lotValue));
+      if (typeof sale === "string") return 0;
+      sellFromFund(store, sale);
+      return sale.value;
+    });
+  }
+
+  relieveAccount(account: Account): void {
+    const store = this.#store;
+    const isDue = (): boolean => isOpenToTakeover(account);
+    this.#ask(account.pool, isDue, (taker, grains) => {
+      let value = 0;
+      let need = 0;
+      for (const { contract, size } of account.positions) {
+        if (!contract.isActive) continue;
+        value += Math.abs(size) * contract.price.lotValue;
+        need += needOf(contract, Math.abs(size));
+      }
+      const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need));
+      const takeover = planTakeover(store, { taker, account }, sharePpm);
+      if (typeof takeover === "string") return 0;
+      takeOver(store, takeover);
+      return takeover.value;
+    });
+  }
+
+  /** `take` returns the value that the backstop took. One that takes nothing leaves the line, which bounds the work done in vain. */
+  #ask(pool: Pool, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
+    const store = this.#store;
+    const line = this.#lines.get(pool) ?? [];
+    for (let left = line.length; left > 0 && isDue(); left--) {
+      const taker = line.shift() as Account;
+      const grains = store.offers.get(taker.slot) ?? 0;
+      const value = take(taker, grains);
+      if (value === 0) continue;
+      store.setOffer(taker, grains - value);
+      line.push(taker);
+    }
+  }
+}
+
+const shareOf = (part: number, whole: number): number => (part >= whole ? PPM : mulDivFloor(part, PPM, whole));

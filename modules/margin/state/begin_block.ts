@@ -1,0 +1,64 @@
+/** What runs before the transactions of every block: the second (X41), settlement (X29), and collateral calls (X52). */
+
+import { changePosition, endTrigger } from "./bookings.ts";
+import { isSound } from "./clearing.ts";
+import { emitCalled, emitClosed } from "./events.ts";
+import { holdersOf } from "./losses.ts";
+import { advanceSecond } from "./marks.ts";
+import { smallest } from "./numbers.ts";
+import { type Contract, type Position, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { oldestOf } from "./triggers.ts";
+import { equityOf, maintenanceOf } from "./valuation.ts";
+
+export function beginBlock(store: Store): void {
+  store.sync();
+  advanceSecond(store);
+  let budget = store.limits.settledMax;
+  for (const contract of store.contracts.filter(({ status }) => status === STATUS.settling)) {
+    store.flush();
+    // X92: a failure here must not take the marks of the other contracts back.
+    store.context.attempt(() => {
+      budget -= settle(store, contract, budget);
+      return isSound(store, store.contracts);
+    });
+    store.sync();
+  }
+  updateCalls(store);
+  store.flush();
+}
+
+/** X29: closes positions against the fund, whose own position is 0 once all others are. Returns how much of the budget it used. */
+function settle(store: Store, contract: Contract, budget: number): number {
+  const { market } = contract;
+  const { mark } = contract.price;
+  const fund = store.fundOf(contract);
+  const holders = store.accountsAt(holdersOf(contract, ({ account }) => account !== fund).subarray(0, budget));
+  for (const account of holders) {
+    const { size } = account.positionIn(contract) as Position;
+    changePosition(store, account, contract, -size, mark);
+    changePosition(store, fund, contract, size, mark);
+    emitClosed(store, account, { why: "settled", market, lots: -size, price: mark, grains: 0 });
+  }
+  const triggers = holders.length < budget ? oldestOf([...contract.triggers], budget - holders.length) : [];
+  for (const trigger of triggers) endTrigger(store, trigger, "settled");
+  if (contract.holders.size === 1 && contract.triggers.size === 0) {
+    store.removePosition(fund.positionIn(contract) as Position);
+    store.removeContract(contract);
+    store.context.markets.closeContract(market);
+    store.context.emit.contractSettled({ market, mark });
+  }
+  return holders.length + triggers.length;
+}
+
+/** X52. */
+function updateCalls(store: Store): void {
+  const { watch, limits } = store;
+  watch.refresh();
+  if (watch.calls.size === 0) return;
+  for (const account of store.accountsAt(smallest([...watch.calls], limits.callsMax))) {
+    store.editAccount(account);
+    account.isCalled = !account.isCalled;
+    if (account.isCalled) emitCalled(store, account, { equity: equityOf(account), maintenance: maintenanceOf(account) });
+  }
+}

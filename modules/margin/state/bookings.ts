@@ -1,0 +1,107 @@
+/** The only changes of positions and money: a trade's side with its funding (X30, X32), and money that enters or leaves (X55). */
+
+import { ALLOWANCE_REFILL_MS, COST_MAX } from "../limits.ts";
+import { mulDivFloor, WORD } from "./numbers.ts";
+import type { Account, Contract, Pool, Position, Trigger } from "./records.ts";
+import type { Store } from "./store.ts";
+import { owedOf } from "./valuation.ts";
+
+/** Books one side of a trade: the account buys `lots` at `price`, or sells if they are negative. */
+export function changePosition(store: Store, account: Account, contract: Contract, lots: number, price: number): void {
+  store.editAccount(account);
+  store.editContract(contract);
+  const position = store.openPosition(account, contract);
+  settleFunding(store, position);
+  const before = position.size;
+  const after = before + lots;
+  const lotPrice = price * contract.listing.tickValue;
+  account.cash -= lots * lotPrice;
+  if (before * lots >= 0) position.cost = Math.min(COST_MAX, position.cost + Math.abs(lots) * lotPrice);
+  else if (before * after > 0) position.cost -= mulDivFloor(position.cost, Math.abs(lots), Math.abs(before));
+  else position.cost = Math.abs(after) * lotPrice;
+  position.size = after;
+  contract.longs += Math.max(0, after) - Math.max(0, before);
+  contract.shorts += Math.max(0, -after) - Math.max(0, -before);
+  if (before === 0 || before * after > 0) return;
+  for (const trigger of account.triggers) {
+    if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(store, trigger, "positionClosed");
+  }
+  store.removeIfEmpty(position);
+}
+
+/** X32: what rounding takes from the holder adds up in `dust`, and the fund gets it by whole grains. */
+function settleFunding(store: Store, position: Position): void {
+  const { account, contract } = position;
+  const { price } = contract;
+  const owed = owedOf(position, price);
+  account.cash -= owed;
+  store.imbalance += owed;
+  position.fundingPaid += owed;
+  contract.dust += -Math.imul(position.size, price.fraction - position.fraction) >>> 0;
+  position.whole = price.whole;
+  position.fraction = price.fraction;
+  if (contract.dust < WORD) return;
+  contract.dust -= WORD;
+  store.imbalance -= 1;
+  addCash(store, store.fundOf(contract), 1);
+}
+
+export function addCash(store: Store, account: Account, grains: number): void {
+  if (grains === 0) return;
+  store.editAccount(account);
+  account.cash += grains;
+}
+
+export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cancelled" | "positionClosed" | "settled"): void {
+  const account = store.accounts[trigger.slot] as Account;
+  const { id, market, sequence } = trigger;
+  store.removeTrigger(account, trigger);
+  store.context.emit.triggerEnded({ ...store.keyOf(account), why, id, market, sequence });
+}
+
+/** X55: what can be withdrawn now beyond what was paid in. */
+export function allowanceOf({ held, allowance, allowanceMs }: Pool, nowMs: number): number {
+  const capacity = Math.floor(held / 10);
+  const elapsedMs = Math.max(0, Math.min(nowMs - allowanceMs, ALLOWANCE_REFILL_MS));
+  return Math.min(capacity, allowance + mulDivFloor(capacity, elapsedMs, ALLOWANCE_REFILL_MS));
+}
+
+/** Books money that enters the module's account, or leaves it if `grains` is negative. */
+export function changeHeld(store: Store, pool: Pool, grains: number): void {
+  const { timeMs } = store.context.block;
+  store.editPool(pool);
+  pool.allowance = allowanceOf(pool, timeMs);
+  pool.allowanceMs = timeMs;
+  pool.held += grains;
+}
+
+/** Books money that the module's account has received for this margin account. */
+export function payIn(store: Store, account: Account, grains: number): void {
+  changeHeld(store, account.pool, grains);
+  addCash(store, account, grains);
+  addPaidIn(account, grains);
+}
+
+/** The account is being edited. What was paid in and lost stays, so the sum needs a bound of its own. */
+export function addPaidIn(account: Account, grains: number): void {
+  account.paidIn = Math.min(COST_MAX, account.paidIn + grains);
+}
+
+/** Grains as an amount of the ledger. */
+export const amountOf = ({ asset, grainDigits }: Pool, grains: number): { readonly asset: number; readonly amount: bigint } => ({
+  asset,
+  amount: BigInt(grains) * 10n ** BigInt(grainDigits),
+});
+
+/** The number of a trigger or a forced order. */
+export function nextSequence({ context }: Store): number {
+  const { clock } = context.tables;
+  const entry = clock.insert(NO_KEY, 0);
+  const at = context.api.tables.clock.value.offsets.sequence / 4;
+  const sequence = clock.word(entry, at + 1) * WORD + clock.word(entry, at) + 1;
+  clock.setWord(entry, at, sequence);
+  if (sequence % WORD === 0) clock.setWord(entry, at + 1, sequence / WORD);
+  return sequence;
+}
+
+const NO_KEY = new Uint32Array(0);

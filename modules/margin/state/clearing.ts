@@ -1,0 +1,87 @@
+/** The clearing that the markets call for contract markets (X84). Each call begins with the store in step with the tables, and one that
+ *  writes leaves it so. */
+
+import type { Clearing } from "../../markets/state/service.ts";
+import { Fills } from "./fills.ts";
+import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
+import { acceptedLots, addOpen } from "./orders.ts";
+import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
+import type { Store } from "./store.ts";
+import { chooseTriggers, fireTrigger } from "./triggers.ts";
+import { equityOf } from "./valuation.ts";
+
+export function createClearing(store: Store): Clearing {
+  const fills = new Fills(store);
+  const contractOf = (market: number): Contract => {
+    store.sync();
+    return store.contract(market) as Contract;
+  };
+  const accountAt = (slot: number): Account => store.accounts[slot] as Account;
+  const changeOpen = (slot: number, market: number, flags: number, lots: number, orders: number): void => {
+    const contract = contractOf(market);
+    const position = store.openPosition(accountAt(slot), contract);
+    addOpen(position, flags, lots, orders);
+    store.removeIfEmpty(position);
+    store.flush();
+  };
+  return {
+    accept(slot, market, flags, _price, size, replaced) {
+      const contract = contractOf(market);
+      return acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
+    },
+    reserve: (slot, market, flags, size, isNew) => changeOpen(slot, market, flags, size, isNew ? 1 : 0),
+    release: (slot, market, flags, size, isLast) => changeOpen(slot, market, flags, -size, isLast ? -1 : 0),
+    mayFill(trade) {
+      store.sync();
+      return fills.mayFill(trade);
+    },
+    fill(trade) {
+      store.sync();
+      fills.fill(trade);
+      store.flush();
+    },
+    covered(slot, market, flags, price, size) {
+      const contract = contractOf(market);
+      return fills.covered(accountAt(slot), contract, flags, price, size);
+    },
+    reference: (market) => contractOf(market).price.mark,
+    bandPpm: (market) => contractOf(market).listing.initialPpm,
+    isTrading: (market) => contractOf(market).status !== STATUS.grace,
+    check: (market) => isSound(store, [contractOf(market)]),
+    ...createSenders(store),
+  };
+}
+
+/** MC1, MC4 and MC5 for what has changed since the last check. Flushes the store. */
+export function isSound(store: Store, contracts: readonly Contract[]): boolean {
+  store.watch.refresh();
+  return store.isBalanced(contracts) && store.watch.negative.size === 0 && contracts.every((each) => equityOf(store.fundOf(each)) >= 0);
+}
+
+/** The part of the clearing that sends orders. */
+function createSenders(store: Store): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
+  let forced: ForcedQueues = new Map();
+  let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
+  return {
+    beforeTrading() {
+      forced = new Map();
+      fired = new Map();
+      store.sync();
+      store.noteActivity();
+      const chosen = chooseForced(store);
+      if (!isSound(store, store.contracts)) throw new Error("MC1, MC4, MC5: the takeovers of backstops failed a check");
+      forced = chosen;
+      fired = chooseTriggers(store);
+    },
+    forcedOrders(market, send) {
+      for (const slot of forced.get(market) ?? []) {
+        store.sync();
+        sendForced(store, store.contract(market) as Contract, slot, send);
+      }
+    },
+    triggeredOrders(market, send) {
+      store.sync();
+      for (const trigger of fired.get(market) ?? []) fireTrigger(store, trigger, send);
+    },
+  };
+}

@@ -1,0 +1,188 @@
+/** Whether a trade in a contract market stands, and its booking with fees (X35, X37, X43, X50, X70, X91). */
+
+import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import { CANCEL, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
+import { addCash, changePosition } from "./bookings.ts";
+import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
+import { addOpen } from "./orders.ts";
+import { type Account, type Contract, MODE, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { capLotsOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf } from "./valuation.ts";
+
+const SENT = ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
+const ONLY_REDUCES = ORDER_FLAGS.forced | ORDER_FLAGS.reduceOnly;
+/** A value of `Trade.taker` that is none of EVENT_TAKERS. */
+const AUCTION = 0;
+
+/** One side of a trade. Two of them are used again and again, so that a fill allocates nothing. */
+class Side {
+  readonly isSell: boolean;
+  account: Account = undefined as never;
+  flags = 0;
+  hasPosition = false;
+  /** The size of its position before the trade. */
+  held = 0;
+  equity = 0;
+  fee = 0;
+
+  constructor(isSell: boolean) {
+    this.isSell = isSell;
+  }
+
+  get isForced(): boolean {
+    return (this.flags & ORDER_FLAGS.forced) !== 0;
+  }
+
+  get reducible(): number {
+    return reducibleOf(this.held, this.isSell);
+  }
+
+  get cancel(): number {
+    return this.isSell ? CANCEL.seller : CANCEL.buyer;
+  }
+
+  load(account: Account, contract: Contract, flags: number): void {
+    const position = account.positionIn(contract);
+    this.account = account;
+    this.flags = flags;
+    this.hasPosition = position !== undefined;
+    this.held = position?.size ?? 0;
+    this.equity = equityOf(account);
+  }
+
+  /** Without the fee. */
+  equityAfter({ price, listing }: Contract, size: number, tradePrice: number): number {
+    return this.equity + (this.isSell ? -size : size) * (price.mark - tradePrice) * listing.tickValue;
+  }
+}
+
+export class Fills {
+  readonly #store: Store;
+  readonly #buyer = new Side(false);
+  readonly #seller = new Side(true);
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  /** The lots that may trade, or one of CANCEL. The taker is looked at first, so that one who fails cancels no maker. */
+  mayFill(trade: Trade): number {
+    const contract = this.#load(trade);
+    const { taker, price } = trade;
+    const buyer = this.#buyer;
+    const seller = this.#seller;
+    const first = taker === EVENT_TAKERS.sell ? seller : buyer;
+    const second = first === buyer ? seller : buyer;
+    let size = this.#cut(first, contract, trade.size);
+    if (size === 0) return first.cancel;
+    size = this.#cut(second, contract, size);
+    if (size === 0) return second.cancel;
+    size = Math.min(size, Math.max(0, capLotsOf(contract) - contract.longs) + buyer.reducible + seller.reducible);
+    if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
+    this.#setFees(contract, size, price, taker);
+    const longs = contract.longs + Math.max(0, size - buyer.reducible) - Math.min(size, seller.reducible);
+    if (!stands(first, contract, size, price, longs)) return first.cancel;
+    return stands(second, contract, size, price, longs) ? size : second.cancel;
+  }
+
+  fill(trade: Trade): void {
+    const store = this.#store;
+    const contract = this.#load(trade);
+    const { size, price } = trade;
+    const buyer = this.#buyer;
+    const seller = this.#seller;
+    this.#setFees(contract, size, price, trade.taker);
+    this.#book(buyer, contract, trade, trade.buyerOpen);
+    this.#book(seller, contract, trade, trade.sellerOpen);
+    trade.buyerFee = buyer.fee;
+    trade.sellerFee = seller.fee;
+    const fees = buyer.fee + seller.fee;
+    const isForced = buyer.isForced || seller.isForced;
+    const toFund = isForced ? fees : Math.floor(fees / 5);
+    addCash(store, store.fundOf(contract), toFund);
+    store.editPool(contract.pool);
+    contract.pool.fees += fees - toFund;
+    if (isForced) contract.forcedLots += size;
+  }
+
+  /** X71: how many of these lots could trade at this price in an auction. */
+  covered(account: Account, contract: Contract, flags: number, price: number, wanted: number): number {
+    const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
+    side.load(account, contract, flags);
+    const size = this.#cut(side, contract, wanted);
+    if (size === 0 || (flags & ONLY_REDUCES) !== 0) return size;
+    if (size > lotsMaxOf(contract) + side.reducible) return 0;
+    side.fee = feeOf(side, contract, size, price, AUCTION);
+    return stands(side, contract, size, price, contract.longs) ? size : 0;
+  }
+
+  #load(trade: Trade): Contract {
+    const { accounts } = this.#store;
+    const contract = this.#store.contract(trade.market) as Contract;
+    this.#buyer.load(accounts[trade.buyer] as Account, contract, trade.buyerFlags);
+    this.#seller.load(accounts[trade.seller] as Account, contract, trade.sellerFlags);
+    return contract;
+  }
+
+  /** The lots that this side may trade whatever the price. */
+  #cut(side: Side, contract: Contract, size: number): number {
+    const { account } = side;
+    if (side.isForced && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
+    if ((side.flags & ONLY_REDUCES) !== 0 || contract.status !== STATUS.live) return Math.min(size, side.reducible);
+    if (side.hasPosition) return size;
+    // Only a triggered order comes without a position. Its counterparty may need one too.
+    const { limits, context } = this.#store;
+    return this.#store.whyNoPositions(account, 1) === undefined && context.tables.positions.count + 2 <= limits.positionsMax ? size : 0;
+  }
+
+  /** X91. */
+  #setFees(contract: Contract, size: number, price: number, taker: number): void {
+    const buyer = this.#buyer;
+    const seller = this.#seller;
+    const buyerFee = feeOf(buyer, contract, size, price, taker);
+    const sellerFee = feeOf(seller, contract, size, price, taker);
+    // A rebate comes out of the other side's fee.
+    buyer.fee = buyerFee < 0 ? 0 - Math.min(-buyerFee, sellerFee) : buyerFee;
+    seller.fee = sellerFee < 0 ? 0 - Math.min(-sellerFee, buyerFee) : sellerFee;
+  }
+
+  #book(side: Side, contract: Contract, { size, price }: Trade, open: number): void {
+    const store = this.#store;
+    const { account, flags } = side;
+    if ((flags & SENT) === 0) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
+    changePosition(store, account, contract, side.isSell ? -size : size, price);
+    addCash(store, account, -side.fee);
+    if (!side.isForced || account.mode === MODE.fund) return;
+    store.editPool(account.pool);
+    account.pool.liquidated++;
+  }
+}
+
+/** Negative for a rebate. */
+function feeOf(side: Side, contract: Contract, size: number, price: number, taker: number): number {
+  if (side.account.mode === MODE.fund) return 0;
+  const { takerPpm, makerPpm, rebatePpm, tickValue } = contract.listing;
+  const value = size * price * tickValue;
+  if (side.isForced) {
+    return Math.min(mulDivFloor(value, contract.maintenancePpm, 5 * PPM), Math.max(0, side.equityAfter(contract, size, price)));
+  }
+  if (taker === EVENT_TAKERS.both || taker === (side.isSell ? EVENT_TAKERS.sell : EVENT_TAKERS.buy)) return mulDivFloor(value, takerPpm, PPM);
+  if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) return mulDivFloor(value, takerPpm + makerPpm - rebatePpm, 2 * PPM);
+  return mulDivFloor(value, makerPpm, PPM) - mulDivFloor(value, rebatePpm, PPM);
+}
+
+/** X35: does the fill stand for this side? `longs` is the open interest after it. */
+function stands(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
+  const { account, held } = side;
+  const equity = side.equityAfter(contract, size, price) - side.fee;
+  if (side.isForced) return equity >= (account.mode === MODE.fund ? contract.floor : 0);
+  const after = held + (side.isSell ? -size : size);
+  let initial = needOf(contract, Math.abs(after), longs);
+  for (const position of account.positions) {
+    if (position.contract !== contract) initial += needOf(position.contract, Math.abs(position.size));
+  }
+  if (equity >= initial) return true;
+  if (size > side.reducible || equity < 0) return false;
+  const maintenance = maintenanceOf(account);
+  return !isProductBelow(equity, maintenance, side.equity, maintenance - keepOf(contract, held) + keepOf(contract, after));
+}

@@ -1,0 +1,57 @@
+/** X32: the funding rate from the book, and the sum per lot that it adds to. It runs once a second for each contract, so it uses BigInt. */
+
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { FUNDING_PERIOD_SECONDS, FUNDING_PPM_MAX, IMPACT_UNITS, INTEREST_CLAMP_PPM, INTEREST_PPM } from "../limits.ts";
+import { PPM } from "./numbers.ts";
+import type { Contract, Price } from "./records.ts";
+import type { Store } from "./store.ts";
+
+/** The rate for 8 hours at a new mark. */
+export function fundingPpmOf(store: Store, contract: Contract, mark: number): number {
+  const { markets } = store.context;
+  const state = markets.stateOf(contract.market);
+  if (state === MARKET_STATES.cancelsOnly) return 0;
+  const isContinuous = state === MARKET_STATES.open && markets.batchMsOf(contract.market) === 0;
+  return rateOfPremium(isContinuous ? premiumPpmOf(store, contract, mark) : 0);
+}
+
+export function rateOfPremium(premiumPpm: number): number {
+  return clamp(premiumPpm + clamp(INTEREST_PPM - premiumPpm, INTEREST_CLAMP_PPM), FUNDING_PPM_MAX);
+}
+
+/** The contract's price at a new mark, after so many seconds at this rate. */
+export function priceAfter(
+  { price, listing }: Contract,
+  { mark, fundingPpm, seconds }: { readonly mark: number; readonly fundingPpm: number; readonly seconds: number },
+): Price {
+  const lotValue = mark * listing.tickValue;
+  const sum = fundingSumOf(price) + ((BigInt(fundingPpm * seconds) * BigInt(lotValue)) << 32n) / BigInt(PPM * FUNDING_PERIOD_SECONDS);
+  return { mark, lotValue, whole: Number(sum >> 32n), fraction: Number(BigInt.asUintN(32, sum)) };
+}
+
+/** In 2^-32 grains. */
+export const fundingSumOf = ({ whole, fraction }: Price): bigint => (BigInt(whole) << 32n) + BigInt(fraction);
+
+function premiumPpmOf(store: Store, { market, pool, listing }: Contract, mark: number): number {
+  const { markets } = store.context;
+  const lotValue = BigInt(mark * listing.tickValue);
+  const lots = (BigInt(IMPACT_UNITS) * BigInt(pool.unit) + lotValue - 1n) / lotValue;
+  const atMark = lots * BigInt(mark);
+  const sumOf = (isSell: boolean): bigint => {
+    let missing = lots;
+    let sum = 0n;
+    let price = markets.best(market, isSell);
+    for (let level = 0; level < store.limits.impactLevelsMax && price !== 0; level++) {
+      const size = BigInt(markets.sizeAt(market, isSell, price));
+      if (size >= missing) return sum + missing * BigInt(price);
+      sum += size * BigInt(price);
+      missing -= size;
+      price = markets.worse(market, isSell, price);
+    }
+    return atMark;
+  };
+  return Number((BigInt(PPM) * (positive(sumOf(false) - atMark) - positive(atMark - sumOf(true)))) / atMark);
+}
+
+const positive = (amount: bigint): bigint => (amount > 0n ? amount : 0n);
+const clamp = (value: number, bound: number): number => Math.max(-bound, Math.min(bound, value));

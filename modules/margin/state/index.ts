@@ -1,0 +1,48 @@
+/** Connects the margin module to the kernel and to the markets (SPEC.md). */
+
+import { implement, type ModuleState, type WorkBounds } from "../../../ledger/modules/interface.ts";
+import { margin } from "../api.ts";
+import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
+import { beginBlock } from "./begin_block.ts";
+import { createClearing } from "./clearing.ts";
+import type { MarginContext } from "./context.ts";
+import { openListed } from "./listing.ts";
+import { createOperations, createUrgency } from "./operations.ts";
+import { createQueries } from "./queries.ts";
+import { Store } from "./store.ts";
+
+/** The module's own limits bound its work. The kernel's count (MK7) must never end a call: X45 has to reach every account, and what a call
+ *  reads again after a rollback differs between nodes, since dry runs roll back too. */
+const UNREACHED = Number.MAX_SAFE_INTEGER;
+const WORK: Partial<WorkBounds> = {
+  operation: UNREACHED,
+  query: UNREACHED,
+  activate: UNREACHED,
+  beginBlock: UNREACHED,
+  rebuild: UNREACHED,
+  urgent: UNREACHED,
+  callback: UNREACHED,
+};
+
+export const state = marginWithLimits(MARGIN_LIMITS);
+
+/** Other limits give other results, and so another chain. For tests that reach them. */
+export function marginWithLimits(limits: MarginLimits): ModuleState {
+  return implement(margin, (context: MarginContext) => {
+    const store = new Store(context, limits);
+    return {
+      operations: createOperations(store),
+      urgent: createUrgency(store),
+      queries: createQueries(store),
+      callbacks: { clearing: createClearing(store) },
+      activate() {
+        store.rebuild();
+        openListed(store);
+        store.flush();
+      },
+      rebuild: () => store.rebuild(),
+      beginBlock: () => beginBlock(store),
+      work: WORK,
+    };
+  });
+}

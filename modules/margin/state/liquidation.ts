@@ -1,0 +1,88 @@
+/** X43: after the transactions, chooses the funds and accounts that must close positions, lets backstops take them over (X44), and sends
+ *  the forced orders when their markets trade. */
+
+import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
+import { SHARE_UNITS_MIN } from "../limits.ts";
+import { Backstops } from "./backstops.ts";
+import { nextSequence } from "./bookings.ts";
+import { emitLiquidating } from "./events.ts";
+import { smallest } from "./numbers.ts";
+import { type Account, type Contract, MODE } from "./records.ts";
+import type { Store } from "./store.ts";
+import { discountOf, equityOf, hasActiveLots, keepOf, maintenanceOf, rankOf } from "./valuation.ts";
+
+/** Above every slot of a subaccount, so that a rank and a slot make one number that sorts by both. */
+const SLOTS = 2 ** 26;
+
+/** By market: the slots of the accounts that get a forced order in this block. */
+export type ForcedQueues = ReadonlyMap<number, readonly number[]>;
+
+/** Call `Store.noteActivity` first. */
+export function chooseForced(store: Store): ForcedQueues {
+  const second = Math.floor(store.context.block.timeMs / 1_000);
+  const queues = new Map<number, number[]>();
+  const enqueue = ({ market }: Contract, { slot }: Account): void => {
+    if (!queues.has(market)) queues.set(market, []);
+    queues.get(market)?.push(slot);
+  };
+  let backstops: Backstops | undefined;
+  const choose = (account: Account): Backstops => {
+    store.editAccount(account);
+    account.forcedSecond = second;
+    backstops ??= new Backstops(store);
+    return backstops;
+  };
+  for (const contract of store.contracts) {
+    const fund = store.fundOf(contract);
+    if (fund.forcedSecond === second || !hasActiveLots(fund)) continue;
+    choose(fund).relieveFund(contract);
+    enqueue(contract, fund);
+  }
+  for (const account of lowestOf(store, store.limits.forcedMax, (each) => each.forcedSecond !== second && hasActiveLots(each))) {
+    choose(account).relieveAccount(account);
+    const contract = isUnsafe(account) ? largestOf(account) : undefined;
+    if (contract !== undefined) enqueue(contract, account);
+  }
+  return queues;
+}
+
+/** Of the accounts below maintenance margin that `isMeant` accepts, the first by rank and slot. */
+export function lowestOf(store: Store, count: number, isMeant: (account: Account) => boolean): Account[] {
+  const { watch, accounts } = store;
+  watch.refresh();
+  const keys: number[] = [];
+  for (const slot of watch.unsafe) {
+    if (isMeant(accounts[slot] as Account)) keys.push(rankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot);
+  }
+  return store.accountsAt(smallest(keys, count).map((key) => key % SLOTS));
+}
+
+export function sendForced(store: Store, contract: Contract, slot: number, send: SendOrder): void {
+  const account = store.accounts[slot] as Account;
+  const held = account.positionIn(contract)?.size ?? 0;
+  const isFund = account.mode === MODE.fund;
+  if (held === 0 || !(isFund || isUnsafe(account))) return;
+  const { market, price, pool, listing } = contract;
+  const lots = Math.abs(held);
+  const size = Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / price.lotValue)));
+  const spare = Math.max(0, equityOf(account) - (isFund ? contract.floor : 0));
+  const limit = price.mark - Math.sign(held) * Math.min(discountOf(contract), Math.floor(spare / (lots * listing.tickValue)));
+  const sequence = nextSequence(store);
+  emitLiquidating(store, account, { market, lots: -Math.sign(held) * size, limit, sequence });
+  send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, sequence);
+}
+
+const isUnsafe = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
+
+/** The active contract in which the account needs the most maintenance margin. */
+function largestOf({ positions }: Account): Contract | undefined {
+  let largest: Contract | undefined;
+  let most = 0;
+  for (const { contract, size } of positions) {
+    const maintenance = contract.isActive ? keepOf(contract, size) : 0;
+    if (maintenance <= most) continue;
+    most = maintenance;
+    largest = contract;
+  }
+  return largest;
+}

@@ -1,0 +1,142 @@
+/** The venue's operations on contracts (X29, X64), gifts to a fund (X45), and the contracts that a plan lists. */
+
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import { parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
+import * as bounds from "../../../types/margin/contracts.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import type { margin } from "../api.ts";
+import { CAPS_MAX, FUNDS_MAX, HELD_MAX, LOT_VALUE_MAX } from "../limits.ts";
+import { addCash, amountOf, changeHeld } from "./bookings.ts";
+import type { Outcome } from "./context.ts";
+import { floorOf, setStatus } from "./marks.ts";
+import { type Account, type Contract, MODE, type Pool, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+
+type Opening = ValuesOf<typeof margin.operations.openContract>;
+type Terms = Omit<ValuesOf<typeof margin.operations.setTerms>, "market">;
+
+/** Opens the contracts of the plan's parameters that do not exist yet. Throws, which drops the plan, if one cannot be opened. */
+export function openListed(store: Store): void {
+  const { parameters, oracles } = store.context;
+  const { contracts, ...fees } = parameters;
+  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of bounds.parseContractList(contracts)) {
+    const feed = oracles.feedOf(symbol);
+    const decimals = oracles.feed(feed)?.decimals;
+    if (decimals === undefined) throw new Error(`margin: no feed has the symbol ${symbol}; list it in the parameters of the oracles`);
+    const size = parseDecimal(lot.includes(".") ? lot.replace(/0+$/, "") : lot, "a lot");
+    const steps = { lot: Number(size.numerator), tick: Number(parseSteps(tick, stepOfDecimals(decimals), `the tick of ${symbol}`)) };
+    const outcome = openContract(store, { feed, asset, ...steps, sizeDecimals: `${size.denominator}`.length - 1, initialPpm, capUnits, ...fees });
+    if (outcome === "ok" || outcome === "contractExists") continue;
+    throw new Error(`margin cannot list ${symbol} in asset ${asset} (${outcome}): ${store.context.api.errors[outcome].advice}`);
+  }
+}
+
+export function openContract(store: Store, opening: Opening): Outcome {
+  const { markets, oracles, tables, emit } = store.context;
+  const { feed, asset, lot } = opening;
+  if (oracles.feed(feed) === undefined) return "feedNotFound";
+  const tickValue = tickValueOf(store, opening);
+  if (tickValue === undefined) return "badListing";
+  if (store.contracts.some(({ listing }) => listing.feed === feed && listing.asset === asset)) return "contractExists";
+  if (!areTermsValid(store, opening)) return "badTerms";
+  const fund = tables.funds.get({ feed, asset })?.subaccount ?? tables.funds.count + 1;
+  if (store.contracts.length >= store.limits.contractsMax || fund > FUNDS_MAX) return "noRoom";
+  const market = markets.openContract({ quote: asset, lot, tickValue });
+  const account = market < 0 ? undefined : openFund(store, store.openPool(asset), { feed, subaccount: fund });
+  if (account === undefined) return "noRoom";
+  const contract = store.putListing(market, { ...opening, tickValue, fund });
+  store.openPosition(account, contract);
+  store.editContract(contract);
+  contract.floor = floorOf(account.cash);
+  emit.contractOpened({ ...opening, market, tickValue });
+  return "ok";
+}
+
+export function setTerms(store: Store, { market, listing }: Contract, terms: Terms): Outcome {
+  const changed = { ...listing, ...terms };
+  if (!areTermsValid(store, changed)) return "badTerms";
+  return putTerms(store, market, changed);
+}
+
+/** The other terms are not validated again: the feed's jump limit may have risen, and the guardian must still be able to act. */
+export function lowerCap(store: Store, { market, listing }: Contract, capUnits: number): Outcome {
+  return capUnits < listing.capUnits ? putTerms(store, market, { ...listing, capUnits }) : "badTerms";
+}
+
+export function settleContract(store: Store, contract: Contract): Outcome {
+  const { markets } = store.context;
+  if (contract.status === STATUS.settling) return "contractNotActive";
+  if (markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) return "notHalted";
+  markets.endMarketOrders(contract.market, GONE_REASONS.marketClosed);
+  setStatus(store, contract, STATUS.settling);
+  return "ok";
+}
+
+export function giveToFund(store: Store, contract: Contract, grains: number): Outcome {
+  const { bank, emit, sender } = store.context;
+  const { pool, market } = contract;
+  if (!isDepositValid(pool, grains)) return "badAmount";
+  bank.take(amountOf(pool, grains));
+  changeHeld(store, pool, grains);
+  addCash(store, store.fundOf(contract), grains);
+  store.editContract(contract);
+  contract.floor += floorOf(grains);
+  emit.fundGiven({ market, from: sender.id, grains });
+  return "ok";
+}
+
+/** X91. */
+export function collectFees(store: Store, asset: number): Outcome {
+  const { bank, emit, markets } = store.context;
+  const pool = store.pools.get(asset);
+  if (pool === undefined) return "wrongAsset";
+  const grains = pool.fees;
+  if (grains === 0) return "badAmount";
+  bank.pay({ to: markets.parameters.venue, ...amountOf(pool, grains) });
+  changeHeld(store, pool, -grains);
+  pool.fees = 0;
+  emit.feesCollected({ asset, grains });
+  return "ok";
+}
+
+/** X90. */
+export const isDepositValid = (pool: Pool, grains: number): boolean =>
+  grains > 0 && pool.held + grains < HELD_MAX && amountOf(pool, grains).amount >> 128n === 0n;
+
+function putTerms(store: Store, market: number, listing: Contract["listing"]): Outcome {
+  store.putListing(market, listing);
+  store.context.emit.termsSet({ ...listing, market });
+  return "ok";
+}
+
+/** The grains that one lot is worth at one tick. Undefined unless they are a whole number in range. */
+function tickValueOf({ context }: Store, { feed, asset, lot, tick, sizeDecimals }: Opening): number | undefined {
+  const quote = context.markets.asset(asset);
+  if (quote === undefined || quote.unit === 0 || sizeDecimals > bounds.SIZE_DECIMALS_MAX) return undefined;
+  if (!(lot < 2 ** 48 && tick < 2 ** 48)) return undefined;
+  const amount = BigInt(tick) * BigInt(lot) * 10n ** BigInt(context.bank.open({ asset }).decimals);
+  const divisor = 10n ** BigInt(quote.grainDigits + (context.oracles.feed(feed)?.decimals ?? 0) + sizeDecimals);
+  const tickValue = Number(amount / divisor);
+  return amount % divisor === 0n && tickValue >= 1 && tickValue < LOT_VALUE_MAX ? tickValue : undefined;
+}
+
+function areTermsValid({ context, contracts }: Store, terms: Terms & Pick<Opening, "feed" | "asset">): boolean {
+  const { feed, asset, initialPpm, takerPpm, makerPpm, rebatePpm } = terms;
+  const ppmMin = Math.max(bounds.INITIAL_PPM_MIN, context.oracles.feed(feed)?.jumpPpm ?? 0);
+  if (initialPpm < ppmMin || initialPpm > bounds.INITIAL_PPM_MAX) return false;
+  if (Math.max(takerPpm, makerPpm) > bounds.FEE_PPM_MAX || rebatePpm > takerPpm || (makerPpm > 0 && rebatePpm > 0)) return false;
+  const others = contracts.filter(({ listing }) => listing.asset === asset && listing.feed !== feed);
+  const capUnits = others.reduce((sum, { listing }) => sum + listing.capUnits, terms.capUnits);
+  return capUnits * (context.markets.asset(asset)?.unit ?? 0) <= CAPS_MAX;
+}
+
+/** X45: the fund's account, which an earlier contract may have left. Undefined if the markets have no room for it. */
+function openFund(store: Store, pool: Pool, { feed, subaccount }: { readonly feed: number; readonly subaccount: number }): Account | undefined {
+  const { markets, tables, bank } = store.context;
+  if (tables.funds.has({ feed, asset: pool.asset })) return store.accounts[markets.subaccountOf(bank.account, subaccount)];
+  const slot = markets.openOwnSubaccount(subaccount);
+  if (slot <= 0) return undefined;
+  tables.funds.put({ feed, asset: pool.asset }, { subaccount });
+  return store.addAccount({ owner: bank.account, subaccount }, { slot, pool, mode: MODE.fund });
+}

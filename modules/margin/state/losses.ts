@@ -1,0 +1,139 @@
+/** What happens before new marks hold, so that no equity falls below 0 with them: top-ups (X52), accounts that pass to the funds (X45),
+ *  and deleveraging (X46). The new prices are the contracts' `watched` ones, and all trades here are at the old marks. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { HELD_MAX } from "../limits.ts";
+import { addCash, changePosition, payIn } from "./bookings.ts";
+import { emitClosed } from "./events.ts";
+import { mulDivFloor } from "./numbers.ts";
+import type { Account, Contract, Position } from "./records.ts";
+import type { Store } from "./store.ts";
+import { equityOf, worthOf } from "./valuation.ts";
+
+/** Returns false if the rounds did not suffice, so that the marks of these contracts have to wait. */
+export function absorbLosses(store: Store, contracts: readonly Contract[]): boolean {
+  const { watch } = store;
+  watch.refresh();
+  for (const account of store.accountsAt(inOrder(watch.topUps))) topUp(store, account);
+  for (let round = 0; round < store.limits.roundsMax; round++) {
+    watch.refresh();
+    for (const account of store.accountsAt(inOrder(watch.negative))) passToFunds(store, account);
+    let isStable = true;
+    for (const contract of contracts) {
+      const fund = store.fundOf(contract);
+      const position = fund.positionIn(contract) as Position;
+      if (position.size === 0 || fund.cash + worthOf(position, contract.watched) >= contract.floor) continue;
+      deleverage(store, position);
+      isStable = false;
+    }
+    if (isStable) return true;
+  }
+  return false;
+}
+
+export const inOrder = (slots: Iterable<number>): Uint32Array => Uint32Array.from(slots).sort();
+
+/** The holders of lots in a contract that `isMeant` accepts, by slot. */
+export function holdersOf(contract: Contract, isMeant: (position: Position) => boolean): Uint32Array {
+  const slots: number[] = [];
+  for (const position of contract.holders) if (position.size !== 0 && isMeant(position)) slots.push(position.account.slot);
+  return inOrder(slots);
+}
+
+/** X52. */
+function topUp(store: Store, account: Account): void {
+  const { watch, context } = store;
+  const { pool, slot, topUpSource } = account;
+  const key = store.keyOf(account);
+  const source = context.markets.subaccountOf(key.owner, topUpSource);
+  if (source === 0) return;
+  const wanted = 2 * watch.maintenanceAt(slot) - watch.equityAt(slot);
+  const grains = Math.min(wanted, account.topUpLimit, context.markets.free(source, pool.asset), HELD_MAX - 1 - pool.held);
+  if (grains <= 0 || !context.markets.takeFree(source, pool.asset, grains)) return;
+  payIn(store, account, grains);
+  account.topUpLimit -= grains;
+  context.emit.toppedUp({ ...key, source: topUpSource, grains });
+}
+
+/** X45. */
+function passToFunds(store: Store, account: Account): void {
+  const { pool, slot } = account;
+  const deficit = -store.watch.equityAt(slot);
+  endOrders(store, account);
+  const positions = account.positions.filter(({ size }) => size !== 0);
+  const losses = positions.map((each) => Math.max(0, worthOf(each, each.contract.price) - worthOf(each, each.contract.watched)));
+  const equity = equityOf(account);
+  const loss = sumOf(losses);
+  const parts = losses.map((each) => mulDivFloor(equity, each, loss));
+  const largest = losses.indexOf(Math.max(...losses));
+  parts[largest] = (parts[largest] as number) + equity - sumOf(parts);
+  for (const [index, { contract, size }] of positions.entries()) {
+    const fund = store.fundOf(contract);
+    const grains = parts[index] as number;
+    const { mark } = contract.price;
+    changePosition(store, account, contract, -size, mark);
+    changePosition(store, fund, contract, size, mark);
+    addCash(store, account, -grains);
+    addCash(store, fund, grains);
+    emitClosed(store, account, { why: "bankrupt", market: contract.market, lots: -size, price: mark, grains });
+  }
+  store.editPool(pool);
+  pool.bankrupt++;
+  pool.fundPaid += deficit;
+}
+
+/** The markets call the clearing for each order, in a scope of its own. */
+export function endOrders(store: Store, { slot }: Account): void {
+  const { markets } = store.context;
+  if (markets.openOrderCount(slot) === 0) return;
+  store.flush();
+  markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
+}
+
+/** X46: closes a fund's position against the other side. */
+function deleverage(store: Store, { account: fund, contract, size: held }: Position): void {
+  const { market, pool } = contract;
+  const { mark } = contract.price;
+  const sign = Math.sign(held);
+  const total = Math.abs(held);
+  const spare = Math.max(0, equityOf(fund) - contract.floor);
+  const holders = store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0));
+  const sizes = Float64Array.from(holders, (account) => Math.abs(account.positionIn(contract)?.size ?? 0));
+  const shares = sharesOf(sizes, total);
+  let paid = 0;
+  store.editPool(pool);
+  for (let index = 0; index < holders.length; index++) {
+    const account = holders[index] as Account;
+    const lots = shares[index] as number;
+    if (lots === 0) continue;
+    const grains = mulDivFloor(spare, lots, total);
+    changePosition(store, account, contract, sign * lots, mark);
+    addCash(store, account, grains);
+    emitClosed(store, account, { why: "deleveraged", market, lots: sign * lots, price: mark, grains });
+    paid += grains;
+    pool.deleveraged++;
+  }
+  changePosition(store, fund, contract, -held, mark);
+  addCash(store, fund, -paid);
+}
+
+/** Divides `total` in proportion to the sizes. The odd lots go to the largest, and of equal ones to the first. */
+export function sharesOf(sizes: Float64Array, total: number): Float64Array {
+  const sum = sumOf(sizes);
+  const shares = sizes.map((size) => mulDivFloor(size, total, sum));
+  const odd = total - sumOf(shares);
+  if (odd === 0) return shares;
+  const least = sizes.toSorted()[sizes.length - odd] as number;
+  let forEqual = odd - sizes.filter((size) => size > least).length;
+  return shares.map((share, index) => {
+    const size = sizes[index] as number;
+    return size > least || (size === least && forEqual-- > 0) ? share + 1 : share;
+  });
+}
+
+function sumOf(amounts: Iterable<number>): number {
+  let sum = 0;
+  for (const amount of amounts) sum += amount;
+  return sum;
+}

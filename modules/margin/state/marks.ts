@@ -1,0 +1,134 @@
+/** The first block of a second (X41): new marks and funding (X31, X32), contracts without them (X42, X50), and what a failure of X45 or
+ *  X46 takes back (X92). */
+
+import { CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
+import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
+import { advanceBreaker, tripBreaker } from "./breaker.ts";
+import { isSound } from "./clearing.ts";
+import { fundingPpmOf, priceAfter } from "./funding.ts";
+import { absorbLosses, endOrders, inOrder } from "./losses.ts";
+import { mulDivFloor } from "./numbers.ts";
+import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { equityOf, hasActiveLots } from "./valuation.ts";
+
+const HOUR_MS = 3_600_000;
+
+interface Move {
+  readonly contract: Contract;
+  readonly price: Price;
+  readonly fundingPpm: number;
+}
+
+type MoveResult = "moved" | "waiting" | "failed";
+
+export function advanceSecond(store: Store): void {
+  const { tables, block } = store.context;
+  const second = Math.floor(block.timeMs / 1_000);
+  const clock = tables.clock.get({}) ?? { second: 0, sequence: 0, isWaiting: false };
+  if (second <= clock.second && !clock.isWaiting) return;
+  const lastMs = 1_000 * clock.second;
+  const contracts = store.contracts.filter(({ status }) => status !== STATUS.settling);
+  for (const contract of contracts) {
+    store.editContract(contract);
+    advanceBreaker(store, contract, lastMs);
+    if (Math.floor(block.timeMs / HOUR_MS) !== Math.floor(lastMs / HOUR_MS)) contract.floor = floorOf(equityOf(store.fundOf(contract)));
+  }
+  const marks = validMarksOf(store, contracts);
+  const moves = contracts.flatMap((contract) => moveOf(store, contract, { mark: marks.get(contract), lastMs }) ?? []);
+  const together = tryMoves(store, moves);
+  const results = new Map(moves.map((move) => [move.contract, together === "failed" ? tryMoves(store, [move]) : together]));
+  for (const contract of contracts) {
+    const waiting = block.timeMs < contract.graceUntilMs ? STATUS.grace : STATUS.stale;
+    setStatus(store, contract, results.get(contract) === "moved" ? STATUS.live : waiting);
+  }
+  tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
+  cancelOrdersOfUnsafe(store);
+}
+
+/** X45: three quarters. */
+export const floorOf = (grains: number): number => mulDivFloor(grains, 3, 4);
+
+export function setStatus(store: Store, contract: Contract, status: (typeof STATUS)[keyof typeof STATUS]): void {
+  store.editContract(contract);
+  if (status !== STATUS.live) contract.fundingPpm = 0;
+  if (contract.status === status) return;
+  contract.status = status;
+  store.context.emit.statusChanged({ market: contract.market, status: CONTRACT_STATUSES[status], mark: contract.price.mark });
+}
+
+/** X31, X90. */
+function validMarksOf({ context, contracts: all }: Store, contracts: readonly Contract[]): ReadonlyMap<Contract, number> {
+  const marks = new Map<Contract, number>();
+  for (const contract of contracts) {
+    const { feed, tick, tickValue } = contract.listing;
+    const mark = context.oracles.isValid(feed) ? Math.floor((context.oracles.price(feed) + Math.floor(tick / 2)) / tick) : 0;
+    if (mark >= 1 && mark < MARK_MAX && mark * tickValue < LOT_VALUE_MAX) marks.set(contract, mark);
+  }
+  const exposures = new Map<Pool, number>();
+  for (const contract of all) {
+    const { pool, longs, price, listing } = contract;
+    exposures.set(pool, (exposures.get(pool) ?? 0) + longs * Math.max(price.mark, marks.get(contract) ?? 0) * listing.tickValue);
+  }
+  for (const [contract, mark] of marks) {
+    if (mark > contract.price.mark && (exposures.get(contract.pool) as number) > EXPOSURE_MAX) marks.delete(contract);
+  }
+  return marks;
+}
+
+/** X42: notes gaps, and returns the contract's move unless its mark stays. */
+function moveOf(store: Store, contract: Contract, { mark, lastMs }: { readonly mark: number | undefined; readonly lastMs: number }): Move | undefined {
+  const { timeMs } = store.context.block;
+  const hasGap = timeMs - lastMs >= GAP_MS || (mark !== undefined && timeMs - contract.validMs >= GAP_MS);
+  if (hasGap && contract.longs > 0) contract.graceUntilMs = timeMs + GRACE_MS;
+  if (mark === undefined) return undefined;
+  contract.validMs = timeMs;
+  if (timeMs < contract.graceUntilMs) return undefined;
+  if (contract.graceUntilMs !== 0) {
+    contract.graceUntilMs = 0;
+    tripBreaker(store, contract, timeMs);
+  }
+  const seconds = contract.status === STATUS.live ? Math.floor(Math.min(timeMs - lastMs, GAP_MS) / 1_000) : 1;
+  const fundingPpm = fundingPpmOf(store, contract, mark);
+  return { contract, fundingPpm, price: priceAfter(contract, { mark, fundingPpm, seconds }) };
+}
+
+/** X92: absorbs the losses of these moves and makes them, in an undo scope. */
+function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
+  let result: MoveResult = "failed";
+  store.flush();
+  const isKept = store.context.attempt(() => {
+    for (const { contract, price } of moves) contract.watched = price;
+    store.watch.notePrices();
+    const contracts = moves.map(({ contract }) => contract);
+    result = absorbLosses(store, contracts) ? "moved" : "waiting";
+    for (const { contract, price, fundingPpm } of result === "moved" ? moves : []) {
+      store.editContract(contract);
+      contract.price = price;
+      contract.fundingPpm = fundingPpm;
+    }
+    watchPresentPrices(store);
+    return isSound(store, store.contracts);
+  });
+  store.sync();
+  watchPresentPrices(store);
+  return isKept ? result : "failed";
+}
+
+function watchPresentPrices({ contracts, watch }: Store): void {
+  for (const contract of contracts) contract.watched = contract.price;
+  watch.notePrices();
+}
+
+/** X43. */
+function cancelOrdersOfUnsafe(store: Store): void {
+  const { watch, accounts } = store;
+  store.noteActivity();
+  watch.refresh();
+  const slots: number[] = [];
+  for (const slot of watch.unsafe) {
+    const account = accounts[slot] as Account;
+    if (account.positions.some(({ hasOrders }) => hasOrders) && hasActiveLots(account)) slots.push(slot);
+  }
+  for (const account of store.accountsAt(inOrder(slots))) endOrders(store, account);
+}

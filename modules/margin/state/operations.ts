@@ -1,0 +1,126 @@
+/** The handlers of the operations: who may send each, and which of them are urgent (FE7). */
+
+import { decoded, type Handlers, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { WHOLE_SHARE_PPM } from "../../../types/margin/contracts.ts";
+import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { margin } from "../api.ts";
+import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
+import { endTrigger } from "./bookings.ts";
+import type { MarginError, Outcome } from "./context.ts";
+import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
+import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
+import type { Store } from "./store.ts";
+import { planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
+import { placeTrigger } from "./triggers.ts";
+
+type Name = keyof typeof margin.operations;
+type Input<K extends Name> = ValuesOf<(typeof margin.operations)[K]>;
+type MarginHandlers = Handlers<typeof margin>;
+
+export function createOperations(store: Store): MarginHandlers["operations"] {
+  const { context } = store;
+  const { venue } = context;
+  const handle = <K extends Name>(name: K, handler: (input: Input<K>) => Outcome) =>
+    decoded(context, name, (input) => {
+      store.sync();
+      const outcome = handler(input);
+      if (outcome === "ok" && !store.isBalanced(store.contracts)) throw new Error(`MC1, MC4: ${name} failed a check`);
+      return outcome;
+    });
+  const own = (subaccount: number): Account | MarginError => {
+    const slot = ownSlotOf(store, subaccount);
+    return slot === 0 ? "subaccountNotFound" : (store.accounts[slot] ?? "noMarginAccount");
+  };
+  const contractOf = (market: number): Contract | MarginError => store.contract(market) ?? "contractNotFound";
+  const approved = (market: number): Contract | MarginError => (venue.isApproved() ? contractOf(market) : "notApproved");
+  return {
+    deposit: handle("deposit", (input) => deposit(store, input)),
+    withdraw: handle("withdraw", ({ subaccount, grains }) => onto(own(subaccount), (account) => withdraw(store, account, grains))),
+    move: handle("move", (input) => onto(own(input.subaccount), (account) => move(store, account, input))),
+    setMode: handle("setMode", ({ subaccount, mode }) => onto(own(subaccount), (account) => setMode(store, account, mode))),
+    closeAccount: handle("closeAccount", ({ subaccount }) => onto(own(subaccount), (account) => closeAccount(store, account))),
+    setTopUp: handle("setTopUp", (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input))),
+    placeTrigger: handle("placeTrigger", (input) =>
+      onto(traderOf(store, input), ({ account, contract }) => placeTrigger(store, account, contract, input)),
+    ),
+    cancelTrigger: handle("cancelTrigger", (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled"))),
+    takeOver: handle("takeOver", (input) => onto(takeoverOf(store, input), (takeover) => takeOver(store, takeover))),
+    takeFromFund: handle("takeFromFund", (input) =>
+      onto(traderOf(store, input), ({ account, contract }) => {
+        store.noteActivity();
+        if (!contract.isActive) return "contractNotActive";
+        return input.size === 0 ? "badAmount" : onto(planFundSale(store, account, contract, input.size), (sale) => sellFromFund(store, sale));
+      }),
+    ),
+    setBackstop: handle("setBackstop", ({ subaccount, grains }) => onto(own(subaccount), (account) => setBackstop(store, account, grains))),
+    giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
+    openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
+    setTerms: handle("setTerms", ({ market, ...terms }) => onto(approved(market), (contract) => setTerms(store, contract, terms))),
+    lowerCap: handle("lowerCap", ({ market, capUnits }) =>
+      onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) => lowerCap(store, contract, capUnits)),
+    ),
+    settleContract: handle("settleContract", ({ market }) => onto(approved(market), (contract) => settleContract(store, contract))),
+    collectFees: handle("collectFees", ({ asset }) => collectFees(store, asset)),
+  };
+}
+
+/** FE7: an operation holds a key only if it would succeed now, so one that would fail never displaces a real one. */
+export function createUrgency(store: Store): NonNullable<MarginHandlers["urgent"]> {
+  const inputOf = <K extends Name>(name: K, words: Uint32Array, at: number): Input<K> => {
+    store.sync();
+    return margin.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<K>;
+  };
+  return {
+    takeOver(words, at) {
+      const input = inputOf("takeOver", words, at);
+      const takeover = takeoverOf(store, input);
+      return typeof takeover === "string" ? undefined : { key: `${takeover.account.slot}`, rank: input.sharePpm };
+    },
+    cancelTrigger(words, at) {
+      const trigger = triggerOf(store, inputOf("cancelTrigger", words, at));
+      return typeof trigger === "string" ? undefined : { key: `trigger ${trigger.sequence}` };
+    },
+  };
+}
+
+/** Runs the step unless what it works on is an error. A step that returns nothing has succeeded. */
+function onto<T extends object>(subject: T | MarginError, step: (subject: T) => unknown): Outcome {
+  return typeof subject === "string" ? subject : ((step(subject) as Outcome | undefined) ?? "ok");
+}
+
+/** X10: the account on which the sender may act, as its owner or as an agent. */
+function authorized(store: Store, { subaccount, market }: { readonly subaccount: number; readonly market: number }, right: number): Account | MarginError {
+  const { markets, sender } = store.context;
+  const slot = markets.authorize(sender.words, subaccount, market, right);
+  if (slot < 0) return slot === -MARKET_CODES.noRight ? "noRight" : "subaccountNotFound";
+  return store.accounts[slot] ?? "noMarginAccount";
+}
+
+function traderOf(
+  store: Store,
+  input: { readonly subaccount: number; readonly market: number },
+): { readonly account: Account; readonly contract: Contract } | MarginError {
+  const account = authorized(store, input, AGENT_RIGHTS.trade);
+  if (typeof account === "string") return account;
+  const contract = store.contract(input.market);
+  if (contract === undefined) return "contractNotFound";
+  return account.pool === contract.pool ? { account, contract } : "wrongAsset";
+}
+
+function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigger">): Trigger | MarginError {
+  const account = authorized(store, { subaccount, market }, AGENT_RIGHTS.cancel);
+  if (typeof account === "string") return account;
+  return account.triggers.find((trigger) => trigger.id === id && trigger.market === market) ?? "triggerNotFound";
+}
+
+function takeoverOf(store: Store, { subaccount, owner, target, sharePpm }: Input<"takeOver">): Takeover | MarginError {
+  const taker = authorized(store, { subaccount, market: ALL_MARKETS }, AGENT_RIGHTS.trade);
+  if (typeof taker === "string") return taker;
+  if (sharePpm < 1 || sharePpm > WHOLE_SHARE_PPM) return "badShare";
+  const account = store.accounts[store.context.markets.subaccountOf(owner, target)];
+  if (account === undefined || account.mode === MODE.fund) return "notOpenToTakeover";
+  store.noteActivity();
+  return planTakeover(store, { taker, account }, sharePpm);
+}

@@ -1,0 +1,56 @@
+/** Which orders a contract market accepts, and the open lots that they add to a position (X35, X50, X70). */
+
+import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { ORDER_FLAGS } from "../../markets/state/service.ts";
+import { POSITION_UNITS_MIN } from "../limits.ts";
+import { mulDivFloor, PPM } from "./numbers.ts";
+import { type Account, type Contract, type Position, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { equityOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
+
+/** How many of an order's lots may be accepted, or minus a code of the markets. `replaced` lots no longer count as open. */
+export function acceptedLots(store: Store, account: Account, contract: Contract, flags: number, size: number, replaced: number): number {
+  if (contract.price.mark === 0 || contract.status === STATUS.settling) return -MARKET_CODES.marketClosed;
+  if (account.pool !== contract.pool) return -MARKET_CODES.freeTooLow;
+  const isSell = (flags & ORDER_FLAGS.sell) !== 0;
+  const isQuote = (flags & ORDER_FLAGS.quote) !== 0;
+  const position = account.positionIn(contract);
+  const held = position?.size ?? 0;
+  if ((flags & ORDER_FLAGS.reduceOnly) !== 0) {
+    if ((position?.reducers ?? 0) >= store.limits.reducersMax) return -MARKET_CODES.tooManyOrders;
+    return Math.min(size, reducibleOf(held, isSell));
+  }
+  if (position === undefined && store.whyNoPositions(account, 1) !== undefined) {
+    const isFull = store.context.tables.positions.count >= store.limits.positionsMax;
+    return isQuote ? 0 : -(isFull ? MARKET_CODES.noRoom : MARKET_CODES.tooManyOrders);
+  }
+  const buys = (position?.buys ?? 0) - (isSell ? 0 : replaced);
+  const sells = (position?.sells ?? 0) - (isSell ? replaced : 0);
+  if (contract.status !== STATUS.live) {
+    const left = Math.max(0, reducibleOf(held, isSell) - (isSell ? sells : buys));
+    return isQuote || size <= left ? Math.min(size, left) : -MARKET_CODES.marketClosed;
+  }
+  const reach = isSell ? sells - held : held + buys;
+  const worst = Math.max(held + buys, sells - held);
+  if (reach + size <= worst) return size;
+  return Math.min(size, Math.max(worst, coveredLots(account, contract, reach + size)) - reach);
+}
+
+/** The largest position in this contract, up to `wanted` lots, whose margin the account has beside that of its other positions. */
+function coveredLots(account: Account, contract: Contract, wanted: number): number {
+  let spare = equityOf(account);
+  for (const position of account.positions) {
+    if (position.contract !== contract) spare -= needOf(position.contract, worstOf(position));
+  }
+  const lots = Math.min(wanted, lotsMaxOf(contract));
+  if (needOf(contract, lots) <= spare) return lots;
+  if (spare < POSITION_UNITS_MIN * contract.pool.unit) return 0;
+  return Math.floor(mulDivFloor(spare, PPM, initialPpmAt(contract, contract.longs)) / contract.price.lotValue);
+}
+
+/** Adds open lots and whole orders to a position that is being edited. Both are negative where they end. */
+export function addOpen(position: Position, flags: number, lots: number, orders: number): void {
+  if ((flags & ORDER_FLAGS.reduceOnly) !== 0) position.reducers += orders;
+  else if ((flags & ORDER_FLAGS.sell) !== 0) position.sells += lots;
+  else position.buys += lots;
+}

@@ -1,0 +1,177 @@
+/** The queries: contracts, the health of one account, and the venue's view of risk. Each looks at a bounded number of accounts. */
+
+import type { Handlers } from "../../../ledger/modules/interface.ts";
+import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../../../types/margin/contracts.ts";
+import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import type { margin } from "../api.ts";
+import { MARK_MAX } from "../limits.ts";
+import { withdrawableOf } from "./accounts.ts";
+import { offersOf, strengthUnitsOf } from "./backstops.ts";
+import { allowanceOf } from "./bookings.ts";
+import { fundingSumOf } from "./funding.ts";
+import { lowestOf } from "./liquidation.ts";
+import { PPM } from "./numbers.ts";
+import { type Account, type Contract, MODE, type Position } from "./records.ts";
+import type { AccountKey, Store } from "./store.ts";
+import * as valuation from "./valuation.ts";
+
+type Queries = Handlers<typeof margin>["queries"];
+type Output<K extends keyof Queries> = NonNullable<ReturnType<Queries[K]>>;
+
+export function createQueries(store: Store): Queries {
+  const { block, tables } = store.context;
+  const synced =
+    <I, O>(query: (input: I) => O) =>
+    (input: I): O => {
+      store.sync();
+      store.noteActivity();
+      return query(input);
+    };
+  return {
+    contracts: synced(() => ({ timeMs: block.timeMs, contracts: store.contracts.map((contract) => contractView(store, contract)) })),
+    health: synced((key) => healthOf(store, key)),
+    atRisk: synced((input) => atRisk(store, input)),
+    takeovers: synced(({ count }) => {
+      let total = 0;
+      const isCounted = (account: Account): boolean => valuation.isOpenToTakeover(account) && ++total > 0;
+      const accounts = lowestOf(store, Math.min(count, LISTED_ACCOUNTS_MAX), isCounted).map((account) => riskView(store, account));
+      return { total, accounts };
+    }),
+    backstops: synced(() => ({
+      backstops: offersOf(store, strengthUnitsOf).map(({ account, grains, strength }) => ({
+        ...store.keyOf(account),
+        asset: account.pool.asset,
+        grains,
+        strength,
+      })),
+    })),
+    totals: synced(() => {
+      const assets = Array.from(store.pools.values(), (pool) => {
+        const { asset, held, fees, liquidated, takenOver, bankrupt, fundPaid, deleveraged } = pool;
+        return { asset, held, fees, allowance: allowanceOf(pool, block.timeMs), liquidated, takenOver, bankrupt, fundPaid, deleveraged };
+      });
+      return { accounts: tables.accounts.count - tables.funds.count, assets: assets.sort((left, right) => left.asset - right.asset) };
+    }),
+  };
+}
+
+function contractView(store: Store, contract: Contract): Output<"contracts">["contracts"][number] {
+  const { markets, oracles } = store.context;
+  const { market, price, longs, fundingPpm, graceUntilMs, breakerUntilMs, maintenancePpm, floor } = contract;
+  const { fund: subaccount, ...listing } = contract.listing;
+  const feed = oracles.feed(listing.feed);
+  const fund = store.fundOf(contract);
+  return {
+    market,
+    symbol: feed?.symbol ?? "",
+    feedDecimals: feed?.decimals ?? 0,
+    ...listing,
+    currentInitialPpm: valuation.initialPpmAt(contract, longs),
+    maintenancePpm,
+    status: CONTRACT_STATUSES[contract.status] as (typeof CONTRACT_STATUSES)[number],
+    isHalted: markets.stateOf(market) !== MARKET_STATES.open,
+    mark: price.mark,
+    openInterest: longs,
+    openInterestMax: valuation.capLotsOf(contract),
+    fundingPpm,
+    fundingSum: fundingSumOf(price),
+    graceUntilMs,
+    breakerUntilMs,
+    fund: { subaccount, cash: fund.cash, size: fund.positionIn(contract)?.size ?? 0, equity: valuation.equityOf(fund), floor },
+  };
+}
+
+function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"health"> | undefined {
+  const { markets, block } = store.context;
+  const account = store.accounts[markets.subaccountOf(owner, subaccount)];
+  if (account === undefined) return undefined;
+  const { cash, paidIn, isCalled, topUpSource, topUpLimit } = account;
+  return {
+    asset: account.pool.asset,
+    mode: ACCOUNT_MODES[account.mode] as (typeof ACCOUNT_MODES)[number],
+    cash,
+    equity: valuation.equityOf(account),
+    value: valuation.grossValueOf(account),
+    initial: Math.min(valuation.initialOf(account), Number.MAX_SAFE_INTEGER),
+    maintenance: valuation.maintenanceOf(account),
+    withdrawable: account.mode === MODE.fund ? 0 : withdrawableOf(account, block.timeMs),
+    paidIn,
+    isCalled,
+    topUpSource,
+    topUpLimit,
+    backstop: store.offers.get(account.slot) ?? 0,
+    positions: account.positions.map(positionView),
+    triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => trigger),
+  };
+}
+
+function positionView(position: Position): Output<"health">["positions"][number] {
+  const { contract, size, cost, buys, sells } = position;
+  const { market, price } = contract;
+  // Adding 0 turns -0 into 0.
+  const fundingOwed = valuation.owedOf(position, price) + 0;
+  const profit = size * price.lotValue - Math.sign(size) * cost + 0;
+  const fundingPaid = position.fundingPaid + fundingOwed;
+  return { market, size, cost, mark: price.mark, profit, fundingOwed, fundingPaid, liquidationPrice: liquidationPriceOf(position), buys, sells };
+}
+
+/** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. */
+function liquidationPriceOf({ account, contract, size }: Position): number {
+  if (size === 0 || account.mode === MODE.fund) return 0;
+  const others = valuation.maintenanceOf(account) - valuation.keepOf(contract, size);
+  const rest = valuation.equityOf(account) - size * contract.price.lotValue - others;
+  const isUnsafeAt = (mark: number): boolean => {
+    const lotValue = mark * contract.listing.tickValue;
+    return rest + size * lotValue < valuation.keepOf(contract, size, lotValue);
+  };
+  let [unsafe, safe] = size > 0 ? [1, MARK_MAX] : [MARK_MAX - 1, 0];
+  if (!isUnsafeAt(unsafe)) return 0;
+  while (Math.abs(safe - unsafe) > 1) {
+    const middle = Math.floor((safe + unsafe) / 2);
+    if (isUnsafeAt(middle)) unsafe = middle;
+    else safe = middle;
+  }
+  return unsafe;
+}
+
+function atRisk(store: Store, { asset, count, from }: { readonly asset: number; readonly count: number; readonly from: number }): Output<"atRisk"> {
+  const { accounts, limits } = store;
+  const bands = Array.from({ length: DISTANCE_BANDS_PPM.length + 1 }, () => ({ accounts: 0, value: 0 }));
+  const wanted = Math.min(count, LISTED_ACCOUNTS_MAX);
+  let lowest: { readonly account: Account; readonly h: number }[] = [];
+  let hMax = Number.POSITIVE_INFINITY;
+  const keepLowest = (): void => {
+    lowest = lowest.sort((left, right) => left.h - right.h).slice(0, wanted);
+    if (lowest.length === wanted) hMax = lowest.at(-1)?.h ?? 0;
+  };
+  let slot = from;
+  for (let looks = 0; slot < accounts.length && looks < limits.riskPageAccounts; slot++) {
+    const account = accounts[slot];
+    if (account === undefined) continue;
+    looks++;
+    const value = account.pool.asset === asset && account.mode !== MODE.fund ? valuation.grossValueOf(account) : 0;
+    if (value === 0) continue;
+    const equity = valuation.equityOf(account);
+    const maintenance = valuation.maintenanceOf(account);
+    const distancePpm = distancePpmOf(equity - maintenance, value);
+    const band = bands.at(DISTANCE_BANDS_PPM.findIndex((endPpm) => distancePpm < endPpm)) as (typeof bands)[number];
+    band.accounts++;
+    band.value += value;
+    if (equity / maintenance < hMax && lowest.push({ account, h: equity / maintenance }) > 2 * wanted) keepLowest();
+  }
+  keepLowest();
+  return { accounts: lowest.map(({ account }) => riskView(store, account)), bands, next: slot < accounts.length ? slot : 0 };
+}
+
+function riskView(store: Store, account: Account): Output<"atRisk">["accounts"][number] {
+  const equity = valuation.equityOf(account);
+  const maintenance = valuation.maintenanceOf(account);
+  const value = valuation.grossValueOf(account);
+  const distancePpm = distancePpmOf(equity - maintenance, value);
+  const isOpenToTakeover = valuation.isOpenToTakeover(account);
+  return { ...store.keyOf(account), asset: account.pool.asset, equity, maintenance, value, distancePpm, isOpenToTakeover };
+}
+
+/** Within ±100 %. */
+const distancePpmOf = (spare: number, value: number): number => Math.max(-PPM, Math.min(PPM, Math.floor((spare * PPM) / value)));

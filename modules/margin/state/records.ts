@@ -1,0 +1,280 @@
+/** The entries of the module's tables as objects with signed numbers, and their words. The `Store` keeps both forms equal. */
+
+import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { Layout } from "../../../types/modules/declaration.ts";
+import { margin } from "../api.ts";
+import { WORD } from "./numbers.ts";
+
+/** The indices of CONTRACT_STATUSES and ACCOUNT_MODES. */
+export const STATUS = { stale: 0, live: 1, grace: 2, settling: 3 } as const;
+export const MODE = { cross: 0, isolated: 1, fund: 2 } as const;
+
+export type Listing = ValuesOf<typeof margin.tables.listings.value>;
+export type Trigger = ValuesOf<typeof margin.tables.triggers.value> & { readonly id: number; readonly slot: number };
+
+/** A mark, and the funding sum that belongs to it: `whole` grains and `fraction` / 2^32 more. */
+export interface Price {
+  readonly mark: number;
+  readonly lotValue: number;
+  readonly whole: number;
+  readonly fraction: number;
+}
+
+export const NO_PRICE: Price = { mark: 0, lotValue: 0, whole: 0, fraction: 0 };
+
+/** For each field, the word in which it begins. */
+export function wordsOf<L extends Pick<Layout, "offsets">>({ offsets }: L): Readonly<Record<keyof L["offsets"], number>> {
+  return Object.fromEntries(Object.entries(offsets).map(([name, offset]) => [name, offset >>> 2])) as Record<keyof L["offsets"], number>;
+}
+
+const POOL = wordsOf(margin.tables.pools.value);
+const MARK = wordsOf(margin.tables.marks.value);
+const ACCOUNT = wordsOf(margin.tables.accounts.value);
+const POSITION = wordsOf(margin.tables.positions.value);
+const POOL_FIELDS = Object.keys(POOL) as readonly (keyof typeof POOL)[];
+const NONE: readonly never[] = [];
+
+/** What all rows have. `entry` is the slot in the row's table, and 0 once it is removed. */
+export interface Row {
+  entry: number;
+  /** It was edited, and the table does not have the change yet. */
+  isPending: boolean;
+  write(words: Uint32Array): void;
+}
+
+/** The money of one quote asset. */
+export class Pool implements Row {
+  readonly asset: number;
+  readonly unit: number;
+  readonly grainDigits: number;
+  entry = 0;
+  isPending = false;
+  held = 0;
+  fees = 0;
+  allowance = 0;
+  allowanceMs = 0;
+  liquidated = 0;
+  takenOver = 0;
+  bankrupt = 0;
+  fundPaid = 0;
+  deleveraged = 0;
+  /** `fees` − `held` in the table. */
+  savedBalance = 0;
+
+  constructor({ asset, unit, grainDigits }: Pick<Pool, "asset" | "unit" | "grainDigits">) {
+    this.asset = asset;
+    this.unit = unit;
+    this.grainDigits = grainDigits;
+  }
+
+  read(words: Uint32Array): void {
+    for (const field of POOL_FIELDS) this[field] = readInteger(words, POOL[field]);
+    this.savedBalance = this.fees - this.held;
+  }
+
+  write(words: Uint32Array): void {
+    writeInteger(words, POOL.held, this.held);
+    writeInteger(words, POOL.fees, this.fees);
+    writeInteger(words, POOL.allowance, this.allowance);
+    writeInteger(words, POOL.allowanceMs, this.allowanceMs);
+    writeInteger(words, POOL.liquidated, this.liquidated);
+    writeInteger(words, POOL.takenOver, this.takenOver);
+    writeInteger(words, POOL.bankrupt, this.bankrupt);
+    writeInteger(words, POOL.fundPaid, Math.min(this.fundPaid, Number.MAX_SAFE_INTEGER));
+    writeInteger(words, POOL.deleveraged, this.deleveraged);
+  }
+}
+
+/** A contract: its entry of `marks`, with its listing. */
+export class Contract implements Row {
+  readonly market: number;
+  readonly pool: Pool;
+  /** The slot of its fund's subaccount. */
+  readonly fundSlot: number;
+  /** The positions in it, also the fund's and those without lots; and its triggers. */
+  readonly holders = new Set<Position>();
+  readonly triggers = new Set<Trigger>();
+  listing: Listing;
+  entry = 0;
+  isPending = false;
+  status: number = STATUS.stale;
+  price = NO_PRICE;
+  /** The price at which the watch list values accounts: `price`, or the new one while the marks move (X45). */
+  watched = NO_PRICE;
+  /** Set by `Store.noteActivity`: it is live and its market is open. */
+  isActive = false;
+  /** X70: no trigger fires at a mark strictly between these. */
+  quietAbove = 0;
+  quietBelow = 0;
+  fundingPpm = 0;
+  dust = 0;
+  longs = 0;
+  shorts = 0;
+  floor = 0;
+  forcedLots = 0;
+  validMs = 0;
+  graceUntilMs = 0;
+  breakerUntilMs = 0;
+
+  constructor({ market, pool, fundSlot, listing }: Pick<Contract, "market" | "pool" | "fundSlot" | "listing">) {
+    this.market = market;
+    this.pool = pool;
+    this.fundSlot = fundSlot;
+    this.listing = listing;
+  }
+
+  /** X36. */
+  get maintenancePpm(): number {
+    return this.listing.initialPpm >>> 1;
+  }
+
+  read(words: Uint32Array): void {
+    const mark = words[MARK.mark] as number;
+    const fraction = words[MARK.fundingSum] as number;
+    this.status = words[MARK.status] as number;
+    this.price = { mark, lotValue: mark * this.listing.tickValue, whole: readWhole(words, MARK.fundingSum), fraction };
+    this.watched = this.price;
+    this.fundingPpm = (words[MARK.fundingPpm] as number) | 0;
+    this.dust = words[MARK.dust] as number;
+    this.longs = words[MARK.longs] as number;
+    this.shorts = words[MARK.shorts] as number;
+    this.floor = readInteger(words, MARK.floor);
+    this.forcedLots = readInteger(words, MARK.forcedLots);
+    this.validMs = readInteger(words, MARK.validMs);
+    this.graceUntilMs = readInteger(words, MARK.graceUntilMs);
+    this.breakerUntilMs = readInteger(words, MARK.breakerUntilMs);
+  }
+
+  write(words: Uint32Array): void {
+    words[MARK.status] = this.status;
+    words[MARK.mark] = this.price.mark;
+    writeSum(words, MARK.fundingSum, this.price);
+    words[MARK.fundingPpm] = this.fundingPpm;
+    words[MARK.dust] = this.dust;
+    words[MARK.longs] = this.longs;
+    words[MARK.shorts] = this.shorts;
+    writeInteger(words, MARK.floor, this.floor);
+    writeInteger(words, MARK.forcedLots, this.forcedLots);
+    writeInteger(words, MARK.validMs, this.validMs);
+    writeInteger(words, MARK.graceUntilMs, this.graceUntilMs);
+    writeInteger(words, MARK.breakerUntilMs, this.breakerUntilMs);
+  }
+}
+
+export class Account implements Row {
+  /** Of its subaccount in the markets. */
+  readonly slot: number;
+  readonly pool: Pool;
+  /** By market, and by id. */
+  positions: readonly Position[] = NONE;
+  triggers: readonly Trigger[] = NONE;
+  entry = 0;
+  isPending = false;
+  cash = 0;
+  savedCash = 0;
+  paidIn = 0;
+  topUpLimit = 0;
+  topUpSource = 0;
+  forcedSecond = 0;
+  mode: number = MODE.cross;
+  isCalled = false;
+
+  constructor(slot: number, pool: Pool) {
+    this.slot = slot;
+    this.pool = pool;
+  }
+
+  positionIn(contract: Contract): Position | undefined {
+    const { positions } = this;
+    for (let index = 0; index < positions.length; index++) {
+      if ((positions[index] as Position).contract === contract) return positions[index];
+    }
+    return undefined;
+  }
+
+  static slotIn = (words: Uint32Array): number => words[ACCOUNT.slot] as number;
+  static assetIn = (words: Uint32Array): number => words[ACCOUNT.asset] as number;
+
+  read(words: Uint32Array): void {
+    const small = words[ACCOUNT.topUpSource] as number;
+    this.cash = readInteger(words, ACCOUNT.cash) - readInteger(words, ACCOUNT.debt);
+    this.savedCash = this.cash;
+    this.paidIn = readInteger(words, ACCOUNT.paidIn);
+    this.topUpLimit = readInteger(words, ACCOUNT.topUpLimit);
+    this.forcedSecond = readInteger(words, ACCOUNT.forcedSecond);
+    this.topUpSource = small & 0xffff;
+    this.mode = (small >>> 16) & 0xff;
+    this.isCalled = small >>> 24 === 1;
+  }
+
+  write(words: Uint32Array): void {
+    words[ACCOUNT.slot] = this.slot;
+    words[ACCOUNT.asset] = this.pool.asset;
+    writeInteger(words, ACCOUNT.cash, Math.max(0, this.cash));
+    writeInteger(words, ACCOUNT.debt, Math.max(0, -this.cash));
+    writeInteger(words, ACCOUNT.paidIn, this.paidIn);
+    writeInteger(words, ACCOUNT.topUpLimit, this.topUpLimit);
+    writeInteger(words, ACCOUNT.forcedSecond, this.forcedSecond);
+    words[ACCOUNT.topUpSource] = this.topUpSource | (this.mode << 16) | (this.isCalled ? 1 << 24 : 0);
+  }
+}
+
+export class Position implements Row {
+  readonly account: Account;
+  readonly contract: Contract;
+  entry = 0;
+  isPending = false;
+  /** Negative if short. */
+  size = 0;
+  /** The contract's funding sum at the last change of the size. */
+  whole = 0;
+  fraction = 0;
+  cost = 0;
+  buys = 0;
+  sells = 0;
+  reducers = 0;
+  /** Negative if it has received more. */
+  fundingPaid = 0;
+
+  constructor(account: Account, contract: Contract) {
+    this.account = account;
+    this.contract = contract;
+  }
+
+  get hasOrders(): boolean {
+    return this.buys + this.sells + this.reducers > 0;
+  }
+
+  read(words: Uint32Array): void {
+    this.size = (words[POSITION.long] as number) - (words[POSITION.short] as number);
+    this.cost = readInteger(words, POSITION.cost);
+    this.buys = readInteger(words, POSITION.buys);
+    this.sells = readInteger(words, POSITION.sells);
+    this.reducers = words[POSITION.reducers] as number;
+    this.whole = readWhole(words, POSITION.fundingSum);
+    this.fraction = words[POSITION.fundingSum] as number;
+    this.fundingPaid = readInteger(words, POSITION.fundingPaid) - readInteger(words, POSITION.fundingReceived);
+  }
+
+  write(words: Uint32Array): void {
+    words[POSITION.long] = Math.max(0, this.size);
+    words[POSITION.short] = Math.max(0, -this.size);
+    writeInteger(words, POSITION.cost, this.cost);
+    writeInteger(words, POSITION.buys, this.buys);
+    writeInteger(words, POSITION.sells, this.sells);
+    words[POSITION.reducers] = this.reducers;
+    writeSum(words, POSITION.fundingSum, this);
+    writeInteger(words, POSITION.fundingPaid, Math.max(0, this.fundingPaid));
+    writeInteger(words, POSITION.fundingReceived, Math.max(0, -this.fundingPaid));
+  }
+}
+
+/** The whole grains of a funding sum, which has 128 bits in two's complement. */
+const readWhole = (words: Uint32Array, at: number): number => ((words[at + 2] as number) | 0) * WORD + (words[at + 1] as number);
+
+function writeSum(words: Uint32Array, at: number, { whole, fraction }: Pick<Price, "whole" | "fraction">): void {
+  words[at] = fraction;
+  writeInteger(words, at + 1, whole);
+  words[at + 3] = whole < 0 ? -1 : 0;
+}

@@ -1,0 +1,381 @@
+/** The module's tables as objects in memory. The tables stay the state: `flush` writes every edit to them, and whatever a rollback takes
+ *  back is read from them again. So call `sync` before any use, `edit` before any change, and `flush` before an undo scope begins or ends. */
+
+import type { WordTable } from "../../../ledger/modules/interface.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
+import type { Undoable } from "../../../ledger/tables/undo_log.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { MARKET_STATES, type MarketAsset } from "../../../types/markets/markets.ts";
+import type { MarginLimits } from "../limits.ts";
+import type { MarginContext } from "./context.ts";
+import { Account, Contract, type Listing, MODE, Pool, Position, type Row, STATUS, type Trigger } from "./records.ts";
+import { WatchList } from "./watch_list.ts";
+
+/** In the order in which they are read again, since each refers to those before it. */
+const KIND = { pool: 0, contract: 1, account: 2 } as const;
+/** A key of an account is the owner and the number. That of a position or a trigger has one more word. */
+const NUMBER_WORD = 8;
+const ACCOUNT_KEY_WORDS = 9;
+
+export interface AccountKey {
+  readonly owner: AccountId;
+  readonly subaccount: number;
+}
+
+export class Store implements Undoable {
+  readonly context: MarginContext;
+  readonly limits: MarginLimits;
+  /** By the slot of the subaccount. */
+  readonly accounts: (Account | undefined)[] = [];
+  readonly pools = new Map<number, Pool>();
+  /** X44: by the slot of the subaccount, what its standing offer still takes. */
+  readonly offers = new Map<number, number>();
+  readonly watch: WatchList = new WatchList(this);
+  /** By market. */
+  contracts: readonly Contract[] = [];
+  /** MC1: the grains that the flushed edits since the last check have created. */
+  imbalance = 0;
+  readonly #byMarket = new Map<number, Contract>();
+  readonly #undone = [new Set<number>(), new Set<number>(), new Set<number>()] as const;
+  #isUndone = false;
+  #isBuilt = false;
+  readonly #pending: (Pool | Contract | Account | Position)[] = [];
+  readonly #key = new Uint32Array(ACCOUNT_KEY_WORDS + 1);
+  readonly #other = new Uint32Array(ACCOUNT_KEY_WORDS + 1);
+  readonly #value = new Uint32Array(32);
+
+  constructor(context: MarginContext, limits: MarginLimits) {
+    this.context = context;
+    this.limits = limits;
+  }
+
+  contract(market: number): Contract | undefined {
+    return this.#byMarket.get(market);
+  }
+
+  fundOf(contract: Contract): Account {
+    return this.accounts[contract.fundSlot] as Account;
+  }
+
+  /** The accounts in these slots, in their order. */
+  accountsAt(slots: Iterable<number>): Account[] {
+    return Array.from(slots, (slot) => this.accounts[slot] as Account);
+  }
+
+  keyOf(account: Account): AccountKey {
+    this.context.tables.accounts.readKey(account.entry, this.#other, 0);
+    return { owner: idText<AccountId>(this.#other, 0), subaccount: this.#other[NUMBER_WORD] as number };
+  }
+
+  /** Sets `isActive` of all contracts. The state of a market can change with any operation. */
+  noteActivity(): void {
+    const { markets } = this.context;
+    for (const contract of this.contracts) {
+      contract.isActive = contract.status === STATUS.live && markets.stateOf(contract.market) === MARKET_STATES.open;
+    }
+  }
+
+  editPool(pool: Pool): void {
+    if (!pool.isPending) this.#note(pool, KIND.pool, pool.asset);
+  }
+
+  editContract(contract: Contract): void {
+    if (!contract.isPending) this.#note(contract, KIND.contract, contract.market);
+  }
+
+  editAccount(account: Account): void {
+    if (!account.isPending) this.#note(account, KIND.account, account.slot);
+    this.watch.noteAccount(account.slot);
+  }
+
+  /** For its open orders. A change of its size also edits the account. */
+  editPosition(position: Position): void {
+    if (!position.isPending) this.#note(position, KIND.account, position.account.slot);
+  }
+
+  flush(): void {
+    const { accounts, positions, marks, pools } = this.context.tables;
+    for (let row = this.#pending.pop(); row !== undefined; row = this.#pending.pop()) {
+      if (row instanceof Position) {
+        this.#save(positions, row);
+      } else if (row instanceof Account) {
+        this.imbalance += row.cash - row.savedCash;
+        row.savedCash = row.cash;
+        this.#save(accounts, row);
+      } else if (row instanceof Pool) {
+        this.imbalance += row.fees - row.held - row.savedBalance;
+        row.savedBalance = row.fees - row.held;
+        this.#save(pools, row);
+      } else this.#save(marks, row);
+    }
+  }
+
+  /** Flushes, and checks MC1 for what changed since the last check, and MC4 for these contracts. */
+  isBalanced(contracts: readonly Contract[]): boolean {
+    this.flush();
+    const { imbalance } = this;
+    this.imbalance = 0;
+    return imbalance === 0 && contracts.every(({ longs, shorts }) => longs === shorts);
+  }
+
+  undo(kind: number, id: number): void {
+    this.#undone[kind]?.add(id);
+    this.#isUndone = true;
+    this.#pending.length = 0;
+    this.imbalance = 0;
+  }
+
+  sync(): void {
+    if (!this.#isUndone) return;
+    const [pools, contracts, accounts] = this.#undone;
+    for (const asset of pools) this.#loadPool(asset);
+    for (const market of contracts) this.#loadContract(market);
+    for (const slot of accounts) this.#reloadAccount(slot);
+    for (const undone of this.#undone) undone.clear();
+    this.#isUndone = false;
+  }
+
+  /** Reads all tables, unless `activate` has done so. */
+  rebuild(): void {
+    if (this.#isBuilt) return;
+    this.#isBuilt = true;
+    const { pools, marks, accounts } = this.context.tables;
+    const firstWordOf = (table: WordTable, entry: number): number => {
+      table.readKey(entry, this.#key, 0);
+      return this.#key[0] as number;
+    };
+    for (let entry = pools.next(0); entry !== 0; entry = pools.next(entry)) this.#loadPool(firstWordOf(pools, entry));
+    for (let entry = marks.next(0); entry !== 0; entry = marks.next(entry)) this.#loadContract(firstWordOf(marks, entry));
+    // In the order of the slots, so that accounts that are valued one after the other lie close in memory.
+    const entries = new Map<number, number>();
+    for (let entry = accounts.next(0); entry !== 0; entry = accounts.next(entry)) {
+      accounts.readValue(entry, this.#value, 0);
+      entries.set(Account.slotIn(this.#value), entry);
+    }
+    for (const slot of Uint32Array.from(entries.keys()).sort()) this.#loadAccount(entries.get(slot) as number);
+    this.watch.refresh();
+  }
+
+  openPool(asset: number): Pool {
+    if (!this.pools.has(asset)) {
+      this.context.undo.saveAction(this, KIND.pool, asset);
+      this.context.tables.pools.insert(Uint32Array.of(asset), 0);
+      this.#loadPool(asset);
+    }
+    return this.pools.get(asset) as Pool;
+  }
+
+  /** Adds a contract, or changes its terms. */
+  putListing(market: number, listing: Listing): Contract {
+    const { tables, undo } = this.context;
+    this.flush();
+    undo.saveAction(this, KIND.contract, market);
+    tables.listings.put({ market }, listing);
+    tables.marks.insert(Uint32Array.of(market), 0);
+    this.#loadContract(market);
+    return this.contract(market) as Contract;
+  }
+
+  removeContract({ market }: Contract): void {
+    const { tables, undo } = this.context;
+    this.flush();
+    undo.saveAction(this, KIND.contract, market);
+    tables.listings.delete({ market });
+    tables.marks.delete({ market });
+    this.#loadContract(market);
+  }
+
+  addAccount({ owner, subaccount }: AccountKey, { slot, pool, mode }: Pick<Account, "slot" | "pool" | "mode">): Account {
+    const { accounts } = this.context.tables;
+    const account = new Account(slot, pool);
+    this.editAccount(account);
+    account.mode = mode;
+    account.entry = accounts.insert(this.#wordsOf({ owner, subaccount }), 0);
+    this.#place(account);
+    return account;
+  }
+
+  /** It has no money, positions or triggers. */
+  removeAccount(account: Account): void {
+    this.setOffer(account, 0);
+    this.editAccount(account);
+    this.context.tables.accounts.remove(account.entry);
+    account.entry = 0;
+    this.accounts[account.slot] = undefined;
+  }
+
+  /** X30: why the account cannot have so many more positions. */
+  whyNoPositions(account: Account, more: number): "tooManyPositions" | "noRoom" | undefined {
+    if (more === 0) return undefined;
+    if (account.positions.length + more > (account.mode === MODE.isolated ? 1 : this.limits.accountPositionsMax)) return "tooManyPositions";
+    return this.context.tables.positions.count + more > this.limits.positionsMax ? "noRoom" : undefined;
+  }
+
+  /** The account's position in the contract, ready to be changed. It is added if there is none. */
+  openPosition(account: Account, contract: Contract): Position {
+    const position = account.positionIn(contract) ?? new Position(account, contract);
+    this.editPosition(position);
+    if (position.entry !== 0) return position;
+    position.entry = this.context.tables.positions.insert(this.#keyBelow(account, contract.market), 0);
+    const before = account.positions.findLastIndex((other) => other.contract.market < contract.market);
+    account.positions = account.positions.toSpliced(before + 1, 0, position);
+    contract.holders.add(position);
+    return position;
+  }
+
+  removePosition(position: Position): void {
+    this.editPosition(position);
+    const { account, contract } = position;
+    this.context.tables.positions.remove(position.entry);
+    position.entry = 0;
+    account.positions = account.positions.toSpliced(account.positions.indexOf(position), 1);
+    contract.holders.delete(position);
+  }
+
+  removeIfEmpty(position: Position): void {
+    if (position.size === 0 && !position.hasOrders && position.account.mode !== MODE.fund) this.removePosition(position);
+  }
+
+  addTrigger(account: Account, trigger: Trigger): void {
+    this.context.undo.saveAction(this, KIND.account, account.slot);
+    this.context.tables.triggers.put({ ...this.keyOf(account), id: trigger.id }, trigger);
+    this.#attach(account, trigger);
+  }
+
+  removeTrigger(account: Account, trigger: Trigger): void {
+    const { tables, undo } = this.context;
+    undo.saveAction(this, KIND.account, account.slot);
+    tables.triggers.remove(tables.triggers.find(this.#keyBelow(account, trigger.id), 0));
+    account.triggers = account.triggers.filter((other) => other !== trigger);
+    this.contract(trigger.market)?.triggers.delete(trigger);
+  }
+
+  /** 0 removes the offer. */
+  setOffer(account: Account, grains: number): void {
+    const { tables, undo } = this.context;
+    undo.saveAction(this, KIND.account, account.slot);
+    if (grains === 0) {
+      tables.offers.delete(this.keyOf(account));
+      this.offers.delete(account.slot);
+    } else {
+      tables.offers.put(this.keyOf(account), { grains });
+      this.offers.set(account.slot, grains);
+    }
+  }
+
+  #note(row: Pool | Contract | Account | Position, kind: number, id: number): void {
+    this.context.undo.saveAction(this, kind, id);
+    row.isPending = true;
+    this.#pending.push(row);
+  }
+
+  #save(table: WordTable, row: Row): void {
+    row.isPending = false;
+    if (row.entry === 0) return;
+    row.write(this.#value);
+    table.writeValue(row.entry, this.#value, 0);
+  }
+
+  #wordsOf(key: AccountKey): Uint32Array {
+    this.#key[NUMBER_WORD] = 0;
+    this.context.api.tables.accounts.key.encode(key, new Uint8Array(this.#key.buffer), 0);
+    return this.#key;
+  }
+
+  #keyBelow(account: Account, last: number): Uint32Array {
+    this.context.tables.accounts.readKey(account.entry, this.#key, 0);
+    this.#key[ACCOUNT_KEY_WORDS] = last;
+    return this.#key;
+  }
+
+  #place(account: Account): void {
+    while (this.accounts.length < account.slot) this.accounts.push(undefined);
+    this.accounts[account.slot] = account;
+  }
+
+  #attach(account: Account, trigger: Trigger): void {
+    const contract = this.contract(trigger.market) as Contract;
+    account.triggers = [...account.triggers, trigger].sort((left, right) => left.id - right.id);
+    contract.triggers.add(trigger);
+    if (firesOnFall(trigger)) contract.quietAbove = Math.max(contract.quietAbove, trigger.triggerPrice);
+    else contract.quietBelow = Math.min(contract.quietBelow, trigger.triggerPrice);
+  }
+
+  #loadPool(asset: number): void {
+    const { tables, markets } = this.context;
+    const entry = tables.pools.find(Uint32Array.of(asset), 0);
+    if (entry === 0) return void this.pools.delete(asset);
+    const pool = this.pools.get(asset) ?? new Pool(markets.asset(asset) as MarketAsset);
+    this.pools.set(asset, pool);
+    this.#read(tables.pools, pool, entry);
+  }
+
+  #loadContract(market: number): void {
+    const { tables, markets, bank } = this.context;
+    const listing = tables.listings.get({ market });
+    const count = this.#byMarket.size;
+    if (listing === undefined) this.#byMarket.delete(market);
+    else {
+      const pool = this.pools.get(listing.asset) as Pool;
+      const contract = this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
+      contract.listing = listing;
+      this.#byMarket.set(market, contract);
+      this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));
+    }
+    if (this.#byMarket.size !== count) this.contracts = [...this.#byMarket.values()].sort((left, right) => left.market - right.market);
+    this.watch.notePrices();
+  }
+
+  #read(table: WordTable, row: Pool | Contract | Account | Position, entry: number): void {
+    table.readValue(entry, this.#value, 0);
+    row.entry = entry;
+    row.isPending = false;
+    row.read(this.#value);
+  }
+
+  #reloadAccount(slot: number): void {
+    const { tables, markets } = this.context;
+    for (const position of this.accounts[slot]?.positions ?? []) position.contract.holders.delete(position);
+    for (const trigger of this.accounts[slot]?.triggers ?? []) this.contract(trigger.market)?.triggers.delete(trigger);
+    if (slot < this.accounts.length) this.accounts[slot] = undefined;
+    this.offers.delete(slot);
+    this.watch.noteAccount(slot);
+    const id = markets.subaccountAt(slot);
+    const entry = id === undefined ? 0 : tables.accounts.find(this.#wordsOf({ owner: id.owner, subaccount: id.number }), 0);
+    if (entry !== 0) this.#loadAccount(entry);
+  }
+
+  #loadAccount(entry: number): void {
+    const { accounts, positions, triggers, offers } = this.context.tables;
+    accounts.readValue(entry, this.#value, 0);
+    const account = new Account(Account.slotIn(this.#value), this.pools.get(Account.assetIn(this.#value)) as Pool);
+    this.#read(accounts, account, entry);
+    this.#place(account);
+    this.watch.noteAccount(account.slot);
+    account.positions = this.#entriesBelow(positions, account).map(([at, market]) => {
+      const position = new Position(account, this.contract(market) as Contract);
+      this.#read(positions, position, at);
+      position.contract.holders.add(position);
+      return position;
+    });
+    for (const [, id] of this.#entriesBelow(triggers, account)) {
+      this.#attach(account, { ...(triggers.get({ ...this.keyOf(account), id }) as Trigger), id, slot: account.slot });
+    }
+    if (offers.find(this.#keyBelow(account, 0), 0) !== 0) this.offers.set(account.slot, offers.get(this.keyOf(account))?.grains ?? 0);
+  }
+
+  /** The entries whose key begins with the account's, each with the last word of its key. */
+  #entriesBelow(table: WordTable, account: Account): (readonly [number, number])[] {
+    const key = this.#keyBelow(account, 0);
+    const found: (readonly [number, number])[] = [];
+    for (let entry = table.seek(key, 0); entry !== 0; entry = table.next(entry)) {
+      table.readKey(entry, this.#other, 0);
+      if (this.#other.some((word, index) => index < ACCOUNT_KEY_WORDS && word !== key[index])) break;
+      found.push([entry, this.#other[ACCOUNT_KEY_WORDS] as number]);
+    }
+    return found;
+  }
+}
+
+/** X70: does it fire at or below its price? Otherwise it fires at or above it. */
+export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boolean => (kind === "stop") === (side === "sell");

@@ -1,0 +1,112 @@
+/** Positions that pass to a willing taker without the book: a share of an account below h = 2/3 (X44), and lots of a fund (X45).
+ *  Each has a plan, which only reads, so that urgent admission and the operation decide alike (FE7). */
+
+import { WHOLE_SHARE_PPM } from "../../../types/margin/contracts.ts";
+import { SHARE_UNITS_MIN } from "../limits.ts";
+import { addCash, changePosition } from "./bookings.ts";
+import type { MarginError } from "./context.ts";
+import { emitClosed } from "./events.ts";
+import { mulDivFloor, PPM } from "./numbers.ts";
+import type { Account, Contract } from "./records.ts";
+import type { Store } from "./store.ts";
+import { discountOf, equityOf, initialOf, isOpenToTakeover, keepOf, maintenanceOf, needOf, worstOf } from "./valuation.ts";
+
+/** The taker buys `lots`, or sells if they are negative. */
+interface Leg {
+  readonly contract: Contract;
+  readonly lots: number;
+}
+
+export interface Takeover {
+  readonly taker: Account;
+  readonly account: Account;
+  readonly legs: readonly Leg[];
+  /** Of the legs at the marks. */
+  readonly value: number;
+  readonly equity: number;
+}
+
+export interface FundSale extends Leg {
+  readonly taker: Account;
+  readonly price: number;
+  readonly value: number;
+}
+
+/** Call `Store.noteActivity` first. */
+export function planTakeover(store: Store, { taker, account }: Pick<Takeover, "taker" | "account">, sharePpm: number): Takeover | MarginError {
+  if (taker === account) return "sameSubaccount";
+  if (taker.pool !== account.pool) return "wrongAsset";
+  if (!isOpenToTakeover(account)) return "notOpenToTakeover";
+  const legs: Leg[] = [];
+  let value = 0;
+  let relief = 0;
+  for (const { contract, size } of account.positions) {
+    const lots = contract.isActive ? Math.sign(size) * mulDivFloor(Math.abs(size), sharePpm, PPM) : 0;
+    if (lots === 0) continue;
+    legs.push({ contract, lots });
+    value += Math.abs(lots) * contract.price.lotValue;
+    relief += keepOf(contract, size) - keepOf(contract, size - lots);
+  }
+  if (sharePpm !== WHOLE_SHARE_PPM && value < SHARE_UNITS_MIN * account.pool.unit) return "badShare";
+  const equity = mulDivFloor(equityOf(account), relief, maintenanceOf(account));
+  return whyNotTaken(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
+}
+
+export function takeOver(store: Store, { taker, account, legs, value, equity }: Takeover): void {
+  for (const { contract, lots } of legs) {
+    const { mark } = contract.price;
+    changePosition(store, account, contract, -lots, mark);
+    changePosition(store, taker, contract, lots, mark);
+    emitClosed(store, account, { why: "takeover", market: contract.market, lots: -lots, price: mark, grains: 0 });
+    emitTaken(store, { taker, contract, lots, price: mark });
+  }
+  addCash(store, account, -equity);
+  addCash(store, taker, equity);
+  store.editPool(account.pool);
+  account.pool.takenOver++;
+  const { owner, subaccount } = store.keyOf(taker);
+  store.context.emit.takenOver({ ...store.keyOf(account), taker: owner, takerSubaccount: subaccount, value, equity });
+}
+
+/** X45: the lots that a fund can sell at its discount. */
+export function lotsForSale(store: Store, contract: Contract): number {
+  const fund = store.fundOf(contract);
+  const lots = Math.abs(fund.positionIn(contract)?.size ?? 0);
+  const lotDiscount = discountOf(contract) * contract.listing.tickValue;
+  return lotDiscount === 0 ? lots : Math.min(lots, Math.floor(Math.max(0, equityOf(fund) - contract.floor) / lotDiscount));
+}
+
+export function planFundSale(store: Store, taker: Account, contract: Contract, sizeMax: number): FundSale | MarginError {
+  const size = Math.min(sizeMax, lotsForSale(store, contract));
+  if (size === 0) return "fundCannotSell";
+  const sign = Math.sign(store.fundOf(contract).positionIn(contract)?.size ?? 0);
+  const discount = discountOf(contract);
+  const { mark, lotValue } = contract.price;
+  const sale = { taker, contract, lots: sign * size, price: mark - sign * discount, value: size * lotValue };
+  return whyNotTaken(store, taker, [sale], size * discount * contract.listing.tickValue) ?? sale;
+}
+
+export function sellFromFund(store: Store, sale: FundSale): void {
+  const { taker, contract, lots, price } = sale;
+  changePosition(store, store.fundOf(contract), contract, -lots, price);
+  changePosition(store, taker, contract, lots, price);
+  emitTaken(store, sale);
+}
+
+/** `gain` is the equity that comes with the legs. */
+function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
+  let initial = initialOf(taker);
+  let opened = 0;
+  for (const { contract, lots } of legs) {
+    const position = taker.positionIn(contract);
+    if (position === undefined) opened++;
+    else initial -= needOf(contract, worstOf(position));
+    initial += needOf(contract, position === undefined ? Math.abs(lots) : worstOf(position, lots));
+  }
+  return store.whyNoPositions(taker, opened) ?? (equityOf(taker) + gain < initial ? "marginTooLow" : undefined);
+}
+
+function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {
+  const side = lots < 0 ? "sell" : "buy";
+  store.context.emit.positionTaken({ ...store.keyOf(taker), side, market: contract.market, size: Math.abs(lots), price });
+}

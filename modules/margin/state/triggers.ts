@@ -1,0 +1,68 @@
+/** X70: stop and take-profit orders, which wait in the module until the mark reaches their price. */
+
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
+import type { margin } from "../api.ts";
+import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
+import { endTrigger, nextSequence } from "./bookings.ts";
+import type { Outcome } from "./context.ts";
+import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
+import { firesOnFall, type Store } from "./store.ts";
+import { equityOf } from "./valuation.ts";
+
+type Placement = ValuesOf<typeof margin.operations.placeTrigger>;
+
+export function placeTrigger(store: Store, account: Account, contract: Contract, { subaccount: _, ...placed }: Placement): Outcome {
+  const { context, limits } = store;
+  const { price, pool } = contract;
+  if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
+  if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
+  if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
+  if (isReached(placed, price.mark)) return "triggerReached";
+  if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
+  if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
+  if (context.tables.triggers.count >= limits.triggersMax) return "noRoom";
+  if (equityOf(account) < (account.triggers.length + 1) * POSITION_UNITS_MIN * pool.unit) return "marginTooLow";
+  const trigger = { ...placed, sequence: nextSequence(store), slot: account.slot };
+  store.addTrigger(account, trigger);
+  context.emit.triggerPlaced({ ...store.keyOf(account), ...trigger });
+  return "ok";
+}
+
+/** By market, the triggers that fire in this block. Call `Store.noteActivity` first. */
+export function chooseTriggers(store: Store): ReadonlyMap<number, readonly Trigger[]> {
+  const reached = store.contracts.flatMap((contract) => (contract.isActive ? reachedIn(contract) : []));
+  return Map.groupBy(oldestOf(reached, store.limits.firedMax), ({ market }) => market);
+}
+
+export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: SendOrder): void {
+  // It may have ended with its position, and a rollback replaces the object.
+  const trigger = store.accounts[slot]?.triggers.find((other) => other.sequence === sequence);
+  if (trigger === undefined) return;
+  endTrigger(store, trigger, "fired");
+  const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
+  send(slot, flags, trigger.limit, trigger.size, sequence);
+}
+
+export const oldestOf = (triggers: Trigger[], count: number): Trigger[] =>
+  triggers.sort((left, right) => left.sequence - right.sequence).slice(0, count);
+
+/** Looks through the contract's triggers only if the mark has left the range in which none fires, and then narrows that range again. */
+function reachedIn(contract: Contract): Trigger[] {
+  const { mark } = contract.price;
+  if (mark > contract.quietAbove && mark < contract.quietBelow) return [];
+  const reached: Trigger[] = [];
+  contract.quietAbove = 0;
+  contract.quietBelow = PRICE_MAX;
+  for (const trigger of contract.triggers) {
+    if (isReached(trigger, mark)) reached.push(trigger);
+    if (firesOnFall(trigger)) contract.quietAbove = Math.max(contract.quietAbove, trigger.triggerPrice);
+    else contract.quietBelow = Math.min(contract.quietBelow, trigger.triggerPrice);
+  }
+  return reached;
+}
+
+const isPrice = (price: number): boolean => price >= 1 && price < PRICE_MAX;
+
+const isReached = (trigger: Pick<Trigger, "kind" | "side" | "triggerPrice">, mark: number): boolean =>
+  firesOnFall(trigger) ? mark <= trigger.triggerPrice : mark >= trigger.triggerPrice;
