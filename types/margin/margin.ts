@@ -176,7 +176,7 @@ export const margin = defineModule({
     },
     /** `grains` is the value of positions that the backstop still offers to take. */
     offers: { key: id, value: { grains: t.u64 }, depth: 9, ordered: true },
-    /** `sequence` is the last number that a trigger or a forced order got. */
+    /** `sequence` is the last number that a trigger got. */
     clock: { key: {}, value: { second: t.u64, sequence: t.u64, isWaiting: t.bool }, depth: 4 },
   },
   operations: {
@@ -210,8 +210,8 @@ export const margin = defineModule({
     moved: { ...subject, to: t.u16, grains: t.u64 },
     toppedUp: { ...subject, source: t.u16, grains: t.u64 },
     called: { ...subject, equity: t.u64, maintenance: t.u64 },
-    /** The markets' events show the order under the id SENT_ORDER_ID_FIRST + `sequence`. */
-    liquidating: { ...subject, side, market, size: t.u32, limit: t.u32, sequence: t.u64 },
+    /** The markets' events show the order under the id SENT_ORDER_ID_FIRST + `market`, so that those of one auction add up (X65). */
+    liquidating: { ...subject, side, market, size: t.u32, limit: t.u32 },
     /** Lots that left a position without an order. `side` is that of the closing trade. `grains` is the equity that went to the fund
      *  (`bankrupt`), or what the fund paid (`deleveraged`). */
     positionClosed: { ...subject, side, why: t.enum(...CLOSE_REASONS), market, size: t.u32, price: t.u32, grains: t.u64 },
@@ -219,6 +219,7 @@ export const margin = defineModule({
     positionTaken: { ...subject, side, market, size: t.u32, price: t.u32 },
     takenOver: { ...subject, takerSubaccount: t.u16, taker: t.indexed(t.account), value: t.u64, equity: t.u64 },
     triggerPlaced: { ...subject, id: t.u32, ...trigger, sequence: t.u64 },
+    /** The markets' events show the order of one that has fired under the id SENT_ORDER_ID_FIRST + 2^32 + `sequence`. */
     triggerEnded: { ...subject, why: t.enum("fired", "cancelled", "positionClosed", "settled"), id: t.u32, market, sequence: t.u64 },
     backstopSet: { ...subject, grains: t.u64 },
     fundGiven: { market, from: t.indexed(t.account), grains: t.u64 },

@@ -69,7 +69,11 @@ export function closeAccount(store: Store, account: Account): Outcome {
   return "ok";
 }
 
-export function setTopUp(store: Store, account: Account, { source, grains }: { readonly source: number; readonly grains: number }): Outcome {
+export function setTopUp(
+  store: Store,
+  account: Account,
+  { source, grains }: { readonly source: number; readonly grains: number },
+): Outcome {
   const slot = ownSlotOf(store, source);
   if (grains > 0 && slot === account.slot) return "sameSubaccount";
   if (grains > 0 && slot === 0) return "subaccountNotFound";
@@ -100,7 +104,8 @@ export function withdrawableOf(account: Account, nowMs: number): number {
 }
 
 /** The slot of the sender's subaccount; 0 if there is none. */
-export const ownSlotOf = ({ context }: Store, subaccount: number): number => context.markets.findSubaccount(context.sender.words, 0, subaccount);
+export const ownSlotOf = ({ context }: Store, subaccount: number): number =>
+  context.markets.findSubaccount(context.sender.words, 0, subaccount);
 
 function whyNotReleased(account: Account, grains: number): MarginError | undefined {
   if (grains === 0) return "badAmount";

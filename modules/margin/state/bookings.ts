@@ -92,16 +92,3 @@ export const amountOf = ({ asset, grainDigits }: Pool, grains: number): { readon
   asset,
   amount: BigInt(grains) * 10n ** BigInt(grainDigits),
 });
-
-/** The number of a trigger or a forced order. */
-export function nextSequence({ context }: Store): number {
-  const { clock } = context.tables;
-  const entry = clock.insert(NO_KEY, 0);
-  const at = context.api.tables.clock.value.offsets.sequence / 4;
-  const sequence = clock.word(entry, at + 1) * WORD + clock.word(entry, at) + 1;
-  clock.setWord(entry, at, sequence);
-  if (sequence % WORD === 0) clock.setWord(entry, at + 1, sequence / WORD);
-  return sequence;
-}
-
-const NO_KEY = new Uint32Array(0);

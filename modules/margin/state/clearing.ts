@@ -12,10 +12,12 @@ import { equityOf } from "./valuation.ts";
 
 export function createClearing(store: Store): Clearing {
   const fills = new Fills(store);
-  const contractOf = (market: number): Contract => {
+  /** Undefined for a market that was settled, about which the markets may still ask. */
+  const listed = (market: number): Contract | undefined => {
     store.sync();
-    return store.contract(market) as Contract;
+    return store.contract(market);
   };
+  const contractOf = (market: number): Contract => listed(market) as Contract;
   const accountAt = (slot: number): Account => store.accounts[slot] as Account;
   const changeOpen = (slot: number, market: number, flags: number, lots: number, orders: number): void => {
     const contract = contractOf(market);
@@ -44,10 +46,10 @@ export function createClearing(store: Store): Clearing {
       const contract = contractOf(market);
       return fills.covered(accountAt(slot), contract, flags, price, size);
     },
-    reference: (market) => contractOf(market).price.mark,
-    bandPpm: (market) => contractOf(market).listing.initialPpm,
-    isTrading: (market) => contractOf(market).status !== STATUS.grace,
-    check: (market) => isSound(store, [contractOf(market)]),
+    reference: (market) => listed(market)?.price.mark ?? 0,
+    bandPpm: (market) => listed(market)?.listing.initialPpm ?? 0,
+    isTrading: (market) => listed(market)?.status !== STATUS.grace,
+    check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
     ...createSenders(store),
   };
 }

@@ -30,14 +30,13 @@ export function emitCalled({ context }: Store, account: Account, figures: { read
 export function emitLiquidating(
   { context }: Store,
   account: Account,
-  order: { readonly market: number; readonly lots: number; readonly limit: number; readonly sequence: number },
+  order: { readonly market: number; readonly lots: number; readonly limit: number },
 ): void {
   context.tables.accounts.readKey(account.entry, words, 0);
   words[LIQUIDATING.side] = (words[LIQUIDATING.side] as number) | sideBitsOf(order.lots);
   words[LIQUIDATING.market] = order.market;
   words[LIQUIDATING.size] = Math.abs(order.lots);
   words[LIQUIDATING.limit] = order.limit;
-  writeInteger(words, LIQUIDATING.sequence, order.sequence);
   context.emitWords.liquidating(words, 0);
 }
 

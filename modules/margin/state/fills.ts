@@ -166,7 +166,8 @@ function feeOf(side: Side, contract: Contract, size: number, price: number, take
   if (side.isForced) {
     return Math.min(mulDivFloor(value, contract.maintenancePpm, 5 * PPM), Math.max(0, side.equityAfter(contract, size, price)));
   }
-  if (taker === EVENT_TAKERS.both || taker === (side.isSell ? EVENT_TAKERS.sell : EVENT_TAKERS.buy)) return mulDivFloor(value, takerPpm, PPM);
+  if (taker === EVENT_TAKERS.both || taker === (side.isSell ? EVENT_TAKERS.sell : EVENT_TAKERS.buy))
+    return mulDivFloor(value, takerPpm, PPM);
   if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) return mulDivFloor(value, takerPpm + makerPpm - rebatePpm, 2 * PPM);
   return mulDivFloor(value, makerPpm, PPM) - mulDivFloor(value, rebatePpm, PPM);
 }

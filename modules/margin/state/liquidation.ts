@@ -4,7 +4,6 @@
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
 import { SHARE_UNITS_MIN } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
-import { nextSequence } from "./bookings.ts";
 import { emitLiquidating } from "./events.ts";
 import { smallest } from "./numbers.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
@@ -67,9 +66,8 @@ export function sendForced(store: Store, contract: Contract, slot: number, send:
   const size = Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / price.lotValue)));
   const spare = Math.max(0, equityOf(account) - (isFund ? contract.floor : 0));
   const limit = price.mark - Math.sign(held) * Math.min(discountOf(contract), Math.floor(spare / (lots * listing.tickValue)));
-  const sequence = nextSequence(store);
-  emitLiquidating(store, account, { market, lots: -Math.sign(held) * size, limit, sequence });
-  send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, sequence);
+  emitLiquidating(store, account, { market, lots: -Math.sign(held) * size, limit });
+  send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, market);
 }
 
 const isUnsafe = (account: Account): boolean => equityOf(account) < maintenanceOf(account);

@@ -26,7 +26,15 @@ export function openListed(store: Store): void {
     if (decimals === undefined) throw new Error(`margin: no feed has the symbol ${symbol}; list it in the parameters of the oracles`);
     const size = parseDecimal(lot.includes(".") ? lot.replace(/0+$/, "") : lot, "a lot");
     const steps = { lot: Number(size.numerator), tick: Number(parseSteps(tick, stepOfDecimals(decimals), `the tick of ${symbol}`)) };
-    const outcome = openContract(store, { feed, asset, ...steps, sizeDecimals: `${size.denominator}`.length - 1, initialPpm, capUnits, ...fees });
+    const outcome = openContract(store, {
+      feed,
+      asset,
+      ...steps,
+      sizeDecimals: `${size.denominator}`.length - 1,
+      initialPpm,
+      capUnits,
+      ...fees,
+    });
     if (outcome === "ok" || outcome === "contractExists") continue;
     throw new Error(`margin cannot list ${symbol} in asset ${asset} (${outcome}): ${store.context.api.errors[outcome].advice}`);
   }
@@ -132,7 +140,11 @@ function areTermsValid({ context, contracts }: Store, terms: Terms & Pick<Openin
 }
 
 /** X45: the fund's account, which an earlier contract may have left. Undefined if the markets have no room for it. */
-function openFund(store: Store, pool: Pool, { feed, subaccount }: { readonly feed: number; readonly subaccount: number }): Account | undefined {
+function openFund(
+  store: Store,
+  pool: Pool,
+  { feed, subaccount }: { readonly feed: number; readonly subaccount: number },
+): Account | undefined {
   const { markets, tables, bank } = store.context;
   if (tables.funds.has({ feed, asset: pool.asset })) return store.accounts[markets.subaccountOf(bank.account, subaccount)];
   const slot = markets.openOwnSubaccount(subaccount);

@@ -25,7 +25,7 @@ type MoveResult = "moved" | "waiting" | "failed";
 export function advanceSecond(store: Store): void {
   const { tables, block } = store.context;
   const second = Math.floor(block.timeMs / 1_000);
-  const clock = tables.clock.get({}) ?? { second: 0, sequence: 0, isWaiting: false };
+  const clock = store.clock();
   if (second <= clock.second && !clock.isWaiting) return;
   const lastMs = 1_000 * clock.second;
   const contracts = store.contracts.filter(({ status }) => status !== STATUS.settling);
@@ -77,7 +77,11 @@ function validMarksOf({ context, contracts: all }: Store, contracts: readonly Co
 }
 
 /** X42: notes gaps, and returns the contract's move unless its mark stays. */
-function moveOf(store: Store, contract: Contract, { mark, lastMs }: { readonly mark: number | undefined; readonly lastMs: number }): Move | undefined {
+function moveOf(
+  store: Store,
+  contract: Contract,
+  { mark, lastMs }: { readonly mark: number | undefined; readonly lastMs: number },
+): Move | undefined {
   const { timeMs } = store.context.block;
   const hasGap = timeMs - lastMs >= GAP_MS || (mark !== undefined && timeMs - contract.validMs >= GAP_MS);
   if (hasGap && contract.longs > 0) contract.graceUntilMs = timeMs + GRACE_MS;

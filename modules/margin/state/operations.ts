@@ -51,7 +51,9 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
       onto(traderOf(store, input), ({ account, contract }) => {
         store.noteActivity();
         if (!contract.isActive) return "contractNotActive";
-        return input.size === 0 ? "badAmount" : onto(planFundSale(store, account, contract, input.size), (sale) => sellFromFund(store, sale));
+        return input.size === 0
+          ? "badAmount"
+          : onto(planFundSale(store, account, contract, input.size), (sale) => sellFromFund(store, sale));
       }),
     ),
     setBackstop: handle("setBackstop", ({ subaccount, grains }) => onto(own(subaccount), (account) => setBackstop(store, account, grains))),
@@ -59,7 +61,9 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
     setTerms: handle("setTerms", ({ market, ...terms }) => onto(approved(market), (contract) => setTerms(store, contract, terms))),
     lowerCap: handle("lowerCap", ({ market, capUnits }) =>
-      onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) => lowerCap(store, contract, capUnits)),
+      onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) =>
+        lowerCap(store, contract, capUnits),
+      ),
     ),
     settleContract: handle("settleContract", ({ market }) => onto(approved(market), (contract) => settleContract(store, contract))),
     collectFees: handle("collectFees", ({ asset }) => collectFees(store, asset)),
@@ -91,7 +95,11 @@ function onto<T extends object>(subject: T | MarginError, step: (subject: T) => 
 }
 
 /** X10: the account on which the sender may act, as its owner or as an agent. */
-function authorized(store: Store, { subaccount, market }: { readonly subaccount: number; readonly market: number }, right: number): Account | MarginError {
+function authorized(
+  store: Store,
+  { subaccount, market }: { readonly subaccount: number; readonly market: number },
+  right: number,
+): Account | MarginError {
   const { markets, sender } = store.context;
   const slot = markets.authorize(sender.words, subaccount, market, right);
   if (slot < 0) return slot === -MARKET_CODES.noRight ? "noRight" : "subaccountNotFound";

@@ -113,7 +113,18 @@ function positionView(position: Position): Output<"health">["positions"][number]
   const fundingOwed = valuation.owedOf(position, price) + 0;
   const profit = size * price.lotValue - Math.sign(size) * cost + 0;
   const fundingPaid = position.fundingPaid + fundingOwed;
-  return { market, size, cost, mark: price.mark, profit, fundingOwed, fundingPaid, liquidationPrice: liquidationPriceOf(position), buys, sells };
+  return {
+    market,
+    size,
+    cost,
+    mark: price.mark,
+    profit,
+    fundingOwed,
+    fundingPaid,
+    liquidationPrice: liquidationPriceOf(position),
+    buys,
+    sells,
+  };
 }
 
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. */
@@ -135,7 +146,10 @@ function liquidationPriceOf({ account, contract, size }: Position): number {
   return unsafe;
 }
 
-function atRisk(store: Store, { asset, count, from }: { readonly asset: number; readonly count: number; readonly from: number }): Output<"atRisk"> {
+function atRisk(
+  store: Store,
+  { asset, count, from }: { readonly asset: number; readonly count: number; readonly from: number },
+): Output<"atRisk"> {
   const { accounts, limits } = store;
   const bands = Array.from({ length: DISTANCE_BANDS_PPM.length + 1 }, () => ({ accounts: 0, value: 0 }));
   const wanted = Math.min(count, LISTED_ACCOUNTS_MAX);

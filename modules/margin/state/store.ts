@@ -1,7 +1,7 @@
 /** The module's tables as objects in memory. The tables stay the state: `flush` writes every edit to them, and whatever a rollback takes
  *  back is read from them again. So call `sync` before any use, `edit` before any change, and `flush` before an undo scope begins or ends. */
 
-import type { WordTable } from "../../../ledger/modules/interface.ts";
+import type { ValuesOf, WordTable } from "../../../ledger/modules/interface.ts";
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -51,6 +51,10 @@ export class Store implements Undoable {
 
   contract(market: number): Contract | undefined {
     return this.#byMarket.get(market);
+  }
+
+  clock(): ValuesOf<MarginContext["api"]["tables"]["clock"]["value"]> {
+    return this.context.tables.clock.get({}) ?? { second: 0, sequence: 0, isWaiting: false };
   }
 
   fundOf(contract: Contract): Account {
@@ -317,7 +321,8 @@ export class Store implements Undoable {
     if (listing === undefined) this.#byMarket.delete(market);
     else {
       const pool = this.pools.get(listing.asset) as Pool;
-      const contract = this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
+      const contract =
+        this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
       contract.listing = listing;
       this.#byMarket.set(market, contract);
       this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));

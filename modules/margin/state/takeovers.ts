@@ -33,7 +33,11 @@ export interface FundSale extends Leg {
 }
 
 /** Call `Store.noteActivity` first. */
-export function planTakeover(store: Store, { taker, account }: Pick<Takeover, "taker" | "account">, sharePpm: number): Takeover | MarginError {
+export function planTakeover(
+  store: Store,
+  { taker, account }: Pick<Takeover, "taker" | "account">,
+  sharePpm: number,
+): Takeover | MarginError {
   if (taker === account) return "sameSubaccount";
   if (taker.pool !== account.pool) return "wrongAsset";
   if (!isOpenToTakeover(account)) return "notOpenToTakeover";

@@ -4,11 +4,14 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
-import { endTrigger, nextSequence } from "./bookings.ts";
+import { endTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import { firesOnFall, type Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
+
+/** The ids below are those of forced orders, which take their market's number. */
+const TRIGGER_ID_FIRST = 2 ** 32;
 
 type Placement = ValuesOf<typeof margin.operations.placeTrigger>;
 
@@ -23,7 +26,9 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
   if (context.tables.triggers.count >= limits.triggersMax) return "noRoom";
   if (equityOf(account) < (account.triggers.length + 1) * POSITION_UNITS_MIN * pool.unit) return "marginTooLow";
-  const trigger = { ...placed, sequence: nextSequence(store), slot: account.slot };
+  const clock = store.clock();
+  context.tables.clock.put({}, { ...clock, sequence: clock.sequence + 1 });
+  const trigger = { ...placed, sequence: clock.sequence + 1, slot: account.slot };
   store.addTrigger(account, trigger);
   context.emit.triggerPlaced({ ...store.keyOf(account), ...trigger });
   return "ok";
@@ -41,7 +46,7 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger === undefined) return;
   endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-  send(slot, flags, trigger.limit, trigger.size, sequence);
+  send(slot, flags, trigger.limit, trigger.size, TRIGGER_ID_FIRST + sequence);
 }
 
 export const oldestOf = (triggers: Trigger[], count: number): Trigger[] =>
