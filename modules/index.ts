@@ -6,6 +6,7 @@ import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
+import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 import { oracles } from "./oracles/api.ts";
@@ -54,4 +55,5 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./oracles/sim/testnet/index.ts"),
     commands: () => import("./oracles/commands/index.ts"),
   },
+  { api: margin, state: () => import("./margin/state/index.ts") },
 ];
