@@ -57,6 +57,6 @@ export interface DeclaredModules {
   /** In the order of the module list. */
   calleesOf<Callbacks>(name: string): readonly Callee<Callbacks>[];
   /** For a service, whose work counts for its caller (MK7). */
-  readonly frame: Pick<Frame, "spend" | "spendToWrite">;
+  readonly frame: Pick<Frame, "spend" | "spendToWrite" | "isHalted">;
   readonly block: BlockInfo;
 }

@@ -42,6 +42,11 @@ export class Frame {
   /** What `halt` was given. */
   #fatal: { readonly error: unknown } | undefined;
 
+  /** Whether `halt` was called. Nobody may then contain the error. */
+  get isHalted(): boolean {
+    return this.#fatal !== undefined;
+  }
+
   /** Returns what the callable returned, which counts only if `code` is 0 afterwards. */
   call<A, B, R>(callable: Callable<A, B, R>, first: A, second: B): R | undefined {
     this.access = callable.access;

@@ -79,14 +79,14 @@ export class CancelMarks implements Undoable {
   isMarked(order: number): boolean {
     const { subaccounts, orders } = this.#state;
     const subaccount = orders.records.get(order, ORDER.subaccount);
-    return subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 && this.#isMeant(order, this.#markOf(subaccount));
+    return subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 && this.isMeant(order, this.#markOf(subaccount));
   }
 
   endOrders(subaccount: number, scope: CancelScope, reason: number = GONE_REASONS.cancelled): void {
     const { orders } = this.#state;
     for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
       next = orders.lists.next(slot);
-      if (this.#isMeant(slot, scope)) orders.end(slot, reason);
+      if (this.isMeant(slot, scope)) orders.end(slot, reason);
     }
   }
 
@@ -132,7 +132,7 @@ export class CancelMarks implements Undoable {
     this.#state.subaccounts.set(subaccount, SUBACCOUNT.markedSides, sides);
   }
 
-  #isMeant(order: number, { market, sides }: CancelScope): boolean {
+  isMeant(order: number, { market, sides }: CancelScope): boolean {
     const { records } = this.#state.orders;
     const flags = records.get(order, ORDER.flags);
     // An owner cannot cancel its own liquidation while that waits for an auction.

@@ -134,7 +134,10 @@ function start(
     reservedAccount: MARKETS_ACCOUNT,
     operations: executor,
     beginBlock: (context) => block.begin(context),
-    setContext: (context) => executor.setContext(context),
+    setContext(context) {
+      markets.marks.beginBlock(context.timeMs);
+      executor.setContext(context);
+    },
     endBlock: () => block.finish(),
     takeEvents: () => block.takeEvents(),
   };

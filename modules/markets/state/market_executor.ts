@@ -113,7 +113,6 @@ export class MarketExecutor implements OperationHandler {
   /** Call before anything of a block or a dry run is executed. */
   setContext(context: MarketBlockContext): void {
     this.#nowMs = context.timeMs;
-    this.#state.marks.beginBlock(context.timeMs);
     this.#accounts.beginBlock(context);
     this.#orders.beginBlock(context);
   }

@@ -55,8 +55,9 @@ export class MarketRunner {
       checkStep(this.#state);
       undo.close();
     } catch (error) {
-      // Another validator might not run out of stack or memory, and a scope that was left open is a failure of the kernel.
-      if (!(error instanceof Error) || error instanceof RangeError || undo.depth !== depth) throw error;
+      const isKernels = undo.depth !== depth || this.#state.clearings.declared?.frame.isHalted === true;
+      // Another validator might not run out of stack or memory.
+      if (isKernels || !(error instanceof Error) || error instanceof RangeError) throw error;
       undo.rollBack();
       this.#step.room = before.room;
       writeInteger(meta.words, MARKETS_META.place, before.place);

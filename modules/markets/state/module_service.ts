@@ -11,8 +11,8 @@ import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
 import {
-  ALL_MARKETS,
   MARKET_STATES,
   MARKETS_ACCOUNT,
   type Market,
@@ -177,6 +177,12 @@ export class ModuleService implements MarketsService {
     return this.#state.orders.lists.countOf(subaccount);
   }
 
+  settleCancels(subaccount: number): boolean {
+    if (!this.#isOpen(subaccount) || this.#state.subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return true;
+    this.#beforeChange(1);
+    return this.#state.marks.settle(subaccount);
+  }
+
   endOrders(subaccount: number, market: number, reason: number): void {
     const { orders, subaccounts } = this.#state;
     this.#beforeChange(1 + orders.lists.countOf(subaccount));
@@ -184,7 +190,7 @@ export class ModuleService implements MarketsService {
       throw new TypeError(`the module has not claimed a subaccount in slot ${subaccount}`);
     for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
       next = orders.lists.next(slot);
-      if (market === ALL_MARKETS || orders.records.get(slot, ORDER.market) === market) this.#end(slot, reason);
+      if (this.#state.marks.isMeant(slot, { market, sides: CANCEL_SIDES.both })) this.#end(slot, reason);
     }
   }
 
@@ -254,7 +260,7 @@ export class ModuleService implements MarketsService {
     this.#beforeWrite(1);
     const { subaccounts, orders } = this.#state;
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== from) return false;
-    if (orders.lists.countOf(subaccount) !== 0) return false;
+    if (!this.settleCancels(subaccount) || orders.lists.countOf(subaccount) !== 0) return false;
     subaccounts.set(subaccount, SUBACCOUNT.claimedBy, to);
     return true;
   }

@@ -117,7 +117,11 @@ export interface MarketsService {
   unclaim(subaccount: number): boolean;
 
   openOrderCount(subaccount: number): number;
-  /** Ends the orders of a subaccount that the caller has claimed, in one market or in ALL_MARKETS. `reason` is one of GONE_REASONS. */
+  /** X76: ends the orders that a `cancelAll` has only marked. Call it first in an operation that open orders can make fail, or a stranger
+   *  could defeat a cancel that is linked to it. Returns false if they stay. */
+  settleCancels(subaccount: number): boolean;
+  /** Ends the orders of a subaccount that the caller has claimed, in one market or in ALL_MARKETS. Forced orders that wait for an
+   *  auction stay. `reason` is one of GONE_REASONS. */
   endOrders(subaccount: number, market: number, reason: number): void;
   /** Ends all orders of one of the caller's markets. */
   endMarketOrders(market: number, reason: number): void;

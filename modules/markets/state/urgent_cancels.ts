@@ -2,8 +2,8 @@
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
-import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import type { Urgency } from "../../../types/transactions/urgency.ts";
 import { FIELD, ORDER } from "./market_layout.ts";
@@ -48,16 +48,14 @@ export class UrgentCancels {
   }
 
   #ofCancelAll(at: number, market: number): Urgency | undefined {
-    const { orders } = this.#state;
+    const { orders, marks } = this.#state;
     const { subaccount } = this.#party;
     const sides = this.#words[at + FIELD.options] as number;
     if (sides > CANCEL_SIDES.both) return undefined;
     // Anybody can ask without a signature, so a whole transaction costs at most one pass over a subaccount's orders.
     let looksLeft = this.#state.limits.subaccountOrdersMax / this.#reader.operationCount;
     for (let slot = orders.lists.firstOf(subaccount); slot !== 0 && looksLeft-- > 0; slot = orders.lists.next(slot)) {
-      const side = (orders.records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) !== 0 ? CANCEL_SIDES.sell : CANCEL_SIDES.buy;
-      const isMeant = market === ALL_MARKETS || orders.records.get(slot, ORDER.market) === market;
-      if (isMeant && (sides & side) !== 0) return { key: `${subaccount}/${market}/${sides}` };
+      if (marks.isMeant(slot, { market, sides })) return { key: `${subaccount}/${market}/${sides}` };
     }
     return undefined;
   }

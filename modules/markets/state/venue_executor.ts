@@ -76,6 +76,7 @@ export class VenueExecutor {
     if (!this.#isVenue()) return CODES.notVenue;
     const market = words[at + FIELD.subject] as number;
     if (market === 0 || market > markets.count) return CODES.marketNotFound;
+    if (markets.get(market, MARKET.isClosed) !== 0) return CODES.marketClosed;
     setMarketState(this.#state, market, state);
     setAuction(this.#state, market, { batchMs: words[at + FIELD.batchMs] as number, atMs, nowMs });
     return ok;

@@ -49,8 +49,8 @@ t.test("X71: an opening auction collects a crossed book, trades at one price wit
   const twin = world.twin();
   const block = world.block({ afterMs: 1_000 });
   const restored = twin.execute(block);
-  const { events, root } = world.ledger.execute(block);
-  t.strictSame([restored.root, restored.events], [root, events], "a restored ledger knows the orders that wait");
+  const { events, stateRoot } = world.ledger.execute(block);
+  t.strictSame([restored.stateRoot, restored.events], [stateRoot, events], "a restored ledger knows the orders that wait");
   t.equal(world.holding(VENUE, CASH).free, 1_000_000_000 + 2 * 275, "100 lots at 10,000, and 275 ppm from each side");
   t.strictSame([world.markets.openOrders({ owner: ALICE, number: 0 }), auctionOf(world)], [[], undefined]);
   t.strictSame(fillsOf(world.mustRun({ open: [[DAVE, takes(1, "buy", 10_000, 5)]] }).events), ["buy 5 at 10000"]);
@@ -212,7 +212,7 @@ t.test("X47: a failed step is taken back and halts its market alone, until the v
     t.strictSame(world.markets.halts(), []);
     const twin = world.twin();
     const block = world.block({ open: [set(second), [BOB, takes(6, "buy", 777, 10, second)]] });
-    t.strictSame(twin.execute(block).root, world.ledger.execute(block).root);
+    t.strictSame(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
     t.match(world.markets.openOrders({ owner: ALICE, number: 0, market: 2 }), [{ id: 3, size: 5 }]);
   }
 });

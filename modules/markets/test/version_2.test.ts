@@ -163,7 +163,7 @@ t.test("X79: in an empty book, an order that slides rests behind one that had it
   world.mustRun({ open: makers });
   const twin = world.twin();
   const block = world.block({ open: [[DAVE, takes(1, "sell", 90, 25), takes(2, "buy", 140, 15)]] });
-  t.strictSame(twin.execute(block).root, world.ledger.execute(block).root);
+  t.strictSame(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
 });
 
 t.test("X80: a small order does not steer the middle, and without depth there is none", async (t) => {
@@ -325,7 +325,7 @@ t.test("X76: marked orders end before the next block, also after a restore, and 
   t.equal(world.holding(ALICE, COIN).reserved, 20);
   const twin = world.twin();
   const block = world.block({});
-  t.strictSame(twin.execute(block).root, world.ledger.execute(block).root);
+  t.strictSame(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
   t.strictSame(
     world.markets.openOrders({ owner: ALICE, number: 0 }).map(({ id }) => id),
     [4],
