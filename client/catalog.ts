@@ -43,8 +43,11 @@ export interface MarketTerms {
 
 export interface MarketInfo extends MarketTerms {
   readonly market: number;
-  /** Such as "ETH/USD". If a later market has the same pair, this one is "ETH/USD#1". Without symbols it is "market 1". */
+  /** Such as "ETH/USD". If a later market has the same pair, this one is "ETH/USD#1". Without symbols it is "market 1". A perpetual
+   *  is "BTC-PERP", a later one on the same underlying "BTC-PERP#7", and a settled one "market 7". */
   readonly symbol: string;
+  /** A perpetual. Its `base` only describes the underlying, and is no asset of the ledger. */
+  readonly isContract?: true;
   readonly state: MarketState;
   /** The step of prices in `quote`, the step of sizes in `base`, and the least value of an order in `quote`. */
   readonly tickSize: string;
@@ -75,6 +78,7 @@ export interface Catalog {
 
 type AssetList = Pick<ResponseOf<typeof assetsRoute>, "feeAsset" | "assets">;
 type MarketList = Pick<ResponseOf<typeof marketsRoute>, "markets" | "assets" | "feeLevels" | "orderUnitsMin" | "version">;
+type ListedTerms = MarketList["markets"][number];
 
 /** A message lists so many of the known names. */
 const NAMES_SHOWN = 8;
@@ -101,18 +105,35 @@ export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketL
   });
   const tradedByNumber = new Map(traded.map((asset) => [asset.asset, asset]));
   const newest = new Map(list?.markets.map(({ base, quote, market }) => [`${base}/${quote}`, market]));
-  const markets = (list?.markets ?? []).flatMap(({ market, lot, tickValue, state, orderValueMin, bid, ask, ...pair }): MarketInfo[] => {
-    const [base, quote] = [tradedByNumber.get(pair.base), tradedByNumber.get(pair.quote)];
+  const markets = (list?.markets ?? []).flatMap((each): MarketInfo[] => {
+    const { market, lot, tickValue, state, orderValueMin, bid, ask } = each;
+    const [base, quote] = [tradedByNumber.get(each.base), tradedByNumber.get(each.quote)];
     if (base === undefined || quote === undefined || lot === 0 || tickValue === 0) return [];
-    const terms = { base, quote, lot, tickValue };
     const suffix = newest.get(`${base.asset}/${quote.asset}`) === market ? "" : `#${market}`;
     const symbol = base.isNamed && quote.isNamed ? `${base.symbol}/${quote.symbol}${suffix}` : `market ${market}`;
+    const spot = { symbol, base, quote, lot, tickValue, feeLevels: list?.feeLevels ?? [] };
+    const terms = base === quote ? { ...spot, ...contractOf(each, quote, list?.markets ?? []) } : spot;
     const shown = { tickSize: formatPrice(terms, 1), lotSize: formatSize(terms, 1), minimum: formatGrains(quote, orderValueMin) };
-    const best = { bid: bid ?? undefined, ask: ask ?? undefined, ...(pair.conditions && { conditions: pair.conditions }) };
-    return [{ market, symbol, state, ...terms, ...shown, orderValueMin, feeLevels: list?.feeLevels ?? [], ...best }];
+    const best = { bid: bid ?? undefined, ask: ask ?? undefined, ...(each.conditions && { conditions: each.conditions }) };
+    return [{ market, state, ...terms, ...shown, orderValueMin, ...best }];
   });
   const rules = list?.orderUnitsMin === undefined ? undefined : { orderUnitsMin: list.orderUnitsMin, feeLevels: list.feeLevels };
   return { feeAsset, assets, traded, markets, rules, ...(list?.version === undefined ? {} : { version: list.version }) };
+}
+
+/** The oldest contract on an underlying has the plain symbol, so that a new listing takes it from nobody. */
+function contractOf({ market, lot, contract }: ListedTerms, quote: TradedAsset, all: readonly ListedTerms[]) {
+  const underlyingOf = (terms: ListedTerms["contract"]) => terms?.feed.split("/")[0];
+  const name = underlyingOf(contract);
+  const isOldest = all.find((each) => underlyingOf(each.contract) === name)?.market === market;
+  const { sizeDecimals: decimals = 0, takerPpm = 0, makerPpm = 0 } = contract ?? {};
+  return {
+    isContract: true,
+    symbol: name === undefined ? `market ${market}` : `${name}-PERP${isOldest ? "" : `#${market}`}`,
+    base: { ...quote, symbol: name ?? "lots", decimals, grainDigits: 0 },
+    lot: contract === undefined ? 1 : lot,
+    feeLevels: [{ fromUnits: 0, takerPpm, makerPpm }],
+  } as const;
 }
 
 /** Finds an asset by its symbol in any case, or by its number. Throws InputError. */
@@ -134,14 +155,14 @@ export function findTradedAsset(catalog: Pick<Catalog, "assets" | "traded">, nam
 }
 
 /** Finds a market by its symbol in any case, also written as "ETH-USD", or by its number. Throws InputError. */
-export function findMarket({ markets }: Pick<Catalog, "markets">, name: string | number): MarketInfo {
+export function findMarket({ markets }: Pick<Catalog, "markets">, name: string | number, kind: "market" | "perpetual" = "market"): MarketInfo {
   const text = String(name).trim().toUpperCase();
   const number = numberIn(text, "MARKET");
-  const pair = text.replace("-", "/");
-  const found = markets.find(({ market, symbol }) => market === number || symbol === pair || `${symbol}#${market}` === pair);
+  const names = [text, text.replace("-", "/")];
+  const found = markets.find(({ market, symbol }) => market === number || names.includes(symbol) || names.includes(`${symbol}#${market}`));
   if (found !== undefined) return found;
   const symbols = markets.map(({ symbol }) => symbol);
-  throw unknown("market", text, symbols);
+  throw unknown(kind, text, symbols);
 }
 
 /** Smallest units with the symbol, such as "1.5 USD". */
@@ -181,7 +202,7 @@ export function tickOf(terms: MarketTerms): Step {
 
 const numberIn = (text: string, word: string): number => Number(new RegExp(`^(?:${word} )?(\\d+)$`).exec(text)?.[1]);
 
-function unknown(kind: "asset" | "market", text: string, names: readonly string[]): InputError {
+function unknown(kind: "asset" | "market" | "perpetual", text: string, names: readonly string[]): InputError {
   const typed = text.slice(0, 64);
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
   const known =

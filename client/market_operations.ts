@@ -25,6 +25,8 @@ export interface NewOrder extends OfMarket {
   readonly id: number;
   /** Defaults to a limit order. */
   readonly mode?: OrderMode | undefined;
+  /** Only in a contract market: the order can only make the position smaller. */
+  readonly isReduceOnly?: boolean | undefined;
   readonly tillMs?: number | undefined;
 }
 

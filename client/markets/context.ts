@@ -10,7 +10,7 @@ import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, show } from "../modules/errors.ts";
-import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import type { OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
 import { InputError } from "../units.ts";
 
 /** A symbol such as "ETH/USD" in any case, or the market's number. */
@@ -99,9 +99,9 @@ export class MarketsContext {
   }
 
   /** Sends the operations atomically. They are not sealed unless `options` has the key `sealed`. */
-  async send(operations: Parameters<Client["send"]>[0], options: OperationOptions): Promise<Receipt> {
+  async send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<Receipt> {
     try {
-      return await this.client.send(operations, { sealed: false, ...options, codes: CODES });
+      return await this.client.send(operations, { sealed: false, ...options, codes: { ...CODES, ...options.codes } });
     } catch (error) {
       // The venue may have replaced a market by a later one with the same symbol.
       this.forgetCatalog();

@@ -183,7 +183,7 @@ export async function move(context: MarketsContext, direction: "deposit" | "with
   return context.send([...opening, withdraw({ subaccount: own.number, asset: asset.asset, grains })], how);
 }
 
-function modeOf({ mode, price, slippage }: OrderRequest): OrderMode {
+export function modeOf({ mode, price, slippage }: Pick<OrderRequest, "mode" | "price" | "slippage">): OrderMode {
   if (mode !== undefined && !ORDER_MODES.includes(mode))
     throw inputError(`\`mode\` must be one of ${ORDER_MODES.join(", ")}, not ${show(mode)}.`);
   if (price === undefined && mode !== undefined) throw inputError("A mode needs a price. Without both, the order takes what the book has.");
@@ -197,6 +197,8 @@ async function previewIn(
   given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly depth: number },
 ): Promise<OrderPreview> {
   const { side, size, price, slippage, held, depth } = given;
+  if (market.isContract)
+    throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone margin ${side}\`, or with client.use(margin).`);
   const book = await client.read((rpc) => rpc.book({ market: market.market, depth }));
   return asInput(() =>
     previewOrder(market, {
@@ -228,7 +230,7 @@ async function fundingOf(
 }
 
 /** The node indexes an order a moment after its block. Until then it may report an earlier order with the same id. */
-async function outcomeOf(
+export async function outcomeOf(
   { client }: MarketsContext,
   market: MarketInfo,
   order: SubaccountId & { readonly id: number; readonly side: Side; readonly height: number },
@@ -252,4 +254,4 @@ async function availableIn({ client, account }: MarketsContext, { asset }: Trade
 }
 
 /** With the name of the result code that the ledger would have returned. */
-const notSent = (reason: string, advice: string): ClientError => new ClientError(advice, { type: "notSent", reason, advice });
+export const notSent = (reason: string, advice: string): ClientError => new ClientError(advice, { type: "notSent", reason, advice });

@@ -51,6 +51,8 @@ export type MarketOperation =
       readonly type: "place";
       readonly side: Side;
       readonly mode: OrderMode;
+      /** Only in a contract market: the order is cut to the position (X70). */
+      readonly isReduceOnly?: boolean | undefined;
       readonly price: number;
       readonly size: number;
       readonly tillMs: number;
@@ -95,6 +97,8 @@ export type MarketOperation =
 
 /** Bits of an order's options (X14). */
 export const ORDER_OPTIONS = { sell: 1, immediateOrCancel: 2, fillOrKill: 4, postOnly: 8 } as const;
+/** X70: one more bit, which only contract markets accept. */
+const REDUCE_ONLY_OPTION = 16;
 /** Sides of `cancelAll`, by bit. */
 export const CANCEL_SIDES = { buy: 1, sell: 2, both: 3 } as const;
 export const AGENT_RIGHTS = { none: 0, cancel: 1, trade: 2 } as const;
@@ -210,6 +214,12 @@ const choice = (at: number, mask: number, names: Readonly<Record<string, number>
   write: (view, value) => view.setUint8(at, (view.getUint8(at) & ~mask) | (names[value as string] as number)),
   read: (view) => Object.keys(names).find((name) => names[name] === (view.getUint8(at) & mask)),
 });
+const flag = (at: number, bit: number): Field => ({
+  isOptional: true,
+  canCarry: (value) => value === undefined || typeof value === "boolean",
+  write: (view, value) => view.setUint8(at, view.getUint8(at) | (value === true ? bit : 0)),
+  read: (view) => ((view.getUint8(at) & bit) === 0 ? 0 : true),
+});
 
 const { sell, ...modes } = ORDER_OPTIONS;
 const ofSubaccount = { subaccount: uint16(2) };
@@ -226,7 +236,8 @@ const FIELDS: Readonly<Record<MarketOperation["type"], Readonly<Record<string, F
   place: {
     ...ofMarket,
     side: choice(8, sell, { buy: 0, sell }),
-    mode: choice(8, 0xff & ~sell, { limit: 0, ...modes }),
+    mode: choice(8, 0xff & ~sell & ~REDUCE_ONLY_OPTION, { limit: 0, ...modes }),
+    isReduceOnly: flag(8, REDUCE_ONLY_OPTION),
     price: uint32(12),
     size: uint32(16),
     tillMs: uint53(24),

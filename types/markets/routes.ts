@@ -77,6 +77,12 @@ const terms = {
   tickValue: count.describe("grains of the quote asset that a lot is worth at one tick"),
   state,
 };
+const contract = t.object({
+  feed: t.matching(/^[A-Z\d]{1,12}\/[A-Z\d]{1,12}$/).describe("the symbol of its price feed, such as BTC/USD"),
+  sizeDecimals: t.u8.describe("a lot is `lot` times 10 to minus this power of the underlying"),
+  takerPpm: count,
+  makerPpm: signed.describe("negative: a rebate"),
+});
 const listedMarket = t.object({
   ...terms,
   conditions,
@@ -85,6 +91,7 @@ const listedMarket = t.object({
   bandPpm: count.describe("the band in millionths: around the reference, or in version 1 beyond the first price that a taker meets"),
   bid: t.nullable(ticks),
   ask: t.nullable(ticks),
+  contract: t.optional(contract).describe("of a perpetual, whose `base` equals its `quote`, until it is settled"),
 });
 const asset = t.object({
   asset: count,

@@ -39,7 +39,7 @@ export function marketWordingOf({ kind, fields, account }: Operation, units: Uni
     case "withdraw":
       return worded("Withdrawal of", "Withdrew", `${units.grainsText(number("asset"), number("grains"))} from trading${ofSubaccount}`);
     case "place": {
-      const terms = `${market.symbol}, ${MODES[text("mode")] ?? text("mode")}${until}, id ${number("id")}`;
+      const terms = `${market.symbol}, ${MODES[text("mode")] ?? text("mode")}${fields.isReduceOnly === true ? ", reduce-only" : ""}${until}, id ${number("id")}`;
       return worded("Order to", "Placed an order to", `${text("side")} ${offer("size", "price")} (${terms})${ofSubaccount}`);
     }
     case "cancel":

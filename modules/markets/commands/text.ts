@@ -32,7 +32,7 @@ export function describeMarkets(markets: readonly views.MarketView[]): string {
   const [first] = markets;
   if (first === undefined) return NO_MARKETS;
   const rows = markets.map(({ market, symbol, base, quote, bid = NONE, ask = NONE, tick, lot, minimum, ...view }) => {
-    const name = symbol.includes("/") ? symbol : `${base}/${quote}`;
+    const name = /[/-]/.test(symbol) ? symbol : `${base}/${quote}`;
     return [String(market), name, bid, ask, tick, lot, `${minimum} ${quote}`, describeState(view)];
   });
   const table = formatTable([["#", "market", "bid", "ask", "tick", "lot", "minimum", "state"], ...rows], { right: [0, 2, 3, 4, 5, 6] });

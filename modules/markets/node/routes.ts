@@ -19,6 +19,7 @@ import {
 } from "../../../types/markets/routes.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
+import { contractTermsOf } from "../../margin/node/queries.ts";
 import { fillJson } from "./event_json.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
@@ -55,7 +56,7 @@ export const marketRoutes = (view: MarketsView): readonly ServedRoute[] => [...r
 function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height)),
+    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, contractTermsOf(view.core))),
     serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
       return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
@@ -86,7 +87,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
 }
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
-function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height) {
+function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, contracts: ReturnType<typeof contractTermsOf>) {
   const { venue, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
   const assets = reader.assets();
   const units = new Map(assets.map(({ asset, unit }) => [asset, unit]));
@@ -94,7 +95,8 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height) {
     const book = reader.book({ market: terms.market, depth: 1 });
     const orderValueMin = orderUnitsMin * (units.get(terms.quote) ?? 0);
     const conditions = reader.conditions({ market: terms.market, timeMs });
-    return { ...terms, conditions, orderValueMin, bandPpm, bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
+    const best = { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
+    return { ...terms, conditions, orderValueMin, bandPpm, ...best, contract: contracts.get(terms.market) };
   });
   return { height, markets, assets, feeLevels, version: reader.version > 1 ? reader.version : undefined, venue, orderUnitsMin };
 }

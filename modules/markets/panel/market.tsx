@@ -26,9 +26,10 @@ const DEPTH = 100;
 export function Page({ feed, node, route: { name } }: PageProps) {
   const catalog = useCatalog(node);
   if (catalog === undefined) return <Nothing answer={undefined} what="markets" />;
-  const market = name === "" ? catalog.markets[0] : catalog.markets.find((each) => String(each.market) === name);
+  const spot = catalog.markets.filter(({ isContract }) => !isContract);
+  const market = name === "" ? spot[0] : spot.find((each) => String(each.market) === name);
   if (market !== undefined) return <Market key={market.market} feed={feed} node={node} catalog={catalog} market={market} />;
-  if (catalog.markets.length > 0) return <Nothing answer={null} what="such market" />;
+  if (spot.length > 0) return <Nothing answer={null} what="such market" />;
   return (
     <p role="status" class="panel">
       No market is open yet. The venue opens one with <code>npx sealstone market open</code>.

@@ -1,0 +1,132 @@
+/** Orders, triggers and takeovers in decimals. An agent may send all of them. */
+
+import { WHOLE_SHARE_PPM } from "../../types/margin/contracts.ts";
+import { ORDER_ID_MAX, type Side } from "../../types/markets/markets.ts";
+import { formatSize, parseSize } from "../catalog.ts";
+import { placeOrder } from "../market_operations.ts";
+import { previewOrder } from "../market_preview.ts";
+import { decimalOf, type MarketName, wholeNumberOf } from "../markets/context.ts";
+import { modeOf, type OrderRequest, type OrderResult, outcomeOf } from "../markets/orders.ts";
+import { asInput } from "../modules/assets.ts";
+import { checkKeys, inputError } from "../modules/errors.ts";
+import type { Receipt } from "../modules/interface.ts";
+import { idOf } from "../modules/session.ts";
+import { parsePercent } from "../units.ts";
+import { keysOf, type MarginRequest } from "./accounts.ts";
+import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
+import { type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
+import { type TriggerView, triggerViewOf } from "./views.ts";
+
+export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
+  /** The order is cut to the position, so it never opens or reverses one. It needs no margin and has no least value. */
+  readonly reduceOnly?: boolean | undefined;
+}
+
+export type MarginOrderResult = Awaited<ReturnType<typeof outcomeOf>> & Pick<OrderResult, "receipt">;
+
+/** `size` defaults to the whole position. */
+export type Closing = Omit<MarginOrder, "size" | "reduceOnly"> & { readonly size?: string | undefined };
+
+/** `id` is below 2^32, and by default above those of the account's other triggers. */
+export type TriggerRequest = MarginRequest<TriggerTerms & { readonly market: MarketName; readonly id?: number | undefined }>;
+
+export type Takeover = MarginRequest<{
+  /** The account to take from, such as an entry of `takeovers()`. */
+  readonly target: { readonly owner: string; readonly subaccount: number };
+  /** Of its positions and equity; default: "100%". */
+  readonly share?: string | undefined;
+}>;
+
+const ORDER_KEYS = keysOf("market", "size", "price", "slippage", "mode", "id", "tillMs");
+
+let lastOrderId = 0;
+let lastTriggerId = 0;
+
+export async function place(context: MarginContext, side: Side, request: MarginOrder): Promise<MarginOrderResult> {
+  checkKeys(request, [...ORDER_KEYS, "reduceOnly"], `${side}({ market: "BTC-PERP", size: "0.5" })`);
+  const { market: name, size, price, slippage, subaccount, mode: _, id: chosen, tillMs = 0, reduceOnly, ...how } = request;
+  const mode = modeOf(request);
+  if (mode === "fillOrKill") throw inputError("`mode` cannot be fillOrKill for a perpetual. Use immediateOrCancel.");
+  lastOrderId = Math.max(lastOrderId + 1, Date.now());
+  const id = wholeNumberOf(chosen ?? lastOrderId, "id", ORDER_ID_MAX);
+  const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
+  const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
+  const [book, { quote }] = await Promise.all([
+    context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
+    context.funded(account),
+  ]);
+  if (quote.asset !== market.quote.asset)
+    throw inputError(`${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`);
+  const { ticks, lots } = asInput(() =>
+    previewOrder(termsFor(market, request), {
+      side,
+      size: decimalOf(size, "size"),
+      price: price === undefined ? undefined : decimalOf(price, "price"),
+      slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
+      book,
+    }),
+  );
+  const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
+  const receipt = await context.send([placing], { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) });
+  const placed = { owner: account.owner, number: account.subaccount, id, side, height: receipt.height };
+  return { ...(await outcomeOf(context, market, placed)), receipt };
+}
+
+export async function close(context: MarginContext, request: Closing): Promise<MarginOrderResult> {
+  checkKeys(request, ORDER_KEYS, 'close({ market: "BTC-PERP" })');
+  const [market, account] = await Promise.all([context.market(request.market), context.accountOf(request)]);
+  const { size: lots = 0 } = (await context.funded(account)).positions.find((each) => each.market === market.market) ?? {};
+  if (lots === 0) throw inputError(`Subaccount ${account.subaccount} has no position in ${market.symbol}.`);
+  const size = request.size ?? formatSize(market, Math.abs(lots));
+  return place(context, lots > 0 ? "sell" : "buy", { ...request, size, reduceOnly: true });
+}
+
+export async function trigger(context: MarginContext, request: TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }> {
+  const keys = keysOf("market", "kind", "triggerPrice", "side", "size", "limit", "reduceOnly", "id");
+  checkKeys(request, keys, 'trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "95000" })');
+  const { market: name, kind, triggerPrice, side, size, limit, reduceOnly, id: chosen, subaccount, ...how } = request;
+  const terms = {
+    kind,
+    side,
+    triggerPrice: decimalOf(triggerPrice, "triggerPrice"),
+    size: size === undefined ? undefined : decimalOf(size, "size"),
+    limit: limit === undefined ? undefined : decimalOf(limit, "limit"),
+    reduceOnly: flagOf(reduceOnly, "reduceOnly"),
+  };
+  const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount })]);
+  const { positions, triggers } = await context.funded(account);
+  const position = positions.find((each) => each.market === market.market)?.size ?? 0;
+  const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
+  if (chosen === undefined) lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id)) + 1;
+  const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
+  const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
+  return { ...triggerViewOf(market, { ...fields, id }), receipt };
+}
+
+export async function cancelTrigger(context: MarginContext, request: MarginRequest<{ readonly id: number }>): Promise<Receipt> {
+  checkKeys(request, keysOf("id"), "cancelTrigger({ id })");
+  const { id, subaccount: given, ...how } = request;
+  const { subaccount } = await context.accountOf({ subaccount: given });
+  return context.send([context.module.operations.cancelTrigger({ subaccount, id: wholeNumberOf(id, "id", 2 ** 32) })], how);
+}
+
+/** FE7: it is sent alone and open, because only then is it urgent. */
+export async function takeOver(context: MarginContext, request: Takeover): Promise<Receipt> {
+  checkKeys(request, keysOf("target", "share"), "takeOver({ target: { owner, subaccount } })");
+  const { target, share = "100%", subaccount: given, ...how } = request;
+  const from = { owner: idOf(target?.owner, "target.owner"), target: subaccountOf(target.subaccount, "target.subaccount") };
+  const sharePpm = /^\s*100(\.0*)?\s*%\s*$/.test(share) ? WHOLE_SHARE_PPM : asInput(() => parsePercent(share, "a share that is not all"));
+  const { subaccount } = await context.accountOf({ subaccount: given });
+  return context.send([context.module.operations.takeOver({ subaccount, ...from, sharePpm })], how);
+}
+
+export async function takeFromFund(
+  context: MarginContext,
+  request: MarginRequest<{ readonly market: MarketName; readonly size: string }>,
+): Promise<Receipt> {
+  checkKeys(request, keysOf("market", "size"), 'takeFromFund({ market: "BTC-PERP", size: "0.5" })');
+  const { market: name, size, subaccount: given, ...how } = request;
+  const [market, { subaccount }] = await Promise.all([context.market(name), context.accountOf({ subaccount: given })]);
+  const lots = asInput(() => parseSize(market, decimalOf(size, "size")));
+  return context.send([context.module.operations.takeFromFund({ subaccount, market: market.market, size: lots })], how);
+}
