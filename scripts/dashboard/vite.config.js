@@ -62,6 +62,9 @@ const withoutConstantChecks = {
   transform: (code, id) => (/\/types\/.*\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined),
 };
 
+/** Pages that are loaded on demand share components, and those become a chunk of their own. */
+const isLazy = ({ isDynamicEntry, moduleIds }) => isDynamicEntry || moduleIds.some((id) => /\/panel\/(?!index)\w+\.tsx$/.test(id));
+
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   plugins: [workerAsChunk, withoutTrees, withoutPlotHelpers, withoutDescriptions, withoutConstantChecks],
@@ -71,7 +74,7 @@ export default {
     rolldownOptions: {
       shimMissingExports: true,
       // The prefix marks the files that are loaded on demand.
-      output: { chunkFileNames: ({ isDynamicEntry }) => `assets/${isDynamicEntry ? "lazy-" : ""}[name]-[hash].js` },
+      output: { chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js` },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },
   },

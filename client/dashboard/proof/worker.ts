@@ -10,7 +10,7 @@ import { operationFields } from "../../../types/rpc/transactions.ts";
 import { shownOperations } from "../../../types/transactions/operation_json.ts";
 import { hashHeader } from "../../certified_header.ts";
 import { createChainKnowledge } from "../../chain_knowledge.ts";
-import { createNodeLightClient, type LightClient } from "../../light_client.ts";
+import { createNodeLightClient, type NodeLightClient } from "../../light_client.ts";
 import { type CallRoute, createRouteCaller } from "../../route_caller.ts";
 import { createRpc, type Rpc } from "../../rpc.ts";
 import type { Checked, Question, Unanswered, WorkerRequest, WorkerResponse } from "./questions.ts";
@@ -25,7 +25,7 @@ export interface Node {
   readonly rpc: Rpc;
   readonly call: CallRoute;
   readonly chainId: ChainId;
-  readonly light: LightClient;
+  readonly light: NodeLightClient;
 }
 
 /** What a panel's `worker.ts` exports as `tasks`, by the `type` of the task. */

@@ -19,12 +19,13 @@ interface OrderFormProps {
   readonly edit: (change: Partial<Draft>) => void;
   readonly estimate: Estimate;
   readonly onSubmit: () => void;
-  /** The button at the end of the form. */
+  /** What ends the form, such as its button. */
   readonly children: ComponentChildren;
 }
 
 export function OrderForm({ market, draft, edit, estimate, onSubmit, children }: OrderFormProps) {
   const { base, quote } = market;
+  const modes = Object.entries(MODES).filter(([mode]) => !market.isContract || mode !== "fillOrKill");
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     onSubmit();
@@ -41,7 +42,7 @@ export function OrderForm({ market, draft, edit, estimate, onSubmit, children }:
       <label class="mode">
         Order type
         <select value={draft.mode} onChange={(event) => edit({ mode: event.currentTarget.value as Draft["mode"] })}>
-          {Object.entries(MODES).map(([value, name]) => (
+          {modes.map(([value, name]) => (
             <option key={value} value={value}>
               {name}
             </option>

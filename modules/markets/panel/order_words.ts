@@ -39,7 +39,7 @@ export function estimateOf(market: MarketInfo, draft: Draft, known: Pick<Preview
   }
 }
 
-function rowsOf({ base, quote }: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
+function rowsOf({ base, quote, isContract }: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
   const { immediate, reserve, makerFee } = preview;
   const money = (amount: string): string => `${grouped(amount)} ${quote.symbol}`;
   const isWhole = immediate?.size === preview.size;
@@ -49,12 +49,12 @@ function rowsOf({ base, quote }: MarketInfo, { side, mode }: Draft, preview: Ord
   if (trades) {
     if (!isWhole) rows.push(["Fills now", `${grouped(immediate.size)} ${base.symbol}`]);
     rows.push(["Average price", money(immediate.averagePrice)], ["Value", money(immediate.value)], ["Taker fee", money(immediate.fee)]);
-    rows.push([side === "buy" ? "You pay" : "You receive", money(immediate.total)]);
+    if (!isContract) rows.push([side === "buy" ? "You pay" : "You receive", money(immediate.total)]);
   } else if (rests) {
     const isRebate = makerFee.startsWith("-");
     rows.push(["Value", money(preview.value)], [isRebate ? "Maker rebate" : "Maker fee", money(makerFee.replace("-", ""))]);
   }
-  if (rests) rows.push(["Reserved", `${grouped(reserve.amount)} ${reserve.asset.symbol}`]);
+  if (rests && !isContract) rows.push(["Reserved", `${grouped(reserve.amount)} ${reserve.asset.symbol}`]);
   return rows;
 }
 

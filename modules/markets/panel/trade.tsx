@@ -33,14 +33,14 @@ interface TradeProps {
 }
 
 /** The latest action of a panel. */
-interface Activity {
+export interface Activity {
   readonly isBusy: boolean;
   readonly done: Done | undefined;
   /** Shows `doing` until the work ends. Does nothing while other work runs. */
   run(doing: string, work: () => Promise<Done>): void;
 }
 
-function useActivity(): Activity {
+export function useActivity(): Activity {
   const [state, setState] = useState<Omit<Activity, "run">>({ isBusy: false, done: undefined });
   return {
     ...state,
@@ -53,7 +53,7 @@ function useActivity(): Activity {
   };
 }
 
-function Status({ done, more }: { readonly done: Done | undefined; readonly more?: string | undefined }) {
+export function Status({ done, more }: { readonly done: Done | undefined; readonly more?: string | undefined }) {
   return (
     <p role="status" class={done?.isDone === false ? "failed" : ""}>
       {done?.text} {more}
@@ -115,7 +115,7 @@ export function Trade({ node, catalog, market, book, draft, edit, testnetId }: T
   );
 }
 
-function AccountTitle({ who }: { readonly who: Trader | undefined }) {
+export function AccountTitle({ who }: { readonly who: Trader | undefined }) {
   return (
     <header class="title">
       <h2 id="account-title">Your account</h2>
@@ -159,13 +159,13 @@ async function moveFunds(
   }
 }
 
-function fieldsOf(event: SubmitEvent): (name: string) => string {
+export function fieldsOf(event: SubmitEvent): (name: string) => string {
   event.preventDefault();
   const form = new FormData(event.currentTarget as HTMLFormElement, event.submitter);
   return (name) => String(form.get(name)).trim();
 }
 
-function SeedForm({ node, activity }: { readonly node: string; readonly activity: Activity }) {
+export function SeedForm({ node, activity }: { readonly node: string; readonly activity: Activity }) {
   const identify = async (seed: string): Promise<Done> => {
     const done = await act(node, { type: "identify", seed });
     if (!done.isDone) return done;

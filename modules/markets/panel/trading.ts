@@ -46,7 +46,8 @@ export async function perform(act: Act, { rpc, chainId }: { readonly rpc: Rpc; r
 const describeFailure = (failure: RpcFailure): string =>
   failure.type === "refused" ? `${failure.message}; ${failure.advice}` : "the node does not respond.";
 
-function describe(result: TradeResult): Done {
+/** `advice` is by the name of a result code, and starts with a space. */
+export function describe(result: TradeResult, advice = ADVICE): Done {
   const failed = (text: string): Done => ({ isDone: false, text });
   if (result.type === "notSent") return failed(`Not sent: ${spelledOut(result.reason)}.`);
   if (result.type !== "executed" && typeof result.mayHappenUntil === "number")
@@ -56,5 +57,5 @@ function describe(result: TradeResult): Done {
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   if (code === 0) return { isDone: true, text: `Accepted in block ${height}.` };
   const operations = operationCodes.map((each, position) => ({ code: each, codeName: operationCodeNames[position] }));
-  return failed(`${resultText({ code, codeName, operations })}.${ADVICE[operations.find(isCause)?.codeName ?? ""] ?? ""}`);
+  return failed(`${resultText({ code, codeName, operations })}.${advice[operations.find(isCause)?.codeName ?? ""] ?? ""}`);
 }

@@ -30,5 +30,5 @@ t.test("the built page: within its size limits, with the chart library in a lazy
   const files = [...(await loadPage())];
   t.doesNotThrow(() => requireSmallPage(BUILT));
   const withLibrary = files.filter(([, { bytes }]) => new TextDecoder().decode(bytes).includes("tv-lightweight-charts"));
-  t.match(withLibrary.map(([name]) => name).join(), /^assets\/lazy-market-[\w-]+\.js$/);
+  t.match(withLibrary.map(([name]) => name).join(), /^assets\/lazy-[\w-]+\.js$/);
 });

@@ -1,0 +1,116 @@
+/** The venue's view of the contracts in one asset: open interest, funds, and accounts by their distance to liquidation. One node's word. */
+
+import { useEffect, useState } from "preact/hooks";
+import { type Catalog, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
+import { ask } from "../../../client/dashboard/ask.ts";
+import { after, whileSeen } from "../../../client/dashboard/attention.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { grouped, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { objectOf } from "../../../client/json.ts";
+import { bandNameOf, readRisk } from "../../../client/margin/views.ts";
+import { Figures, type Listed, moneyIn, orDash, readAtRisk, readTotals, Table } from "./shown.tsx";
+
+interface RiskProps {
+  readonly node: string;
+  readonly catalog: Catalog;
+  readonly quote: TradedAsset;
+  readonly contracts: readonly Listed[];
+}
+
+/** The query values every account, so it is asked less often than the others. */
+const EVERY_MS = 3_000;
+const ACCOUNTS_SHOWN = 15;
+
+function useRisk({ node, catalog, quote: { asset } }: RiskProps) {
+  const [risk, setRisk] = useState<Awaited<ReturnType<typeof readRisk>> | null>(undefined);
+  useEffect(() => {
+    const ending = new AbortController();
+    const url = `${node}/v1/modules/margin/queries/atRisk?asset=${asset}&count=${ACCOUNTS_SHOWN}&from=`;
+    const readPage = async (from: number) => readAtRisk(objectOf(await ask(url + from, ending.signal))?.output);
+    const look = async (): Promise<void> => {
+      const read = await readRisk({ catalog, asset, count: ACCOUNTS_SHOWN }, readPage);
+      if (ending.signal.aborted) return;
+      setRisk(read ?? null);
+      after(whileSeen(EVERY_MS), () => void look());
+    };
+    void look();
+    return () => ending.abort();
+  }, [node, asset]);
+  return risk;
+}
+
+export function Risk(props: RiskProps) {
+  const { node, quote, contracts } = props;
+  const risk = useRisk(props);
+  const totals = useQuery(node, "margin/queries/totals", readTotals)?.assets.find(({ asset }) => asset === quote.asset);
+  const money = (amount: string): string => moneyIn(quote, amount);
+  const grains = (amount: number): string => `${money(formatGrains(quote, amount))} ${quote.symbol}`;
+  return (
+    <section class="panel risk" aria-label={`Risk in ${quote.symbol}`}>
+      {totals && (
+        <Figures
+          figures={[
+            ["Margin held", grains(totals.held)],
+            ["Withdrawal allowance", grains(totals.allowance)],
+            ["Liquidation fills", numberText(totals.liquidated)],
+            ["Takeovers", numberText(totals.takenOver)],
+            ["Bankruptcies", numberText(totals.bankrupt)],
+            ["Paid by the funds", grains(totals.fundPaid)],
+            ["Deleveraged positions", numberText(totals.deleveraged)],
+          ]}
+        />
+      )}
+      <Table
+        title="Contracts"
+        heads={`Contract|Status|Mark|Open interest (${quote.symbol})|Cap|Cap used|Initial margin|Insurance fund|Floor|Fund's position`}
+        rows={contracts.map(({ view, stored }) => [
+          view.symbol,
+          <b key="status" class={view.status === "live" ? "good" : "warn"}>
+            {view.status}
+          </b>,
+          orDash(view.mark),
+          money(view.openInterestValue),
+          grouped(view.cap),
+          <meter key="used" aria-label="Cap used" value={stored.openInterest} max={stored.openInterestMax} high={stored.openInterestMax / 2} optimum={0} />,
+          view.currentInitialRate,
+          money(view.fund.equity),
+          money(view.fund.floor),
+          `${grouped(view.fund.size)} ${view.base}`,
+        ])}
+      />
+      {risk ? <Accounts risk={risk} quote={quote} /> : <p role="status">{risk === null ? "The node does not list the accounts." : "Loading…"}</p>}
+    </section>
+  );
+}
+
+function Accounts({ risk, quote }: Readonly<{ risk: NonNullable<ReturnType<typeof useRisk>>; quote: TradedAsset }>) {
+  const { bands, accounts } = risk;
+  const total = bands.reduce((sum, { value }) => sum + Number(value), 0);
+  return (
+    <div class="own">
+      <Table
+        title="Distance to liquidation"
+        heads={`Adverse move|Accounts|Positions (${quote.symbol})|Share`}
+        rows={bands.map((band, at) => [
+          bandNameOf(bands, at),
+          numberText(band.accounts),
+          moneyIn(quote, band.value),
+          <meter key="share" aria-label="Share" value={Number(band.value)} max={total} />,
+        ])}
+      />
+      <Table
+        title="Least healthy accounts"
+        heads="Account|Distance|Health|Equity|Positions"
+        rows={accounts.map((each) => [
+          <a key="owner" href={`#/account/${each.owner}`}>
+            {shortHash(each.owner)}/{each.subaccount}
+          </a>,
+          each.isOpenToTakeover ? "open to takeover" : `${Number.parseFloat(each.distance).toFixed(2)}%`,
+          each.health,
+          moneyIn(quote, each.equity),
+          moneyIn(quote, each.value),
+        ])}
+      />
+    </div>
+  );
+}

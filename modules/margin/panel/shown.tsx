@@ -1,0 +1,75 @@
+/** What the pages of perpetuals share: queries, rounded money, and tables. */
+
+import type { ComponentChildren } from "preact";
+import type { MarketInfo, TradedAsset } from "../../../client/catalog.ts";
+import { grouped } from "../../../client/dashboard/words.ts";
+import type { ContractView, StoredContract } from "../../../client/margin/views.ts";
+import { t } from "../../../types/schema/index.ts";
+import { margin } from "../api.ts";
+
+export interface Listed {
+  readonly market: MarketInfo;
+  readonly stored: StoredContract;
+  readonly view: ContractView;
+}
+
+export const readContracts = t.object(margin.queries.contracts.output).read;
+export const readHealth = t.object(margin.queries.health.output).read;
+export const readAtRisk = t.object(margin.queries.atRisk.output).read;
+export const readTotals = t.object(margin.queries.totals.output).read;
+
+export const orDash = (decimal: string | undefined): string => (decimal === undefined ? "–" : grouped(decimal));
+
+/** Cuts an amount to about a cent. */
+export function moneyIn({ decimals, grainDigits, unit }: TradedAsset, amount: string): string {
+  const digits = Math.max(0, decimals - grainDigits - Math.round(Math.log10(unit)) + 2);
+  const [whole = "", fraction = ""] = amount.split(".");
+  return grouped(`${whole}.${fraction.padEnd(digits, "0").slice(0, digits)}`.replace(/\.$|^-(?=[0.]*$)/g, ""));
+}
+
+/** Names with their values, side by side. */
+export function Figures({ figures }: { readonly figures: readonly (readonly [name: string, value: ComponentChildren])[] }) {
+  return (
+    <dl class="figures">
+      {figures.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** `heads` are separated by "|". A row keeps its position while its content changes, and so the keyboard's focus. */
+export function Table({ title, heads, rows }: Readonly<Record<"title" | "heads", string> & { rows: readonly ComponentChildren[][] }>) {
+  return (
+    <div class="wide numbers">
+      <h3>{title}</h3>
+      {rows.length === 0 ? (
+        <p class="soft">None</p>
+      ) : (
+        <table aria-label={title}>
+          <thead>
+            <tr>
+              {heads.split("|").map((head) => (
+                <th key={head} scope="col">
+                  {head}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((cells, row) => (
+              <tr key={row}>
+                {cells.map((cell, column) => (
+                  <td key={column}>{cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </div>
+  );
+}

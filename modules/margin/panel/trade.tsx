@@ -1,0 +1,181 @@
+/** The trader's two panels: the order form, and the margin account with the forms for money and triggers. */
+
+import { useEffect, useState } from "preact/hooks";
+import { type Catalog, formatGrains, parseGrains } from "../../../client/catalog.ts";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { runTask } from "../../../client/dashboard/proof/prove.ts";
+import { useStore } from "../../../client/dashboard/store.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { capitalized } from "../../../client/dashboard/words.ts";
+import { MARGIN_SUBACCOUNT, termsFor, triggerOf } from "../../../client/margin/terms.ts";
+import type { Output } from "../../../client/margin/views.ts";
+import { InputError } from "../../../client/units.ts";
+import { heldOf, outcomeOf, type ShownBook } from "../../markets/panel/answers.ts";
+import { OrderForm } from "../../markets/panel/order_form.tsx";
+import { type Draft, type Estimate, estimateOf, outcomeText } from "../../markets/panel/order_words.ts";
+import type { Done } from "../../markets/panel/tasks.ts";
+import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
+import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
+import { Account } from "./account.tsx";
+import { type Listed, moneyIn, readHealth } from "./shown.tsx";
+import type { MarginAct, MarginTask } from "./tasks.ts";
+
+interface TradeProps {
+  readonly node: string;
+  readonly catalog: Catalog;
+  readonly contract: Listed;
+  readonly book: ShownBook | undefined;
+  readonly draft: Draft;
+  readonly edit: (change: Partial<Draft>) => void;
+  /** Identifies this run of a testnet. Undefined on other chains, which lend no accounts. */
+  readonly testnetId: string | undefined;
+}
+
+const EVERY_MS = 1_000;
+const FIRST_DEPOSIT = "10000";
+
+/** `actOf` may throw InputError, which becomes the result. */
+async function perform(node: string, { seed, subaccount }: Omit<MarginTask, "type" | "act">, actOf: () => MarginAct): Promise<Done> {
+  try {
+    const task: MarginTask = { type: "margin", seed, subaccount, act: actOf() };
+    const result = await runTask<Done>(node, task);
+    return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { isDone: false, text: `${capitalized(error.message)}.` };
+  }
+}
+
+export function Trade({ node, catalog, contract, book, draft, edit, testnetId }: TradeProps) {
+  const { market } = contract;
+  const who = useStore(trader);
+  useEffect(() => (testnetId === undefined ? undefined : restoreTrader(testnetId)), [testnetId]);
+  const [[subaccount, choose], [isReduceOnly, setReduceOnly]] = [useState(MARGIN_SUBACCOUNT), useState(false)];
+  const [ordering, managing] = [useActivity(), useActivity()];
+  const path = who && `${node}/v1/accounts/${who.account}/subaccounts/${subaccount}`;
+  const held = useAnswer(path, heldOf, EVERY_MS);
+  const health = useQuery(node, who && `margin/queries/health?owner=${who.account}&subaccount=${subaccount}`, readHealth);
+  const orderId = ordering.done?.orderId;
+  const outcome = useAnswer(path && orderId !== undefined ? `${path}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
+  const estimate = withMargin(estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }), contract, { health, isReduceOnly });
+  const { order } = estimate;
+  const sender = (activity: typeof ordering) => (actOf: () => MarginAct) =>
+    who && activity.run("Sending…", () => perform(node, { seed: who.seed, subaccount }, actOf));
+  const place = () => order && sender(ordering)(() => ({ type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } }));
+  const borrow = async (id: string): Promise<Done> => {
+    const lent = await borrowTrader(id);
+    if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
+    const done = await perform(node, { seed: lent.seed, subaccount }, () => moveOf(contract, "deposit", FIRST_DEPOSIT));
+    trader.set(lent);
+    return done;
+  };
+  return (
+    <>
+      <section class="panel trade" aria-label="Trade">
+        <OrderForm market={market} draft={draft} edit={edit} estimate={estimate} onSubmit={place}>
+          <label class="check">
+            <input type="checkbox" checked={isReduceOnly} onChange={() => setReduceOnly(!isReduceOnly)} /> Reduce only
+          </label>
+          {who === undefined && testnetId !== undefined ? (
+            <button type="button" class="main" onClick={() => ordering.run("Funding a test account…", () => borrow(testnetId))}>
+              Use a test account
+            </button>
+          ) : (
+            <button type="submit" class={`main ${draft.side}`} aria-disabled={!who || !order || ordering.isBusy}>
+              {who === undefined ? "Enter a seed to trade" : `${capitalized(draft.side)} ${market.symbol}`}
+            </button>
+          )}
+        </OrderForm>
+        <Status done={ordering.done} more={outcome ? outcomeText(market, outcome) : undefined} />
+      </section>
+      <section class="panel account" aria-labelledby="account-title">
+        <AccountTitle who={who} />
+        {who === undefined ? (
+          <SeedForm node={node} activity={managing} />
+        ) : (
+          <>
+            {health && <Account node={node} catalog={catalog} id={{ owner: who.account, subaccount }} stored={health} held={held} send={sender(managing)} />}
+            {health === null && <p class="soft">Subaccount {subaccount} holds no margin. Deposit to start trading.</p>}
+            <Forms contract={contract} health={health} subaccount={subaccount} choose={choose} send={sender(managing)} />
+          </>
+        )}
+        <Status done={managing.done} />
+      </section>
+    </>
+  );
+}
+
+function moveOf({ market: { quote } }: Listed, type: "deposit" | "withdraw", amount: string): MarginAct {
+  const grains = parseGrains(quote, amount);
+  return { type, fields: type === "deposit" ? { asset: quote.asset, grains } : { grains } };
+}
+
+const lotsIn = (health: Output<"health"> | null | undefined, { market }: Listed): number =>
+  health?.positions.find((each) => each.market === market.market)?.size ?? 0;
+
+/** Adds the initial margin of the lots by which the order would make the position larger (X35). */
+function withMargin(estimate: Estimate, contract: Listed, own: Pick<FormsProps, "health"> & { readonly isReduceOnly: boolean }): Estimate {
+  const { order, rows, warning } = estimate;
+  if (order === undefined || own.isReduceOnly) return estimate;
+  const [{ quote, tickValue }, { mark, currentInitialPpm }] = [contract.market, contract.stored];
+  const lots = lotsIn(own.health, contract);
+  const added = Math.max(0, Math.abs(lots + (order.side === "buy" ? order.size : -order.size)) - Math.abs(lots));
+  const needed = Math.ceil(added * mark * tickValue * (currentInitialPpm / 1e6));
+  const isShort = own.health && needed > Math.max(0, own.health.equity - own.health.initial);
+  return {
+    order,
+    rows: [...rows, ["Initial margin", `${moneyIn(quote, formatGrains(quote, needed))} ${quote.symbol}`]],
+    warning: isShort ? "This needs more margin than is available." : warning,
+  };
+}
+
+interface FormsProps {
+  readonly contract: Listed;
+  readonly health: Output<"health"> | null | undefined;
+  readonly subaccount: number;
+  readonly choose: (subaccount: number) => void;
+  readonly send: (actOf: () => MarginAct) => void;
+}
+
+function Forms({ contract, health, subaccount, choose, send }: FormsProps) {
+  const { market, stored } = contract;
+  const position = lotsIn(health, contract);
+  const move = (event: SubmitEvent): void => {
+    const field = fieldsOf(event);
+    send(() => moveOf(contract, field("type") === "withdraw" ? "withdraw" : "deposit", field("amount")));
+  };
+  const protect = (event: SubmitEvent): void => {
+    const field = fieldsOf(event);
+    const terms = { kind: field("kind") === "takeProfit" ? "takeProfit" : "stop", triggerPrice: field("price") } as const;
+    const id = 1 + Math.max(0, ...(health?.triggers ?? []).map((each) => each.id));
+    send(() => ({ type: "placeTrigger", fields: { ...triggerOf(market, terms, { position, mark: stored.mark }), id } }));
+  };
+  return (
+    <>
+      {position !== 0 && (
+        <form class="fields" onSubmit={protect}>
+          <label>
+            Close {market.symbol} at the mark <input name="price" required inputMode="decimal" autocomplete="off" />
+          </label>
+          <button type="submit">Set stop</button>
+          <button type="submit" name="kind" value="takeProfit">
+            Set take-profit
+          </button>
+        </form>
+      )}
+      <form class="fields" onSubmit={move}>
+        <label>
+          Subaccount
+          <input type="number" min={0} max={65_535} required defaultValue={subaccount} onChange={({ currentTarget: input }) => input.validity.valid && choose(input.valueAsNumber)} />
+        </label>
+        <label>
+          Amount ({market.quote.symbol}) <input name="amount" required inputMode="decimal" autocomplete="off" />
+        </label>
+        <button type="submit">Deposit</button>
+        <button type="submit" name="type" value="withdraw">
+          Withdraw
+        </button>
+      </form>
+    </>
+  );
+}
