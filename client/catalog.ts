@@ -155,7 +155,11 @@ export function findTradedAsset(catalog: Pick<Catalog, "assets" | "traded">, nam
 }
 
 /** Finds a market by its symbol in any case, also written as "ETH-USD", or by its number. Throws InputError. */
-export function findMarket({ markets }: Pick<Catalog, "markets">, name: string | number, kind: "market" | "perpetual" = "market"): MarketInfo {
+export function findMarket(
+  { markets }: Pick<Catalog, "markets">,
+  name: string | number,
+  kind: "market" | "perpetual" = "market",
+): MarketInfo {
   const text = String(name).trim().toUpperCase();
   const number = numberIn(text, "MARKET");
   const names = [text, text.replace("-", "/")];

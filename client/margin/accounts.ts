@@ -55,7 +55,10 @@ export async function withdraw(context: MarginContext, request: MarginRequest<{ 
     const most = `Of an equity of ${money(equity)}, ${money(withdrawable)} can be withdrawn now.`;
     throw notSent("freeTooLow", withdrawable < equity ? most + why : most);
   }
-  return { ...(await context.send([context.module.operations.withdraw({ subaccount: id.subaccount, grains })], how)), amount: money(grains) };
+  return {
+    ...(await context.send([context.module.operations.withdraw({ subaccount: id.subaccount, grains })], how)),
+    amount: money(grains),
+  };
 }
 
 export async function move(

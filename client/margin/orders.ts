@@ -56,7 +56,9 @@ export async function place(context: MarginContext, side: Side, request: MarginO
     context.funded(account),
   ]);
   if (quote.asset !== market.quote.asset)
-    throw inputError(`${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`);
+    throw inputError(
+      `${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`,
+    );
   const { ticks, lots } = asInput(() =>
     previewOrder(termsFor(market, request), {
       side,

@@ -120,7 +120,8 @@ export async function risk(
   const { asset } = quote;
   const readPage = async (from: number) => orThrow(await context.module.atRisk({ asset, count, from }), READ).value;
   const read = await views.readRisk({ catalog: await context.readCatalog(), asset, count }, readPage);
-  if (read === undefined) return orThrow<never>(fail("malformedProof", "The node's list of accounts does not end. Use another node."), READ);
+  if (read === undefined)
+    return orThrow<never>(fail("malformedProof", "The node's list of accounts does not end. Use another node."), READ);
   const pool = orThrow(await context.module.totals({}), READ).value?.assets.find((each) => each.asset === asset);
   const { liquidated = 0, takenOver = 0, bankrupt = 0, deleveraged = 0 } = pool ?? {};
   const money = (grains = 0): string => formatGrains(quote, grains);
@@ -177,8 +178,12 @@ export async function notices(context: MarginContext, given: OfAnyAccount = {}):
       ...orThrow(toppedUp, READ).value.events.map(
         (each) => [each, { type: "toppedUp", amount: money(each.fields.grains), source: each.fields.source }] as const,
       ),
-      ...orThrow(liquidating, READ).value.events.map((each) => [each, { type: "liquidating", ...trade(each.fields, each.fields.limit) }] as const),
-      ...orThrow(closed, READ).value.events.map((each) => [each, { type: each.fields.why, ...trade(each.fields, each.fields.price) }] as const),
+      ...orThrow(liquidating, READ).value.events.map(
+        (each) => [each, { type: "liquidating", ...trade(each.fields, each.fields.limit) }] as const,
+      ),
+      ...orThrow(closed, READ).value.events.map(
+        (each) => [each, { type: each.fields.why, ...trade(each.fields, each.fields.price) }] as const,
+      ),
     ];
     return all
       .filter(([{ fields }]) => fields.subaccount === id.subaccount)

@@ -35,7 +35,8 @@ export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, m
   if (position === 0 && (terms.side === undefined || terms.size === undefined))
     throw new InputError(`there is no position in ${market.symbol}, so the trigger needs a side and a size`);
   const triggerPrice = priceNamed(market, terms.triggerPrice, "the trigger price");
-  const limit = terms.limit === undefined ? priceBeyond(side, triggerPrice, TRIGGER_SLIPPAGE_PPM) : priceNamed(market, terms.limit, "the limit");
+  const limit =
+    terms.limit === undefined ? priceBeyond(side, triggerPrice, TRIGGER_SLIPPAGE_PPM) : priceNamed(market, terms.limit, "the limit");
   const isBelow = (kind === "stop") === (side === "sell");
   if (isBelow ? triggerPrice >= mark : triggerPrice <= mark) {
     const name = `${kind === "stop" ? "stop" : "take-profit order"} that ${side}s`;

@@ -17,8 +17,8 @@ import { checkKeys, inputError } from "../modules/errors.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
 import { type FeedView, oracles } from "../oracles/index.ts";
 import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePercent, stepOfDecimals } from "../units.ts";
-import { type Governed, govern } from "../venue/govern.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
+import { type Governed, govern } from "./govern.ts";
 import type { StoredContract } from "./views.ts";
 
 /** What the venue can change later. Rates are percentages such as "10%". */
@@ -147,10 +147,14 @@ export function listingOf(
   const lot = parseCount(given.lot, stepOfDecimals(sizeDecimals), "the lot", 2 ** 52);
   const tick = parseCount(given.tick, stepOfDecimals(feed.decimals), "the tick", 2 ** 48);
   const grain = grainOf(quote);
-  const [dividend, divisor] = [BigInt(tick) * BigInt(lot) * grain.denominator, 10n ** BigInt(feed.decimals + sizeDecimals) * grain.numerator];
+  const [dividend, divisor] = [
+    BigInt(tick) * BigInt(lot) * grain.denominator,
+    10n ** BigInt(feed.decimals + sizeDecimals) * grain.numerator,
+  ];
   if (dividend % divisor !== 0n)
     throw new InputError(`tick times lot must be a multiple of ${formatGrains(quote, 1)} ${quote.symbol}; choose a larger tick or lot`);
-  const mark = feed.price === undefined ? 1 : Math.round(parseCount(feed.price, stepOfDecimals(feed.decimals), "the index", 2 ** 48) / tick);
+  const mark =
+    feed.price === undefined ? 1 : Math.round(parseCount(feed.price, stepOfDecimals(feed.decimals), "the index", 2 ** 48) / tick);
   if (mark < 1 || mark >= MARK_END) throw new InputError(`the tick must divide the index, ${feed.price}, into 1 to 2^29 steps`);
   if ((BigInt(mark) * dividend) / divisor >= LOT_VALUE_END)
     throw new InputError(`the lot must be worth less than ${formatGrains(quote, LOT_VALUE_END)} ${quote.symbol}`);

@@ -94,9 +94,7 @@ export interface HealthView extends MarginAccountId {
   readonly triggers: readonly TriggerView[];
 }
 
-export interface AccountAtRisk
-  extends MarginAccountId,
-    Pick<HealthView, "asset" | "equity" | "maintenanceMargin" | "value" | "health"> {
+export interface AccountAtRisk extends MarginAccountId, Pick<HealthView, "asset" | "equity" | "maintenanceMargin" | "value" | "health"> {
   /** About how far all its marks must move against it until it is liquidated. Negative once it is. */
   readonly distance: string;
   readonly isOpenToTakeover: boolean;
@@ -111,7 +109,7 @@ export interface RiskBand {
 
 const nameOf = ({ market, symbol }: MarketInfo): OfContract => ({ market, symbol });
 const priceIn = (market: MarketInfo, ticks: number): string | undefined => (ticks === 0 ? undefined : formatPrice(market, ticks));
-const valueOf = ({ tickValue }: MarketInfo, lots: number, ticks: number): bigint => BigInt(lots) * BigInt(ticks) * BigInt(tickValue);
+const worthOf = ({ tickValue }: MarketInfo, lots: number, ticks: number): bigint => BigInt(lots) * BigInt(ticks) * BigInt(tickValue);
 const ratioOf = (dividend: number, divisor: number): string | undefined =>
   divisor <= 0 ? undefined : formatSteps((100n * BigInt(dividend)) / BigInt(divisor), stepOfDecimals(2));
 
@@ -141,7 +139,7 @@ export function contractViewOf(market: MarketInfo, contract: StoredContract): Co
     takerFee: formatPercent(contract.takerPpm),
     makerFee: formatPercent(contract.makerPpm - contract.rebatePpm),
     openInterest: formatSize(market, openInterest),
-    openInterestValue: formatGrains(quote, valueOf(market, openInterest, mark)),
+    openInterestValue: formatGrains(quote, worthOf(market, openInterest, mark)),
     cap: formatGrains(quote, BigInt(contract.capUnits) * BigInt(quote.unit)),
     fund: { equity: formatGrains(quote, fund.equity), floor: formatGrains(quote, fund.floor), size: formatSize(market, fund.size) },
   };
@@ -156,7 +154,7 @@ function positionViewOf(market: MarketInfo, position: StoredHealth["positions"][
     size: formatSize(market, lots),
     entryPrice: entryPriceOf(market, position),
     mark: formatPrice(market, position.mark),
-    value: formatGrains(quote, valueOf(market, lots, position.mark)),
+    value: formatGrains(quote, worthOf(market, lots, position.mark)),
     profit: formatGrains(quote, position.profit),
     fundingPaid: formatGrains(quote, position.fundingPaid),
     liquidationPrice: priceIn(market, position.liquidationPrice),

@@ -22,7 +22,8 @@ export function addStatus(margin: Command): void {
     .action(async (account: string | undefined, options: Options) => {
       const { client, id } = await accountToRead(account, options);
       const health = await orFail(client.health(id));
-      if (health === undefined) throw usageFailure(`subaccount ${id.subaccount} holds no margin; deposit with: sealstone margin deposit 1000`);
+      if (health === undefined)
+        throw usageFailure(`subaccount ${id.subaccount} holds no margin; deposit with: sealstone margin deposit 1000`);
       const orders = await orFail(client.orders(id));
       print(options, { ...health, orders }, describeHealth(health, orders));
     });
@@ -76,9 +77,11 @@ export function addSettings(margin: Command): void {
       const receipt = await sent((await signerOf(options)).setTopUp({ ...own(options), limit, source }));
       report(options, receipt, `collateral calls may take up to ${limit} from subaccount ${source}`);
     });
-  addOwn(margin, "close-account", "turn an empty margin account back into a subaccount for spot orders").action(async (options: Options) => {
-    report(options, await sent((await signerOf(options)).closeAccount(own(options))), "closed the margin account");
-  });
+  addOwn(margin, "close-account", "turn an empty margin account back into a subaccount for spot orders").action(
+    async (options: Options) => {
+      report(options, await sent((await signerOf(options)).closeAccount(own(options))), "closed the margin account");
+    },
+  );
 }
 
 export function addPositions(program: Command): void {

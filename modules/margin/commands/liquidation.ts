@@ -36,7 +36,8 @@ async function takeover(account: string | undefined, options: TakeoverOptions): 
   const { target, share, fund: market, size } = options;
   if (account === undefined && (target !== undefined || share !== undefined)) throw usageFailure("--target and --share need an account");
   if (market !== undefined || size !== undefined) {
-    if (market === undefined || size === undefined || account !== undefined) throw usageFailure("give both --fund and --size, and no account");
+    if (market === undefined || size === undefined || account !== undefined)
+      throw usageFailure("give both --fund and --size, and no account");
     const receipt = await sent((await signerOf(options)).takeFromFund({ ...own(options), market, size }));
     return report(options, receipt, `took up to ${size} ${market} from the insurance fund; see: sealstone positions`);
   }

@@ -91,13 +91,25 @@ export const describeNotices = (notices: readonly MarginNotice[]): string =>
   notices.map((each) => `${each.height}  ${timeOf(each.timeMs)}  ${noticeText(each)}`).join("\n") || "no calls and no liquidations";
 
 export function describeAccounts(accounts: readonly AccountAtRisk[]): string {
-  const rows = accounts.map((each) => [each.owner, each.subaccount, each.distance, each.health, each.equity, `${each.value} ${each.asset}`]);
+  const rows = accounts.map((each) => [
+    each.owner,
+    each.subaccount,
+    each.distance,
+    each.health,
+    each.equity,
+    `${each.value} ${each.asset}`,
+  ]);
   return table(["account", "subaccount", "distance", "health", "equity", "positions"], rows, 1);
 }
 
 export function describeBackstops(backstops: readonly BackstopView[]): string {
   if (backstops.length === 0) return "no backstops";
-  const rows = backstops.map(({ owner, subaccount, cap, strength, asset }) => [owner, subaccount, `${cap} ${asset}`, `${strength} ${asset}`]);
+  const rows = backstops.map(({ owner, subaccount, cap, strength, asset }) => [
+    owner,
+    subaccount,
+    `${cap} ${asset}`,
+    `${strength} ${asset}`,
+  ]);
   return table(["account", "subaccount", "cap", "strength"], rows, 1);
 }
 

@@ -72,7 +72,10 @@ export function addTriggers(margin: Command): void {
       .option("--no-reduce-only", "let it open or reverse a position")
       .action(async (market: string, triggerPrice: string, options: TriggerOptions) => {
         const { size, limit, reduceOnly } = options;
-        const side = options.side === undefined ? undefined : choiceOf<Side>(options.side, { name: "--side", allowed: ["buy", "sell"], fallback: "buy" });
+        const side =
+          options.side === undefined
+            ? undefined
+            : choiceOf<Side>(options.side, { name: "--side", allowed: ["buy", "sell"], fallback: "buy" });
         const request = { ...own(options), market, kind, triggerPrice, side, size, limit, reduceOnly };
         const { receipt, ...trigger } = await sent((await signerOf(options)).trigger(request));
         report(options, receipt, describeTrigger(trigger), trigger);
@@ -99,10 +102,15 @@ async function cancel(id: string | undefined, options: Options & { readonly mark
   const { market, trigger } = options;
   const client = await signerOf(options);
   if (trigger !== undefined) {
-    if (id !== undefined || market !== undefined) throw usageFailure("--trigger names one trigger; give no order id and no --market with it");
+    if (id !== undefined || market !== undefined)
+      throw usageFailure("--trigger names one trigger; give no order id and no --market with it");
     const receipt = await sent(client.cancelTrigger({ ...own(options), id: numberOf(trigger, "--trigger") }));
     return report(options, receipt, `cancelled trigger ${trigger}`);
   }
   const receipt = await sent(client.cancel({ ...own(options), market, ...(id === undefined ? {} : { id: numberOf(id, "the id") }) }));
-  report(options, receipt, id === undefined ? `cancelled all orders${market === undefined ? "" : ` in ${market}`}` : `cancelled order ${id}`);
+  report(
+    options,
+    receipt,
+    id === undefined ? `cancelled all orders${market === undefined ? "" : ` in ${market}`}` : `cancelled order ${id}`,
+  );
 }

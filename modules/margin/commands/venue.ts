@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
-import type { Governed } from "../../../client/venue/govern.ts";
+import type { Governed } from "../../../client/margin/govern.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { withSigner } from "../../markets/commands/options.ts";
@@ -48,7 +48,11 @@ export function addVenue(program: Command): void {
     .argument(...MARKET)
     .argument("<cap>", "the new cap, in the quote asset; 0 lets positions only shrink")
     .action(async (market: string, cap: string, options: Options) => {
-      report(options, await sent((await signerOf(options)).lowerCap({ market, cap, prove: false })), `lowered the cap of ${market} to ${cap}`);
+      report(
+        options,
+        await sent((await signerOf(options)).lowerCap({ market, cap, prove: false })),
+        `lowered the cap of ${market} to ${cap}`,
+      );
     });
   add("fund", "pay into a contract's insurance fund; it cannot be taken back")
     .argument(...MARKET)
@@ -64,7 +68,12 @@ export function addVenue(program: Command): void {
     });
 }
 
-function reportGoverned(options: Options, { receipt, announcement }: Governed, [done, planned]: readonly [string, string], what: string): void {
+function reportGoverned(
+  options: Options,
+  { receipt, announcement }: Governed,
+  [done, planned]: readonly [string, string],
+  what: string,
+): void {
   const text = announcement === undefined ? `${done} ${what}` : `announced ${planned} ${what}; see: sealstone venue`;
   report(options, receipt, text, { announcement });
 }

@@ -4,7 +4,11 @@ import type { NodeModule } from "../../../node/modules/interface.ts";
 import { type AssetTotals, type Contract, queryMargin } from "./queries.ts";
 
 const GAUGES: readonly (readonly [name: string, help: string, read: (contract: Contract) => number])[] = [
-  ["live", "1 while a contract has a valid index and is not halted, otherwise 0.", (each) => Number(each.status === "live" && !each.isHalted)],
+  [
+    "live",
+    "1 while a contract has a valid index and is not halted, otherwise 0.",
+    (each) => Number(each.status === "live" && !each.isHalted),
+  ],
   ["breaker", "1 while the circuit breaker makes a contract trade in auctions, otherwise 0.", (each) => Number(each.breakerUntilMs > 0)],
   ["open_interest_lots", "Lots that the longs of a contract hold.", (each) => each.openInterest],
   ["open_interest_max_lots", "The cap on a contract's open interest, at its mark.", (each) => each.openInterestMax],

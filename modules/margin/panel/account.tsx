@@ -28,7 +28,10 @@ const PROOF_EVERY_MS = 2_000;
 function closingOf({ market, size, mark }: Stored): MarginAct {
   const side = size > 0 ? "sell" : "buy";
   const price = priceBeyond(side, mark, SLIPPAGE_PPM);
-  return { type: "place", order: { market, side, price, size: Math.abs(size), mode: "immediateOrCancel", isReduceOnly: true, id: Date.now() } };
+  return {
+    type: "place",
+    order: { market, side, price, size: Math.abs(size), mode: "immediateOrCancel", isReduceOnly: true, id: Date.now() },
+  };
 }
 
 export function Account({ node, catalog, id, stored, held, send }: AccountProps) {

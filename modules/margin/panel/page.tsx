@@ -38,7 +38,8 @@ export function Page({ feed, node, route: { page, name } }: PageProps) {
   // The last response stays while the node is down, so that the form keeps what was typed.
   const [known] = useState<{ contracts?: readonly StoredContract[] }>({});
   if (answer) known.contracts = answer.contracts;
-  if (catalog === undefined || known.contracts === undefined) return <Nothing answer={answer === null ? null : undefined} what="perpetuals" />;
+  if (catalog === undefined || known.contracts === undefined)
+    return <Nothing answer={answer === null ? null : undefined} what="perpetuals" />;
   const listed = known.contracts.flatMap((stored): Listed[] => {
     const market = catalog.markets.find((each) => each.market === stored.market);
     return market === undefined ? [] : [{ market, stored, view: contractViewOf(market, stored) }];
@@ -101,7 +102,8 @@ function Contract({ feed, node, catalog, contract }: Readonly<{ feed: Feed; node
   const book = useAnswer(`${node}/v1/markets/${market.market}/book?depth=100`, bookOf, BOOK_EVERY_MS) ?? undefined;
   const [draft, setDraft] = useState<Draft>({ side: "buy", mode: "market", size: "", price: "" });
   const edit = (change: Partial<Draft>): void => setDraft((known) => ({ ...known, ...change }));
-  const choosePrice = (ticks: number): void => edit({ price: formatPrice(market, ticks), mode: draft.mode === "market" ? "limit" : draft.mode });
+  const choosePrice = (ticks: number): void =>
+    edit({ price: formatPrice(market, ticks), mode: draft.mode === "market" ? "limit" : draft.mode });
   const chainId = nodes.find(({ status }) => status !== undefined)?.status?.chainId;
   const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
   return (

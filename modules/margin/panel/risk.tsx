@@ -71,14 +71,25 @@ export function Risk(props: RiskProps) {
           orDash(view.mark),
           money(view.openInterestValue),
           grouped(view.cap),
-          <meter key="used" aria-label="Cap used" value={stored.openInterest} max={stored.openInterestMax} high={stored.openInterestMax / 2} optimum={0} />,
+          <meter
+            key="used"
+            aria-label="Cap used"
+            value={stored.openInterest}
+            max={stored.openInterestMax}
+            high={stored.openInterestMax / 2}
+            optimum={0}
+          />,
           view.currentInitialRate,
           money(view.fund.equity),
           money(view.fund.floor),
           `${grouped(view.fund.size)} ${view.base}`,
         ])}
       />
-      {risk ? <Accounts risk={risk} quote={quote} /> : <p role="status">{risk === null ? "The node does not list the accounts." : "Loading…"}</p>}
+      {risk ? (
+        <Accounts risk={risk} quote={quote} />
+      ) : (
+        <p role="status">{risk === null ? "The node does not list the accounts." : "Loading…"}</p>
+      )}
     </section>
   );
 }

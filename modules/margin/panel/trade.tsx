@@ -57,11 +57,15 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
   const health = useQuery(node, who && `margin/queries/health?owner=${who.account}&subaccount=${subaccount}`, readHealth);
   const orderId = ordering.done?.orderId;
   const outcome = useAnswer(path && orderId !== undefined ? `${path}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
-  const estimate = withMargin(estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }), contract, { health, isReduceOnly });
+  const estimate = withMargin(estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }), contract, {
+    health,
+    isReduceOnly,
+  });
   const { order } = estimate;
   const sender = (activity: typeof ordering) => (actOf: () => MarginAct) =>
     who && activity.run("Sending…", () => perform(node, { seed: who.seed, subaccount }, actOf));
-  const place = () => order && sender(ordering)(() => ({ type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } }));
+  const place = () =>
+    order && sender(ordering)(() => ({ type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } }));
   const borrow = async (id: string): Promise<Done> => {
     const lent = await borrowTrader(id);
     if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
@@ -94,7 +98,16 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
           <SeedForm node={node} activity={managing} />
         ) : (
           <>
-            {health && <Account node={node} catalog={catalog} id={{ owner: who.account, subaccount }} stored={health} held={held} send={sender(managing)} />}
+            {health && (
+              <Account
+                node={node}
+                catalog={catalog}
+                id={{ owner: who.account, subaccount }}
+                stored={health}
+                held={held}
+                send={sender(managing)}
+              />
+            )}
             {health === null && <p class="soft">Subaccount {subaccount} holds no margin. Deposit to start trading.</p>}
             <Forms contract={contract} health={health} subaccount={subaccount} choose={choose} send={sender(managing)} />
           </>
@@ -166,7 +179,14 @@ function Forms({ contract, health, subaccount, choose, send }: FormsProps) {
       <form class="fields" onSubmit={move}>
         <label>
           Subaccount
-          <input type="number" min={0} max={65_535} required defaultValue={subaccount} onChange={({ currentTarget: input }) => input.validity.valid && choose(input.valueAsNumber)} />
+          <input
+            type="number"
+            min={0}
+            max={65_535}
+            required
+            defaultValue={subaccount}
+            onChange={({ currentTarget: input }) => input.validity.valid && choose(input.valueAsNumber)}
+          />
         </label>
         <label>
           Amount ({market.quote.symbol}) <input name="amount" required inputMode="decimal" autocomplete="off" />
