@@ -14,7 +14,7 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { armTimer, type Context } from "./context.ts";
 import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { isUrgentBatch } from "./urgent_flow.ts";
+import { urgentPositionsOf } from "./urgent_flow.ts";
 
 type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
 
@@ -47,17 +47,15 @@ function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor 
   return source.sender.type === "validator" ? source.sender.validator : undefined;
 }
 
-function offerOf({ plain, application, blocks }: Context, { source, transactions, hashes, attestedIn }: BatchInput): OfferedBatch {
-  // FE6: urgent transactions wait in the open pool, where their author's other batches cannot evict them. What came with them follows, to
-  // keep its order.
-  const isUrgent = attestedIn === undefined && isUrgentBatch({ plain }, transactions);
+function offerOf({ plain, application, blocks, batches }: Context, { source, transactions, hashes, attestedIn }: BatchInput): OfferedBatch {
+  const urgent = attestedIn === undefined ? urgentPositionsOf({ plain, batches }, transactions) : undefined;
   const read = createPlainFields();
   const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
   return {
     transactions,
     hashes,
     isFit(position) {
-      if (isUrgent) return false;
+      if (urgent?.has(position) === true) return false;
       const bytes = transactions[position] as Uint8Array;
       if (!plain.read(bytes, 0, bytes.length, read) || read.expiryHeight <= application.height) return false;
       // M5, M6: only the open pool accounts for the senders among our own clients.

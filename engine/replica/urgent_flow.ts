@@ -1,13 +1,16 @@
 /** Urgent transactions in the replica (FE6, FE7): which ones are urgent at our state, and which of them a block or a bid must hold. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
+import { toHex } from "../../types/bytes.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
+import { createPlainFields } from "../../types/transactions/plain.ts";
 import { URGENT_BATCH_MAX, type UrgentClaim, type UrgentRoom } from "../../types/transactions/urgency.ts";
 import type { UrgentEntry } from "../mempool/urgent_pool.ts";
 import type { Context } from "./context.ts";
 
 /** FE6: builders have had this long to learn of an urgent transaction of our clients, so their bids must hold it. */
 export const URGENT_BID_AGE_MS = 200;
+const SENDER_BYTES = 32;
 
 export function claimsOf({ plain }: Pick<Context, "plain">, bytes: Uint8Array): readonly UrgentClaim[] | undefined {
   return plain.urgentClaims?.(bytes, 0, bytes.length);
@@ -16,6 +19,26 @@ export function claimsOf({ plain }: Pick<Context, "plain">, bytes: Uint8Array): 
 /** Whether a peer's transactions are few and one of them is urgent. Not all need be, since the peer may be at another height. */
 export function isUrgentBatch(context: Pick<Context, "plain">, transactions: readonly Uint8Array[]): boolean {
   return transactions.length <= URGENT_BATCH_MAX && transactions.some((bytes) => claimsOf(context, bytes) !== undefined);
+}
+
+/** FE6: the positions of a peer's batch that wait in the open pool, where their author's other batches cannot evict them. One that is behind
+ *  a row of its sender becomes a row too, since the open pool's part of a block could come first. */
+export function urgentPositionsOf(
+  context: Pick<Context, "plain" | "batches">,
+  transactions: readonly Uint8Array[],
+): ReadonlySet<number> | undefined {
+  if (!isUrgentBatch(context, transactions)) return undefined;
+  const positions = new Set<number>();
+  const withRows = new Set<string>();
+  const fields = createPlainFields();
+  for (const [position, bytes] of transactions.entries()) {
+    if (!context.plain.read(bytes, 0, bytes.length, fields)) continue;
+    const sender = toHex(bytes.subarray(fields.senderAt, fields.senderAt + SENDER_BYTES));
+    const isBehind = withRows.has(sender) || [...(context.batches.rows.noncesOf(sender) ?? [])].some((nonce) => nonce < fields.nonce);
+    if (isBehind || claimsOf(context, bytes) === undefined) withRows.add(sender);
+    else positions.add(position);
+  }
+  return positions;
 }
 
 /** FE7: undefined unless a client's transaction would be admitted as urgent now, given a valid signature. */

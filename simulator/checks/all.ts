@@ -50,6 +50,7 @@ import { createSignedOnceChecker } from "./signed_once.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
 import { createSuspects } from "./suspects.ts";
+import { createUrgentChecker } from "./urgent.ts";
 import { createValidityChecker } from "./validity.ts";
 import { createVoteSubjectsChecker } from "./vote_subjects.ts";
 
@@ -90,6 +91,7 @@ export function createCheckers({
     createPoolChecker(cluster, scenario),
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
+    ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createUrgentChecker()] : []),
     ...(scenario.protocol.sharedChecks === undefined || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
   ];
 }

@@ -21,6 +21,7 @@ import { SHARED_CHECK_MUTANTS } from "./table_shared_checks.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
+import { URGENT_MUTANTS } from "./table_urgent.ts";
 import { PROPOSAL_MUTANTS, VIEW_MUTANTS, VOTE_MUTANTS } from "./table_views.ts";
 
 const OWN_MUTANTS: readonly Mutant[] = [
@@ -33,6 +34,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...VOTE_MUTANTS,
   ...REPLICA_MUTANTS,
   ...SHARED_CHECK_MUTANTS,
+  ...URGENT_MUTANTS,
   ...CATCH_UP_MUTANTS,
   ...SNAPSHOT_MUTANTS,
   ...BOUNDARY_MUTANTS,

@@ -193,6 +193,8 @@ export interface BuilderPlan {
 }
 
 export interface MarketPlan {
+  /** FE6: spam and cancels take the place of the traders. */
+  readonly flood?: boolean;
   /** Transactions of all traders together per simulated second; half of them sealed where the chain seals. */
   readonly perSecond: number;
 }

@@ -274,7 +274,10 @@ function fileSchema(readText: TextReader) {
       builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
         .exactOptional()
         .describe("Block builders. Faults name them by the indices after those of the validators."),
-      markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) })
+      markets: strict({
+        perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond),
+        flood: z.boolean().exactOptional().describe("Spam and cancels in place of the traders. Needs small blocks."),
+      })
         .exactOptional()
         .describe("Opens two order books with four traders."),
       members: membersSchema.exactOptional().describe("Lets the validator set change."),

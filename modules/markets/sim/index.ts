@@ -3,6 +3,7 @@
 import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { compareMarkets } from "./comparison.ts";
+import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
 import { MarketsModuleModel } from "./module_model.ts";
 import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
@@ -11,10 +12,10 @@ import { startMarketTraffic, tradersGenesis } from "./traffic.ts";
 const OPERATIONS_PER_CASE = 2_000;
 
 export const sim: ModuleSim = {
-  genesis: tradersGenesis,
+  genesis: (keys) => (keys.scenario.markets?.flood === true ? floodGenesis : tradersGenesis)(keys),
   createModel: (context) => context.genesis.markets && new MarketsModuleModel(context.genesis.markets, context),
   createReceiptRules,
-  startTraffic: startMarketTraffic,
+  startTraffic: (context) => (context.scenario.markets?.flood === true ? startFloodTraffic : startMarketTraffic)(context),
   directory: import.meta.dirname,
   mutants: MUTANTS,
   mutationCase,

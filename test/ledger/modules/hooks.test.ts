@@ -7,7 +7,7 @@ import { GenesisPlanError } from "../../../ledger/upgrades/upgrades.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { t as field } from "../../../types/schema/index.ts";
-import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { buildTransaction, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
 import { call, ModuleWorld } from "./module_world.ts";
 
@@ -188,5 +188,37 @@ t.test("UP8: a module that cannot start is an error of the genesis, with its rea
   t.throws(() => ModuleWorld.with(withHooks(first, () => ({ work: { endBlock: Infinity } }))), /work.endBlock must be a whole number/);
   const plan = { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(first)] };
   t.throws(() => new ModuleWorld({ genesis: { plan } }), /the genesis needs what this node lacks: module 20 in version 1/);
+  t.end();
+});
+
+t.test("MK20: the hook sees arguments, sender and the last block; one that fails, writes or is vetoed makes nothing urgent", (t) => {
+  const hooksOf = ({ tables, sender, block }) => ({
+    admit: ({ words, at }) => words[at] !== 6,
+    urgent: {
+      mark(words, at) {
+        const number = words[at];
+        if (number === 2) throw new Error("broken");
+        if (number === 3) tables.marks.put({ number }, {});
+        if (number === 4) return { key: "x".repeat(161) };
+        if (number === 5) for (;;) tables.marks.get({ number });
+        return tables.marks.get({ number }) === undefined ? { key: `${sender.id} ${block.height} ${number}`, rank: number } : undefined;
+      },
+    },
+  });
+  const world = ModuleWorld.with(withHooks(first, hooksOf), withHooks(second));
+  const claimsOf = (api, number) => {
+    const operations = call(api, "mark", { number });
+    const payload = { chainId: world.ledger.chainId, sender: BOB, nonce: 0, expiryHeight: 9, feeMax: 1_000n, operations };
+    const bytes = buildTransaction({ payload, sign: () => new Uint8Array(64) });
+    return world.ledger.plain.urgentClaims(bytes, 0, bytes.length);
+  };
+  t.same(claimsOf(first, 1), [{ group: "first", key: `first/${BOB} 0 1`, rank: 1 }]);
+  t.equal(claimsOf(second, 1), undefined);
+  for (const number of [2, 3, 4, 5, 6]) t.equal(claimsOf(first, number), undefined, `mark ${number}`);
+  world.send(call(first, "mark", { number: 1 }));
+  t.equal(world.result.moduleFailures, undefined, "no block reports what the hook did");
+  t.same(marksOf(world, "first"), [1]);
+  t.equal(claimsOf(first, 1), undefined);
+  t.equal(claimsOf(first, 7)?.[0].key, `first/${BOB} 1 7`);
   t.end();
 });
