@@ -76,7 +76,7 @@ export interface NodeCore {
   /** W2: why admission control rejects large requests without reading them; undefined while it accepts them. */
   readonly closed: Refusal | undefined;
   /** W7: urgent transactions since the start that were admitted although admission control refused them. */
-  readonly urgentPastLimit: number;
+  urgentPastLimit(): number;
   transaction(hash: TransactionHash): TransactionStatus;
   /** When a client submitted it to this node, on the monotonic clock; undefined if none did, or the node no longer remembers. */
   acceptedAtMs(hash: TransactionHash): number | undefined;

@@ -75,8 +75,14 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     if (location === undefined || finality === undefined || receipt === undefined || place === undefined) {
       return unstoredStatus(parts, hash);
     }
-    const { code, operationCodes } = receipt;
-    return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
+    return {
+      status: "final",
+      ...location,
+      place,
+      blockHash: finality.blockHash,
+      code: receipt.code,
+      operationCodes: receipt.operationCodes,
+    };
   }
 
   return {
@@ -86,9 +92,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get closed() {
       return parts.admissionControl.refusal;
     },
-    get urgentPastLimit() {
-      return ingress.urgent?.pastLimitCount ?? 0;
-    },
+    urgentPastLimit: () => ingress.urgent?.pastLimitCount ?? 0,
     transaction,
     sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),

@@ -101,7 +101,7 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
     ["sealed_transactions", "Sealed transactions executed here, not counting those in bundles.", () => core.views.sealedCount],
     ["urgent_transactions", "Transactions from clients and peers that became urgent here.", () => core.replica.urgent.admitted],
     ["urgent_demoted", "Urgent transactions that were replaced or lost their effect while they waited.", () => core.replica.urgent.demoted],
-    ["urgent_past_limit", "Urgent transactions that were admitted while admission control was refusing.", () => core.urgentPastLimit],
+    ["urgent_past_limit", "Urgent transactions that were admitted while admission control was refusing.", () => core.urgentPastLimit()],
   ] as const;
   if (core.builtBlocks === undefined) return executed;
   return [

@@ -122,7 +122,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     },
     submit: async (transactions) => transactions.map(() => ({ hash: HASH, refusal: undefined })),
     closed: undefined,
-    urgentPastLimit: 0,
+    urgentPastLimit: () => 0,
     transaction: () => ({ status: "unknown", refusal: undefined }),
     waitForFinal: async () => undefined,
     blockAt: (height) => (height === 1 ? stored : undefined),
