@@ -72,17 +72,10 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     const operation = location === undefined ? undefined : store.operation(location.height);
     const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
     const place = location === undefined ? undefined : lanes.positionOf(location);
-    if (location === undefined || finality === undefined || receipt === undefined || place === undefined) {
+    if (location === undefined || finality === undefined || receipt === undefined || place === undefined)
       return unstoredStatus(parts, hash);
-    }
-    return {
-      status: "final",
-      ...location,
-      place,
-      blockHash: finality.blockHash,
-      code: receipt.code,
-      operationCodes: receipt.operationCodes,
-    };
+    const { code, operationCodes } = receipt;
+    return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
   }
 
   return {
