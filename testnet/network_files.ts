@@ -9,6 +9,7 @@ import { join } from "node:path";
 import * as z from "zod";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../crypto/key_file.ts";
+import { withLatestMarkets } from "../crypto/planned_markets.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../node/config/config.ts";
 import { writeGenesis } from "../node/config/genesis_file.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
@@ -317,7 +318,7 @@ function genesisOf(
   const members = plan.chain?.members;
   const hasSymbols = plan.chain === undefined && plan.application === "ledger" && extraCount > 0;
   const firstPlan = hasSymbols ? withTestnetSymbols(plan.plan, { assets: given, registrar: operator }) : (plan.chain?.plan ?? plan.plan);
-  return {
+  const genesis: Genesis = {
     name: "sealstone-testnet",
     application: plan.application,
     timeMs: isDev ? DEV_GENESIS_TIME_MS : TimestampMs.of(Date.now()),
@@ -336,6 +337,8 @@ function genesisOf(
     ...(markets === undefined ? {} : { markets }),
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
+  // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.
+  return plan.chain === undefined && firstPlan !== undefined ? withLatestMarkets(genesis) : genesis;
 }
 
 export function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {

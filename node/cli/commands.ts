@@ -1,6 +1,7 @@
 /** How a module adds commands to the command line. */
 
 import type { Command } from "commander";
+import type { NodeChoice } from "./node_option.ts";
 
 /** A command's action sets its exit code here. */
 export interface Ending {
@@ -20,10 +21,12 @@ export interface ModuleCommands {
   readonly validator?: Readonly<Record<string, Subcommand>>;
   /** Subcommands of `sealstone builder`, by name. */
   readonly builder?: Readonly<Record<string, Subcommand>>;
-  /** For a legacy module whose plan gives parameters as a genesis does (UP9): encodes the "parameters" of a plan file, or names their mistakes. */
+  /** For a module whose plan gives parameters as a genesis does (UP9): encodes the "parameters" of a plan file, or names their mistakes. */
   readonly planParameters?:
     | ((json: unknown) => Uint8Array | readonly { readonly path: readonly PropertyKey[]; readonly message: string }[])
     | undefined;
+  /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */
+  readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
 }
 
 /** What the command line needs of one entry of the module list. */

@@ -2,6 +2,7 @@
  *  percent, and the markets to open. It becomes the whole numbers, the plan and the listings of a genesis. */
 
 import * as z from "zod";
+import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import {
   type AssetSymbol,
@@ -19,7 +20,9 @@ import { type NamedAsset, planListings } from "../../types/markets/listing.ts";
 import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
+import { venue } from "../../types/venue/venue.ts";
 import { assetFields, balanceFields, definedOf, hex, integer, marketsFields, strict } from "./genesis_file.ts";
+import { venueKeysSchema } from "./venue_keys.ts";
 
 const symbolError = `must be ${SYMBOL_RULE}`;
 const decimal = z.union([z.string(), z.number()], { error: 'must be a decimal such as "0.01"' });
@@ -65,6 +68,10 @@ export const templateBalances = z
 export const templateMarkets = strict({
   ...strict(marketsFields).partial().shape,
   venue: marketsFields.venue,
+  version: integer(1, 2)
+    .optional()
+    .describe("The version of the rules. By default 2, but 1 in a genesis that has no plan otherwise, so that release 0.2.0 can read it."),
+  signers: venueKeysSchema.optional().describe("Puts the venue's powers under several keys and a delay. It activates the module `venue`."),
   fees: z
     .array(
       strict({
@@ -134,7 +141,21 @@ export function resolveVenue(template: VenueTemplate, context: z.RefinementCtx):
   // Without the fee asset there is no default registrar, and the ledger refuses the genesis with advice of its own.
   const hasSymbols = registrar !== undefined && (named.length > 0 || template.registrar !== undefined);
   const plan = hasSymbols ? at(["assets"], () => withSymbols(template.plan, { registrar, assets: named })) : template.plan;
-  return { assets, balances, ...markets, ...(plan === undefined ? {} : { plan }) };
+  const resolved = { assets, balances, ...markets, ...(plan === undefined ? {} : { plan }) };
+  return at(["markets", "version"], () => withMarketsPlan(resolved, template.markets ?? {})) ?? resolved;
+}
+
+/** UP11: a genesis that needs a plan or listings anyway, which release 0.2.0 cannot read, begins with the latest version of the markets. */
+function withMarketsPlan(genesis: Resolved, { version, signers }: Partial<z.output<typeof templateMarkets>>): Resolved {
+  if (version === 1 && signers !== undefined) throw new InputError('"signers" needs version 2');
+  const isReleasedFormat = genesis.plan === undefined && genesis.listings === undefined && signers === undefined;
+  if (version === 1 || (version === undefined && isReleasedFormat)) return genesis;
+  const latest = withLatestMarkets(genesis);
+  if (signers === undefined || latest.plan === undefined) return latest;
+  if (latest.plan.modules.some(({ id }) => id === venue.id))
+    throw new InputError(`"plan" names module ${venue.id} already; drop "signers"`);
+  const modules = [...latest.plan.modules, plannedModuleOf(venue, signers)].sort((left, right) => left.id - right.id);
+  return { ...latest, plan: { ...latest.plan, modules } };
 }
 
 /** The genesis plan that also activates the symbols module with these symbols (SY3). Throws InputError. */
@@ -169,7 +190,7 @@ function balanceOf(balance: VenueTemplate["balances"][number], named: readonly N
 }
 
 function marketsOf(
-  { fees, list = [], ...chosen }: z.output<typeof templateMarkets>,
+  { fees, list = [], version: _version, signers: _signers, ...chosen }: z.output<typeof templateMarkets>,
   named: readonly NamedAsset[],
   at: At,
 ): Pick<Genesis, "markets" | "listings"> {

@@ -82,6 +82,8 @@ export const GENESIS_OPTIONS = {
 } as const;
 
 /** The issuer of the fee asset can make any amount of it, and a genesis cannot be changed, so nobody gets that role by default. */
+const MARKETS_VERSION_1 =
+  'The markets begin in version 1, which release 0.2.0 can read but whose rules can be gamed. Set "markets.version" to 2 in the template.';
 const TEMPLATE_NEEDED =
   "--template FILE is needed: a ledger must name the asset that fees are paid in, and its issuer. The smallest template is " +
   '{ "assets": [{ "asset": 0, "decimals": 6, "issuer": "ACCOUNT" }] }, where ACCOUNT is an Ed25519 public key in hex; ' +
@@ -204,6 +206,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const modules = await withApplication(builtIn, applicationFile);
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor });
+  if (successor === undefined && genesis.markets !== undefined && genesis.plan === undefined) warn(MARKETS_VERSION_1);
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);
   const inherited = successor && { origin: successor.genesis.origin, state: stateFileOf(path) };

@@ -109,16 +109,17 @@ function templateOf(file: string | undefined, issuer: AccountId): Promise<Genesi
   return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, complete);
 }
 
-/** Turns sealing on, and gives a template without assets a fee asset and markets. What is malformed is left for the schema to report. */
+/** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in version 2. What is malformed is left for the schema to report. */
 function withDefaults(json: unknown, issuer: AccountId): unknown {
   if (!isRecord(json) || json.application === "null") return json;
   const { parameters: given = {} } = json;
   if (!isRecord(given)) return json;
   const parameters = { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...given };
-  if (json.assets !== undefined) return { ...json, parameters };
+  const markets = isRecord(json.markets) ? { markets: { version: 2, ...json.markets } } : {};
+  if (json.assets !== undefined) return { ...json, ...markets, parameters };
   const { feeAsset = 1 } = given;
   const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
-  return { markets: { venue: issuer }, ...json, assets, parameters: { ...parameters, feeAsset } };
+  return { markets: { venue: issuer }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
 }
 
 /** A template with balances of its own gets no money that it does not list. */

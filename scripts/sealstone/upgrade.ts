@@ -1,10 +1,11 @@
-/** `sealstone upgrade sign|submit|show`: validators sign a plan with their key files, and anybody submits it (docs/operate/upgrades.md). */
+/** `sealstone upgrade plan|sign|submit|show`: validators sign a plan with their key files, and anybody submits it (docs/operate/upgrades.md). */
 
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { createRouteCaller } from "../../client/route_caller.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf, executed, printable } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
@@ -13,6 +14,7 @@ import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
+import { integerOf } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
@@ -25,6 +27,7 @@ import { planOperations, planSigningBytes, type SignedPlan, signedPlanCodec } fr
 import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_routes.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
+import { draftPlan } from "./upgrade_draft.ts";
 import { isSamePlan, type PlanFile, type PlannableModule, readPlanFile, signatureFileText } from "./upgrade_files.ts";
 import { planText, upgradesText } from "./upgrade_text.ts";
 
@@ -51,6 +54,15 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .helpGroup(HELP_GROUPS.network)
     .summary("activate or replace modules on a running chain")
     .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
+  upgrade
+    .command("plan")
+    .description("write the plan that activates these modules and those that they need, or takes them to their next version")
+    .argument("<modules...>", "such as markets")
+    .requiredOption("--height <height>", "the first block that runs the new versions, or +N for so many blocks from now")
+    .requiredOption("--out <file>", "the new plan file")
+    .option(...APPLICATION)
+    .addOption(nodeOption())
+    .action(writePlan);
   upgrade
     .command("sign")
     .description("sign a plan with a validator's key; needs no node")
@@ -79,6 +91,22 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .option(...APPLICATION)
     .addOption(nodeOption())
     .action(show);
+}
+
+async function writePlan(names: readonly string[], options: NodeChoice & PlanOptions & Record<"height" | "out", string>): Promise<void> {
+  const given = integerOf(options.height.replace(/^\+/, ""), { name: "--height", min: 1, max: 2 ** 52, fallback: 0 });
+  const [list, modules] = await Promise.all([fetchModules(options), plannableModules(options)]);
+  const height = options.height.startsWith("+") ? list.height + given : given;
+  if (height <= list.height) throw usageFailure(`the chain is at height ${list.height} already; choose a later --height`);
+  const plan = await draftPlan({ names, height, modules, list, choice: options });
+  writeNewFile(options.out, `${JSON.stringify(plan, undefined, 2)}\n`);
+  const open = plan.modules.flatMap(({ name, parameters }) =>
+    Object.entries(parameters as object).flatMap(([field, value]) => (value === null ? `${name}.${field}` : [])),
+  );
+  const versions = plan.modules.map(({ name, version }) => `${name} (version ${version})`).join(", ");
+  const next = open.length === 0 ? "" : `Fill in ${open.join(", ")}. `;
+  const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${next}Each validator signs it with: sealstone upgrade sign`;
+  printResult({ ...plan, planFile: options.out, toFillIn: open }, { json: options.json, text });
 }
 
 async function sign(path: string, options: SignOptions): Promise<void> {
@@ -203,7 +231,7 @@ async function readProposal(paths: readonly string[], list: ModulesResponse, opt
 function describe({ chainId, plan }: PlanFile, modules: readonly PlannableModule[]) {
   const described = describePlan(
     plan,
-    modules.map(({ api }) => api),
+    withAllVersions(modules).map(({ api }) => api),
   );
   return {
     planHash: toHex(sha256(planSigningBytes(chainId, plan))),
@@ -225,7 +253,7 @@ async function plannableModules({ application }: PlanOptions): Promise<readonly 
   const entries = await withApplication(MODULES, application);
   const withParameters = async (entry: (typeof entries)[number]): Promise<PlannableModule> => {
     const loaded = "commands" in entry ? await entry.commands?.() : undefined;
-    return { api: entry.api, planParameters: loaded?.commands.planParameters };
+    return { api: entry.api, planParameters: loaded?.commands.planParameters, planDraft: loaded?.commands.planDraft };
   };
   return Promise.all(entries.map(withParameters));
 }

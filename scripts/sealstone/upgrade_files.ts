@@ -30,6 +30,7 @@ import { Mismatch, t } from "../../types/schema/index.ts";
 export interface PlannableModule {
   readonly api: ModuleApi;
   readonly planParameters?: ModuleCommands["planParameters"];
+  readonly planDraft?: ModuleCommands["planDraft"];
 }
 
 export interface PlanFile {

@@ -118,6 +118,8 @@ export const marketsRoute = defineRoute({
       version: t.optional(count).describe("of the rules of the markets; left out: 1"),
       venue: t.optional(t.account).describe("the account that opens markets"),
       orderUnitsMin: t.optional(t.integer(1, 2 ** 32 - 1)).describe("the least value of a new order, in units of its quote asset"),
+      subaccountFee: t.optional(t.u128).describe("for opening a subaccount, in the smallest unit of the fee asset"),
+      bandPpm: t.optional(count).describe("the band of spot markets, in millionths"),
     })
     .named("Markets"),
   errors: { notFound: "the chain has no markets" },

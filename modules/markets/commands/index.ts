@@ -1,8 +1,13 @@
 /** The commands of markets. */
 
+import { isNotFound } from "../../../client/http.ts";
+import { createRouteCaller } from "../../../client/route_caller.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { answered, baseUrlOf, type NodeChoice, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
 import { marketsFromJson, marketsSchema } from "../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
+import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_ADVICE } from "../state/genesis_markets.ts";
 import { addReading } from "./reading.ts";
 import { addTrading } from "./trading.ts";
@@ -15,6 +20,7 @@ export const commands: ModuleCommands = {
     addVenue(program);
   },
   planParameters,
+  planDraft,
   examples: {
     markets: ["markets", "markets --json"],
     ticker: ["ticker ETH/USD"],
@@ -34,6 +40,14 @@ export const commands: ModuleCommands = {
     "market admit": ["market admit BTC --minimum 0.005 --from 0"],
   },
 };
+
+/** UP11: an upgrade repeats the parameters that the chain has. A chain without markets gets the defaults. */
+async function planDraft(choice: NodeChoice): Promise<unknown> {
+  const answer = await createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: REQUEST_DEADLINE_MS })(marketsRoute, {});
+  if (!answer.ok && isNotFound(answer)) return { venue: null, subaccountFee: null, ...DEFAULT_MARKET_FIGURES };
+  const { venue = null, subaccountFee, orderUnitsMin = null, bandPpm = null, feeLevels } = answered(answer, choice);
+  return { venue, subaccountFee: subaccountFee?.toString() ?? null, orderUnitsMin, bandPpm, feeLevels };
+}
 
 /** UP9: a plan gives the parameters as a genesis does. */
 function planParameters(json: unknown): ReturnType<NonNullable<ModuleCommands["planParameters"]>> {

@@ -88,7 +88,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
 function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, contracts: ReturnType<typeof contractTermsOf>) {
-  const { venue, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
+  const { venue, subaccountFee, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
   const assets = reader.assets();
   const units = new Map(assets.map(({ asset, unit }) => [asset, unit]));
   const markets = reader.markets().map((terms) => {

@@ -1,0 +1,46 @@
+/** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
+
+import type { NodeChoice } from "../../node/cli/node_option.ts";
+import { usageFailure } from "../../node/command/failure.ts";
+import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
+import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
+import { meantHint } from "../../types/near.ts";
+import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
+import type { PlannableModule } from "./upgrade_files.ts";
+
+export interface DraftRequest {
+  readonly names: readonly string[];
+  readonly height: number;
+  readonly modules: readonly PlannableModule[];
+  readonly list: ModulesResponse;
+  readonly choice: NodeChoice;
+}
+
+/** The JSON of a plan file. It also has the modules that the named ones need. A parameter that only the operators know is null. Throws
+ *  CommandFailure. */
+export async function draftPlan({ names, height, modules, list, choice }: DraftRequest) {
+  const running = [...list.modules, ...list.configured];
+  const versionOf = (name: string): number => running.find((each) => each.name === name)?.version ?? 0;
+  const chosen = new Map<string, PlannableModule>();
+  function choose(name: string): void {
+    const module = modules.findLast(({ api }) => api.name === name);
+    const known = [...new Set(modules.map(({ api }) => api.name))];
+    if (module === undefined)
+      throw usageFailure(`there is no module ${JSON.stringify(name)}${meantHint(name, known)}; this release has ${known.join(", ")}`);
+    for (const needed of module.api.needs) if (versionOf(needed.name) < (needed.legacy?.serviceVersion ?? 1)) choose(needed.name);
+    chosen.set(name, module);
+  }
+  for (const name of names) choose(name);
+  const entries = [];
+  for (const { api, planDraft } of chosen.values()) {
+    const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
+    if (api.legacy?.versionLatest !== undefined && active === latest)
+      throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
+    const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
+    const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
+    const parameters = (await planDraft?.(choice)) ?? present?.parameters ?? empty;
+    entries.push({ name: api.name, version: active === 0 ? latest : Math.min(active + 1, latest), parameters });
+  }
+  const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
+  return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
