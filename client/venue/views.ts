@@ -1,0 +1,74 @@
+/** Reads the venue's signers and announcements, and puts them in symbols and decimals. */
+
+import type { AccountId, Height } from "../../types/ids.ts";
+import { margin } from "../../types/margin/margin.ts";
+import { oracles } from "../../types/oracles/oracles.ts";
+import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
+import { announcedAdmissionsOf, type ChainNames, type Description, describeAnnouncement } from "../../types/venue/description.ts";
+import { venue as api, type VenueState } from "../../types/venue/venue.ts";
+import { symbols } from "../../types/assets/symbols.ts";
+import type { Catalog } from "../catalog.ts";
+import type { Client } from "../modules/client.ts";
+import { inputError, orThrow } from "../modules/errors.ts";
+import type { ReadOptions } from "../modules/interface.ts";
+
+export interface AnnouncementView extends Description {
+  readonly announcement: number;
+  readonly approvedBy: readonly AccountId[];
+  /** It has reached the threshold, and runs at `dueMs`. Otherwise it expires then. */
+  readonly isApproved: boolean;
+  readonly dueMs: number;
+}
+
+export interface VenueView {
+  readonly keys: readonly AccountId[];
+  readonly threshold: number;
+  readonly guardian: AccountId;
+  readonly delayMs: number;
+  readonly announcements: readonly AnnouncementView[];
+  /** The block that this describes. */
+  readonly height: Height;
+  readonly timeMs: number;
+}
+
+export const READING = { what: "The venue could not be read" } as const;
+
+/** An operation of any other module is shown in hex. */
+const KNOWN = [symbols, api, oracles, margin];
+
+export async function readState(client: Client, options?: ReadOptions): Promise<VenueState & { readonly height: Height }> {
+  const { value, height } = orThrow(await client.use(api).venue.status({}, options), READING);
+  if (value === undefined) throw inputError("The node knows no signers of the venue.");
+  return { ...value, height };
+}
+
+export const readCatalog = (client: Client): Promise<Catalog> => client.read((rpc) => rpc.catalog());
+
+export async function viewOf(client: Client, state: VenueState & { readonly height: Height }): Promise<VenueView> {
+  const { threshold, guardian, delayMs, height, timeMs } = state;
+  const names = state.announcements.length === 0 ? undefined : await namesOf(client, state);
+  const announcements = state.announcements.map(({ announcement, isApproved, dueMs, ...each }) => ({
+    announcement,
+    ...describeAnnouncement(each, names as ChainNames),
+    approvedBy: approversOf(each, state),
+    isApproved,
+    dueMs,
+  }));
+  return { keys: decodeKeys(state.keys), threshold, guardian, delayMs, announcements, height, timeMs };
+}
+
+async function namesOf(client: Client, { announcements }: VenueState): Promise<ChainNames> {
+  const needsFeeds = announcements.some(({ module }) => module === margin.id);
+  const [catalog, feeds] = await Promise.all([readCatalog(client), needsFeeds ? client.use(oracles).oracles.feeds({}) : undefined]);
+  return {
+    apis: KNOWN,
+    admissions: [...catalog.traded, ...announcedAdmissionsOf(announcements)],
+    orderUnitsMin: catalog.rules?.orderUnitsMin ?? 0,
+    asset: (number) => catalog.assets.find(({ asset }) => asset === number),
+    market(number) {
+      const symbol = catalog.markets.find(({ market }) => market === number)?.symbol;
+      return symbol && `${symbol} (${number})`;
+    },
+    feed: (number) => (feeds?.ok === true ? feeds.value?.feeds.find(({ feed }) => feed === number) : undefined),
+  };
+}

@@ -1,0 +1,98 @@
+/** Shows an announcement as the operation that it approves, in symbols and decimals. */
+
+import { formatPercent, formatSteps, formatUnits, stepOfDecimals } from "../assets/units.ts";
+import { toHex } from "../bytes.ts";
+import { grainOf } from "../markets/listing.ts";
+import type { Admission } from "../markets/markets.ts";
+import type { ModuleApi, Values } from "../modules/declaration.ts";
+import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "./announcement.ts";
+
+interface Named {
+  readonly symbol: string;
+  readonly decimals: number;
+}
+
+/** What a chain calls its things. Each lookup returns undefined for one that it does not have. */
+export interface ChainNames {
+  readonly apis: readonly ModuleApi[];
+  /** The assets that the markets have, and then those whose admission is announced. */
+  readonly admissions: readonly Admission[];
+  readonly orderUnitsMin: number;
+  asset(asset: number): Named | undefined;
+  market(market: number): string | undefined;
+  feed(feed: number): Named | undefined;
+}
+
+export interface Description {
+  /** Such as "margin.setTerms". */
+  readonly operation: string;
+  /** Every argument as a name and a text, such as ["initial", "20%"]. */
+  readonly terms: Readonly<Record<string, string>>;
+}
+
+export function describeAnnouncement(announced: Announced, names: ChainNames): Description {
+  const onMarkets = venueOperationOf(announced);
+  if (onMarkets !== undefined) return { operation: `markets.${onMarkets.type}`, terms: termsOnMarkets(onMarkets, names) };
+  const api = isVenueSlot(announced) ? undefined : names.apis.find(({ id }) => id === announced.module);
+  const layout = Object.values(api?.operations ?? {})[announced.operation];
+  const values = layout?.bytes === announced.payload.length ? layout.decode(announced.payload, 0) : undefined;
+  if (values === undefined)
+    return { operation: `module ${announced.module}, operation ${announced.operation}`, terms: { payload: toHex(announced.payload) } };
+  const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
+  return { operation: `${api?.name}.${layout?.name}`, terms: Object.fromEntries(terms) };
+}
+
+export const descriptionText = ({ operation, terms }: Description): string =>
+  `${operation}: ${Object.entries(terms)
+    .map(([name, text]) => `${name} ${text}`)
+    .join(", ")}`;
+
+/** The admissions among these announcements, which later ones may rely on. */
+export const announcedAdmissionsOf = (announcements: readonly Announced[]): readonly Admission[] =>
+  announcements.map(venueOperationOf).flatMap((operation) => (operation?.type === "assetAdmit" ? [operation] : []));
+
+function termsOnMarkets(operation: VenueOperation, names: ChainNames): Description["terms"] {
+  if (operation.type === "marketSet") {
+    const { market, state, batchMs = 0, auctionAtMs = 0 } = operation;
+    const auctions = { ...(batchMs === 0 ? {} : { auctions: `every ${batchMs} ms` }), ...(auctionAtMs === 0 ? {} : { auctionAt: timeText(auctionAtMs) }) };
+    return { market: marketText(market, names), state, ...auctions };
+  }
+  if (operation.type === "assetAdmit") {
+    const { symbol = `${operation.asset}`, decimals = 0 } = names.asset(operation.asset) ?? {};
+    const grain = grainOf({ decimals, grainDigits: operation.grainDigits });
+    return { asset: symbol, step: formatSteps(1n, grain), minimum: formatSteps(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain) };
+  }
+  const [base, quote] = [operation.base, operation.quote].map((asset) => {
+    const [named, admitted] = [names.asset(asset), names.admissions.find((each) => each.asset === asset)];
+    return named && admitted && { symbol: named.symbol, ...grainOf({ ...named, ...admitted }) };
+  });
+  const number = operation.market === 0 ? {} : { number: `${operation.market}` };
+  const { lot, tickValue } = operation;
+  if (base === undefined || quote === undefined || lot === 0)
+    return { market: `${operation.base}/${operation.quote}`, lot: `${lot} grains`, tickValue: `${tickValue} grains`, ...number };
+  const tick = { numerator: quote.numerator * base.denominator, denominator: quote.denominator * base.numerator * BigInt(lot) };
+  return { market: `${base.symbol}/${quote.symbol}`, tick: formatSteps(BigInt(tickValue), tick), lot: formatSteps(BigInt(lot), base), ...number };
+}
+
+/** Goes by the names that the declarations of this release give their fields. Any other field is shown as it is. */
+function termOf(field: string, values: Values, names: ChainNames): readonly [string, string] {
+  const value = values[field];
+  if (value instanceof Uint8Array) {
+    const isAccounts = (field === "keys" || field === "reporters") && value.length % 32 === 0;
+    return [field, isAccounts ? decodeKeys(value).join(" ") : toHex(value)];
+  }
+  if (typeof value !== "number") return [field, String(value)];
+  const { feed, sizeDecimals } = values;
+  const prices = typeof feed === "number" ? names.feed(feed) : undefined;
+  if (field.endsWith("Ppm")) return [field.slice(0, -3), formatPercent(value)];
+  if (field === "market") return [field, marketText(value, names)];
+  if (field === "asset") return [field, names.asset(value)?.symbol ?? `${value}`];
+  if (field === "feed" && prices !== undefined) return [field, prices.symbol];
+  if (field === "tick" && prices !== undefined) return [field, formatSteps(BigInt(value), stepOfDecimals(prices.decimals))];
+  return [field, field === "lot" && typeof sizeDecimals === "number" ? formatUnits(value, sizeDecimals) : `${value}`];
+}
+
+const marketText = (market: number, names: ChainNames): string => names.market(market) ?? `${market}`;
+
+/** `Date` is left out of pure code, and a time that far ahead would make it throw. */
+const timeText = (timeMs: number): string => `${timeMs} ms since 1970`;
