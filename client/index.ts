@@ -155,3 +155,5 @@ export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testne
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";
+export { type AnnounceResult, type VenueClient, venue } from "./venue/index.ts";
+export type { AnnouncementView, VenueView } from "./venue/views.ts";

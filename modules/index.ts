@@ -46,7 +46,14 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./symbols/sim/testnet/index.ts"),
     commands: () => import("./symbols/commands.ts"),
   },
-  { api: venue, state: () => import("./venue/state/index.ts") },
+  {
+    api: venue,
+    state: () => import("./venue/state/index.ts"),
+    node: () => import("./venue/node.ts"),
+    sim: () => import("./venue/sim/index.ts"),
+    testnet: () => import("./venue/sim/testnet/index.ts"),
+    commands: () => import("./venue/commands/index.ts"),
+  },
   {
     api: oracles,
     state: () => import("./oracles/state/index.ts"),

@@ -1,16 +1,25 @@
 /** `createClient(…).use(venue)`: announces and approves the venue's operations, and acts as its guardian (X64). The methods throw
  *  ClientError. */
 
-import { type AccountId, parseId } from "../../types/ids.ts";
+import type { AccountId } from "../../types/ids.ts";
 import { planListings } from "../../types/markets/listing.ts";
 import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { MARKET_STATES, type MarketState } from "../../types/markets/markets.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { type Announced, announcementOf, areSigners, encodeKeys, isVenueSlot, type VenueOperation, venueAnnouncementOf } from "../../types/venue/announcement.ts";
+import {
+  type Announced,
+  announcementOf,
+  areSigners,
+  encodeKeys,
+  isVenueSlot,
+  type VenueOperation,
+  venueAnnouncementOf,
+} from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf } from "../../types/venue/description.ts";
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../types/venue/venue.ts";
 import { findAsset, findMarket } from "../catalog.ts";
+import { parseId } from "../keys.ts";
 import { admitAsset, openMarket, setMarketState } from "../market_operations.ts";
 import type { MarketName } from "../markets/context.ts";
 import { asInput } from "../modules/assets.ts";
@@ -35,11 +44,20 @@ export interface VenueClient {
   /** Announces operations such as `setMarketState(…)`, or those of a module's `operations`. It counts as this key's approval. */
   announce(operations: Announceable | readonly Announceable[], options?: OperationOptions): Promise<AnnounceResult>;
   /** Announces a spot market, as in `{ symbol: "ETH/USD", tick: "0.01", lot: "0.001" }`, and before it the assets that it needs. */
-  announceMarket(market: Readonly<Record<"symbol" | "tick" | "lot", string>> & { readonly minimum?: string | undefined }, options?: OperationOptions): Promise<AnnounceResult>;
+  announceMarket(
+    market: Readonly<Record<"symbol" | "tick" | "lot", string>> & { readonly minimum?: string | undefined },
+    options?: OperationOptions,
+  ): Promise<AnnounceResult>;
   /** `batchMs`: the market then trades in auctions, so many ms apart. */
-  announceState(change: { readonly market: MarketName; readonly state: MarketState; readonly batchMs?: number | undefined }, options?: OperationOptions): Promise<AnnounceResult>;
+  announceState(
+    change: { readonly market: MarketName; readonly state: MarketState; readonly batchMs?: number | undefined },
+    options?: OperationOptions,
+  ): Promise<AnnounceResult>;
   /** When it runs, all other announcements end. */
-  announceSigners(signers: { readonly keys: readonly string[]; readonly threshold: number; readonly guardian: string }, options?: OperationOptions): Promise<AnnounceResult>;
+  announceSigners(
+    signers: { readonly keys: readonly string[]; readonly threshold: number; readonly guardian: string },
+    options?: OperationOptions,
+  ): Promise<AnnounceResult>;
   approve(announcements: number | readonly number[], options?: OperationOptions): Promise<Receipt>;
   /** For the guardian. A key can strike out its own announcement while that is below the threshold. */
   strike(announcements: number | readonly number[] | "all", options?: OperationOptions): Promise<Receipt>;
@@ -61,13 +79,24 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       announceMarket: async (market, options) => announce(client, await listingOf(client, market), options),
       announceState: async (change, options) => announce(client, [await stateChangeOf(client, change)], options),
       announceSigners: async (signers, options) => announce(client, [operations.setSigners(signersOf(signers))], options),
-      approve: async (given, options) => client.send(numbersOf(given).map((announcement) => operations.approve({ announcement })), options),
+      approve: async (given, options) =>
+        client.send(
+          numbersOf(given).map((announcement) => operations.approve({ announcement })),
+          options,
+        ),
       async strike(given, options) {
         const numbers = given === "all" ? [ALL_ANNOUNCEMENTS] : numbersOf(given);
-        return client.send(numbers.map((announcement) => operations.strike({ announcement })), options);
+        return client.send(
+          numbers.map((announcement) => operations.strike({ announcement })),
+          options,
+        );
       },
       halt: async (name, options) => client.send([operations.halt({ market: await marketOf(client, name) })], options),
-      reopen: async (given, options) => client.send(numbersOf(given).map((announcement) => operations.reopen({ announcement })), options),
+      reopen: async (given, options) =>
+        client.send(
+          numbersOf(given).map((announcement) => operations.reopen({ announcement })),
+          options,
+        ),
     };
   },
 };
@@ -105,7 +134,9 @@ async function prove(client: Client, given: number, options?: ReadOptions): Prom
   if (value === undefined) throw inputError(`No announcement ${announcement} is waiting. It has run, expired or been struck out.`);
   const state = await readState(client, { ...options, minHeight: height });
   const others = state.announcements.filter((each) => each.announcement !== announcement);
-  return (await viewOf(client, { ...state, announcements: [...others, { announcement, ...value }] })).announcements.at(-1) as AnnouncementView;
+  return (await viewOf(client, { ...state, announcements: [...others, { announcement, ...value }] })).announcements.at(
+    -1,
+  ) as AnnouncementView;
 }
 
 async function listingOf(client: Client, request: Parameters<VenueClient["announceMarket"]>[0]): Promise<readonly Operation[]> {
@@ -118,7 +149,9 @@ async function listingOf(client: Client, request: Parameters<VenueClient["announ
   const { rules } = catalog;
   if (rules === undefined) throw inputError("This chain has no markets.");
   const [base, quote] = asInput(() => [findAsset(catalog, baseName), findAsset(catalog, quoteName)] as const);
-  const existing = catalog.markets.find((each) => each.base.asset === base.asset && each.quote.asset === quote.asset && each.state !== "cancelsOnly");
+  const existing = catalog.markets.find(
+    (each) => each.base.asset === base.asset && each.quote.asset === quote.asset && each.state !== "cancelsOnly",
+  );
   if (existing !== undefined) throw inputError(`${existing.symbol} is open already, as market ${existing.market}.`);
   // Of two admissions of one asset the first counts.
   const admitted = [...catalog.traded, ...announcedAdmissionsOf(state.announcements)].reverse();

@@ -1,12 +1,12 @@
 /** Reads the venue's signers and announcements, and puts them in symbols and decimals. */
 
+import { symbols } from "../../types/assets/symbols.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { margin } from "../../types/margin/margin.ts";
 import { oracles } from "../../types/oracles/oracles.ts";
 import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf, type ChainNames, type Description, describeAnnouncement } from "../../types/venue/description.ts";
 import { venue as api, type VenueState } from "../../types/venue/venue.ts";
-import { symbols } from "../../types/assets/symbols.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow } from "../modules/errors.ts";

@@ -1,6 +1,7 @@
 /** MK18: lets a module with a legacy placement call back into a declared module, which may then use its tables, bank and events. */
 
 import { AssertionError } from "../../types/assert.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 import type { BlockInfo } from "./context.ts";
@@ -42,6 +43,16 @@ export class Callee<Callbacks> {
     if (code === 0) this.#undo.close();
     else this.#undo.rollBack();
     return code;
+  }
+
+  /** Runs `body` like a hook (MK14): if it aborts or throws, it is rolled back and reported. */
+  runAsHook(body: (callbacks: Callbacks) => void): void {
+    const code = this.operate((callbacks) => {
+      body(callbacks);
+      return 0;
+    }, this.callbacks);
+    if (code !== 0 && code !== MODULE_CODES.handlerFailed)
+      this.#frame.report(this.#writing, `the callback was aborted with ${describeCode(code)}`);
   }
 
   /** Asks a question that cannot write. A failure counts as false. */

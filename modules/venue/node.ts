@@ -54,7 +54,9 @@ function namesOf({ core, service }: ModuleView<VenueService>, { announcements }:
     activeOf(core, module)?.tables[table]?.get(key) as { readonly symbol: string; readonly decimals: number } | undefined;
   function asset(number: number): ReturnType<ChainNames["asset"]> {
     const [found] = core.assets({ from: number, count: 1 }) ?? [];
-    return found?.asset === number ? { symbol: entryOf("symbols", "assets", { asset: number })?.symbol ?? `asset ${number}`, decimals: found.decimals } : undefined;
+    return found?.asset === number
+      ? { symbol: entryOf("symbols", "assets", { asset: number })?.symbol ?? `asset ${number}`, decimals: found.decimals }
+      : undefined;
   }
   return {
     apis: core.declared?.active.map(({ api }) => api) ?? [],

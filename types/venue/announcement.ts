@@ -56,6 +56,9 @@ export const encodeKeys = (keys: readonly AccountId[]): Uint8Array => concatByte
 export const decodeKeys = (bytes: Uint8Array): readonly AccountId[] =>
   Array.from({ length: Math.floor(bytes.length / 32) }, (_, index) => toHex<AccountId>(bytes.subarray(32 * index, 32 * index + 32)));
 
+export const approversOf = ({ approvals }: { readonly approvals: number }, { keys }: { readonly keys: Uint8Array }): readonly AccountId[] =>
+  decodeKeys(keys).filter((_, position) => ((approvals >> position) & 1) === 1);
+
 /** X64: one to nine different keys, a threshold that they can reach, and a guardian. */
 export function areSigners({
   keys,

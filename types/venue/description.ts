@@ -54,13 +54,20 @@ export const announcedAdmissionsOf = (announcements: readonly Announced[]): read
 function termsOnMarkets(operation: VenueOperation, names: ChainNames): Description["terms"] {
   if (operation.type === "marketSet") {
     const { market, state, batchMs = 0, auctionAtMs = 0 } = operation;
-    const auctions = { ...(batchMs === 0 ? {} : { auctions: `every ${batchMs} ms` }), ...(auctionAtMs === 0 ? {} : { auctionAt: timeText(auctionAtMs) }) };
+    const auctions = {
+      ...(batchMs === 0 ? {} : { auctions: `every ${batchMs} ms` }),
+      ...(auctionAtMs === 0 ? {} : { auctionAt: timeText(auctionAtMs) }),
+    };
     return { market: marketText(market, names), state, ...auctions };
   }
   if (operation.type === "assetAdmit") {
     const { symbol = `${operation.asset}`, decimals = 0 } = names.asset(operation.asset) ?? {};
     const grain = grainOf({ decimals, grainDigits: operation.grainDigits });
-    return { asset: symbol, step: formatSteps(1n, grain), minimum: formatSteps(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain) };
+    return {
+      asset: symbol,
+      step: formatSteps(1n, grain),
+      minimum: formatSteps(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain),
+    };
   }
   const [base, quote] = [operation.base, operation.quote].map((asset) => {
     const [named, admitted] = [names.asset(asset), names.admissions.find((each) => each.asset === asset)];
@@ -71,7 +78,12 @@ function termsOnMarkets(operation: VenueOperation, names: ChainNames): Descripti
   if (base === undefined || quote === undefined || lot === 0)
     return { market: `${operation.base}/${operation.quote}`, lot: `${lot} grains`, tickValue: `${tickValue} grains`, ...number };
   const tick = { numerator: quote.numerator * base.denominator, denominator: quote.denominator * base.numerator * BigInt(lot) };
-  return { market: `${base.symbol}/${quote.symbol}`, tick: formatSteps(BigInt(tickValue), tick), lot: formatSteps(BigInt(lot), base), ...number };
+  return {
+    market: `${base.symbol}/${quote.symbol}`,
+    tick: formatSteps(BigInt(tickValue), tick),
+    lot: formatSteps(BigInt(lot), base),
+    ...number,
+  };
 }
 
 /** Goes by the names that the declarations of this release give their fields. Any other field is shown as it is. */

@@ -3,7 +3,7 @@
 
 import { markets } from "../markets/declaration.ts";
 import { defineModule } from "../modules/declaration.ts";
-import { t } from "../schema/index.ts";
+import { type InferShape, t } from "../schema/index.ts";
 
 export const VENUE_KEYS_MAX = 9;
 export const VENUE_DELAY_MS_DEFAULT = 48 * 3_600_000;
@@ -20,9 +20,11 @@ export const ALL_ANNOUNCEMENTS = 0;
 const signers = { keys: t.bytes(32 * VENUE_KEYS_MAX), threshold: t.u8, guardian: t.account };
 /** An operation of a declared module with its payload. For the markets, `operation` is the kind and `payload` the 64 bytes of the slot. */
 const announced = { module: t.u8, operation: t.u8, payload: t.bytes(ANNOUNCED_BYTES_MAX) };
+/** `announcer` is the position of a key, and `approvals` has a bit for each position. At `dueMs` it runs if `isApproved`, or else ends. */
+const waiting = { dueMs: t.u64, isApproved: t.bool, announcer: t.u8, approvals: t.u16, ...announced };
 const announcement = t.indexed(t.u32);
 
-/** The module that guards the venue's powers, for `client.use(venue)`. */
+/** The module that guards the venue's powers. `venue` of the SDK wraps it in symbols and decimals. */
 export const venue = defineModule({
   id: 5,
   name: "venue",
@@ -32,10 +34,9 @@ export const venue = defineModule({
   tables: {
     /** `announced` is the number of the last announcement. */
     signers: { key: {}, value: { ...signers, announced: t.u32 }, depth: 4 },
-    /** `announcer` is the position of a key, and `approvals` has a bit for each position. At `dueMs` it runs if `isApproved`, or else ends. */
     announcements: {
       key: { announcement: t.u32 },
-      value: { dueMs: t.u64, isApproved: t.bool, announcer: t.u8, approvals: t.u16, ...announced },
+      value: waiting,
       depth: 13,
       ordered: true,
     },
@@ -58,6 +59,18 @@ export const venue = defineModule({
     halted: { market: t.indexed(t.u32) },
     signersSet: signers,
   },
+  queries: {
+    status: {
+      input: {},
+      output: {
+        timeMs: t.u64,
+        delayMs: t.u32,
+        ...signers,
+        announced: t.u32,
+        announcements: t.list(t.object({ announcement: t.u32, ...waiting }), VENUE_KEYS_MAX * KEY_ANNOUNCEMENTS_MAX),
+      },
+    },
+  },
   errors: {
     notKey: "Only the venue's keys may do this. Let one of them sign.",
     notGuardian: "Only the guardian may do this. A key can withdraw its own announcement until it reaches the threshold.",
@@ -72,3 +85,5 @@ export const venue = defineModule({
     badSigners: `Name 1 to ${VENUE_KEYS_MAX} different keys, a threshold from 1 to their number, and a guardian that is not zero.`,
   },
 });
+
+export type VenueState = InferShape<typeof venue.queries.status.output>;

@@ -46,7 +46,7 @@ export class Clearings {
 
   /** X84: a clearing that fails here is rolled back, and the block goes on. */
   beforeTrading(): void {
-    for (const callee of this.declared?.calleesOf<Clearing>(NAME) ?? []) callee.operate(runBeforeTrading, callee.callbacks);
+    for (const callee of this.declared?.calleesOf<Clearing>(NAME) ?? []) callee.runAsHook((clearing) => clearing.beforeTrading());
   }
 
   #calleeOf(id: number): Callee<Clearing> {
@@ -54,11 +54,6 @@ export class Clearings {
     assert(callee !== undefined, "X84: a module that has opened a contract market keeps its clearing");
     return callee;
   }
-}
-
-function runBeforeTrading(clearing: Clearing): number {
-  clearing.beforeTrading();
-  return OPERATION_CODES.ok;
 }
 
 function framed(callee: Callee<Clearing>): Clearing {

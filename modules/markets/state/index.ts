@@ -18,6 +18,7 @@ import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { MarketBlock } from "./market_block.ts";
 import { MarketExecutor } from "./market_executor.ts";
+import { FIELD } from "./market_layout.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
 import { ModuleService } from "./module_service.ts";
@@ -120,6 +121,9 @@ function start(
     const kind = (slot[0] as number) & 0xff;
     if (slot.length !== OPERATION.words || !VENUE_KINDS.includes(kind)) throw new TypeError("expected one of the venue's operations");
     forGovernor.words.set(slot, PAYLOAD.operations);
+    // Whoever announces a market cannot know how many there will be when it opens.
+    if (kind === KINDS.marketOpen && slot[FIELD.subject] === 0)
+      forGovernor.words[PAYLOAD.operations + FIELD.subject] = markets.markets.count + 1;
     forGovernor.executor.setContext({ height: declared.block.height, timeMs: declared.block.timeMs });
     markets.isGovernorActing = true;
     const code = forGovernor.executor.execute(kind, PAYLOAD.operations);

@@ -1,8 +1,9 @@
 /** `sealstone venue`: shows announcements, makes and approves them, and acts as the guardian. */
 
 import type { Command } from "commander";
-import { type AnnounceResult, type VenueClient, venue } from "../../../client/venue/index.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
+import { type AnnounceResult, type VenueClient, venue } from "../../../client/venue/index.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
@@ -10,7 +11,6 @@ import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
-import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { venue as api } from "../api.ts";
 import { operationOf } from "./operation.ts";
@@ -59,7 +59,10 @@ function add(program: Command): void {
       const [client, numbers] = [await signerOf(options), texts.map(numberOf)];
       const receipt = await sent(client.approve(numbers, NO_PROOF));
       const { announcements } = await orFail(client.status());
-      await reportAnnounced(options, { receipt, announcements: announcements.filter(({ announcement }) => numbers.includes(announcement)) });
+      await reportAnnounced(options, {
+        receipt,
+        announcements: announcements.filter(({ announcement }) => numbers.includes(announcement)),
+      });
     });
   signed(parent, "strike", "for the guardian: strike out announcements; a key can withdraw its own below the threshold")
     .argument("<numbers...>", 'of the announcements, or "all"')
@@ -96,7 +99,8 @@ function addAnnounce(parent: Command): void {
     .argument("<state>", "open; post-only, in which orders only rest; or cancel-only")
     .option("--auction-ms <ms>", "trade in auctions that are so many ms apart")
     .action((market: string, word: string, options: Options & { readonly auctionMs?: string }) => {
-      const state = STATES[choiceOf(word, { name: "the state", allowed: Object.keys(STATES) as (keyof typeof STATES)[], fallback: "open" })];
+      const state =
+        STATES[choiceOf(word, { name: "the state", allowed: Object.keys(STATES) as (keyof typeof STATES)[], fallback: "open" })];
       const batchMs = integerOf(options.auctionMs, { name: "--auction-ms", min: 1, max: 2 ** 32 - 1, fallback: 0 });
       return announce(options, (client) => client.announceState({ market, state, batchMs }, NO_PROOF));
     });

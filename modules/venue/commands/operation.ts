@@ -18,7 +18,12 @@ export async function operationOf(
   const call = createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: REQUEST_DEADLINE_MS });
   const modules = answered(await call(modulesRoute, {}), choice).modules.filter(({ declaration }) => declaration.operations.length > 0);
   const active = modules.find((each) => each.name === module);
-  if (active === undefined) throw unknown("module", module, modules.map((each) => each.name));
+  if (active === undefined)
+    throw unknown(
+      "module",
+      module,
+      modules.map((each) => each.name),
+    );
   const read = declarationFromJson(active.declaration);
   if ("error" in read) throw usageFailure(printable(`this release cannot read the node's declaration of "${module}": ${read.error}`));
   const layout = read.api.operations[name];

@@ -17,8 +17,11 @@ export function Page({ node }: PageProps) {
     <section class="panel">
       <h1>Announcements</h1>
       <p>
-        The venue's operations need {threshold} of the keys {keys.map((id) => (<Account key={id} id={id} />))}and then{" "}
-        {delayMs === 0 ? "run at once" : `wait ${spanText(delayMs)}`}. The guardian <Account id={guardian} />
+        The venue's operations need {threshold} of the keys{" "}
+        {keys.map((id) => (
+          <Account key={id} id={id} />
+        ))}
+        and then {delayMs === 0 ? "run at once" : `wait ${spanText(delayMs)}`}. The guardian <Account id={guardian} />
         can strike them out.
       </p>
       {announcements.length === 0 ? (

@@ -2,7 +2,7 @@
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { type Announced, isVenueSlot } from "../../../types/venue/announcement.ts";
-import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX } from "../../../types/venue/venue.ts";
+import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX, KEY_ANNOUNCEMENTS_MAX, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { venue } from "../api.ts";
 
@@ -21,6 +21,10 @@ export class Announcements {
 
   get(announcement: number): Announcement | undefined {
     return this.#table.get({ announcement });
+  }
+
+  all(): readonly (Announcement & { readonly announcement: number })[] {
+    return this.#table.list({ limit: VENUE_KEYS_MAX * KEY_ANNOUNCEMENTS_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));
   }
 
   countOf(announcer: number): number {

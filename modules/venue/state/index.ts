@@ -48,6 +48,14 @@ export const state = implement(venue, (context: Context) => {
         return "ok";
       }),
     },
+    queries: {
+      status: () => ({
+        ...signers.stored(),
+        timeMs: context.block.timeMs,
+        delayMs: parameters.delayMs,
+        announcements: announcements.all(),
+      }),
+    },
   };
 });
 

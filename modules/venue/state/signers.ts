@@ -17,16 +17,16 @@ export class Signers {
   }
 
   get threshold(): number {
-    return this.#stored().threshold;
+    return this.stored().threshold;
   }
 
   /** -1: the account is not a key. */
   positionOf(account: AccountId): number {
-    return decodeKeys(this.#stored().keys).indexOf(account);
+    return decodeKeys(this.stored().keys).indexOf(account);
   }
 
   isGuardian(account: AccountId): boolean {
-    return this.#stored().guardian === account;
+    return this.stored().guardian === account;
   }
 
   /** Whether an operation of this sender has the venue's approval. Only a due announcement has the module's account as its sender. */
@@ -38,7 +38,7 @@ export class Signers {
 
   /** Numbers are never used twice, also not after a change of signers, so an approval cannot reach another announcement. */
   takeNumber(): number {
-    const stored = this.#stored();
+    const stored = this.stored();
     this.#context.tables.signers.put({}, { ...stored, announced: stored.announced + 1 });
     return stored.announced + 1;
   }
@@ -49,7 +49,7 @@ export class Signers {
     emit.signersSet({ keys, threshold, guardian });
   }
 
-  #stored(): Stored {
+  stored(): Stored {
     const stored = this.#context.tables.signers.get({});
     assert(stored !== undefined, "X64: the venue has signers from its activation on");
     return stored;

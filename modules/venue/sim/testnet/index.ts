@@ -4,5 +4,10 @@ import type { AccountId } from "../../../../types/ids.ts";
 import { encodeKeys } from "../../../../types/venue/announcement.ts";
 
 export const testnet = {
-  parametersOf: ({ operator }: { readonly operator: AccountId }) => ({ keys: encodeKeys([operator]), threshold: 1, guardian: operator, delayMs: 0 }),
+  parametersOf: ({ operator }: { readonly operator: AccountId }) => ({
+    keys: encodeKeys([operator]),
+    threshold: 1,
+    guardian: operator,
+    delayMs: 0,
+  }),
 };

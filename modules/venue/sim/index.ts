@@ -1,0 +1,71 @@
+/** The venue's part of the simulator: keys that announce and approve, a guardian, a model with invariants, and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
+import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { compose } from "../../../simulator/workload/traffic.ts";
+import { Height } from "../../../types/ids.ts";
+import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { venue } from "../api.ts";
+import { createFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { createStepDrawer, firstSignersOf, PEOPLE } from "./random_steps.ts";
+
+const DELAY_MS = 1_500;
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 3_500;
+const PAUSE_US_MAX = 50_000;
+const LATE = Height.of(10_000_000);
+
+export const sim: ModuleSim = {
+  directory: import.meta.dirname,
+  parametersOf: (keys) => ({ ...firstSignersOf(peopleOf(keys).map(({ account }) => account)), delayMs: DELAY_MS }),
+  genesis: (keys) => (isSubject(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
+  startTraffic: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
+  createFollower,
+  mutants: MUTANTS,
+};
+
+/** The guardian's halts would disturb the traffic of modules that only need this one. */
+function isSubject({ modules }: Scenario): boolean {
+  const names = choicesOf(modules).map(({ name }) => name);
+  return names.length > 0 && names.every((name) => name === venue.name);
+}
+
+function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "venue's keys");
+  return Array.from({ length: PEOPLE }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+/** One transaction at a time, so that the successful announcements give the last number. */
+function startPeople(context: TrafficContext): ModuleTraffic {
+  const { scenario, traffic, endsAtUs } = context;
+  const { simulatedClient } = traffic;
+  const stream = createStream(scenario.seed, "venue");
+  const people = peopleOf(context);
+  const draw = createStepDrawer(
+    stream,
+    people.map(({ account }) => account),
+  );
+  let announced = 0;
+  function schedule(afterUs: number): void {
+    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
+    if (atUs >= endsAtUs()) return;
+    simulatedClient.later(atUs, () => {
+      const { sender, slots } = draw(announced);
+      const composed = compose(traffic, people[sender] as Actor, slots, { expiryHeight: LATE });
+      const onDone = (outcome: Outcome): void => {
+        const isAnnounce = decodeLongOperation(slots)?.operation === venue.operations.announce.number;
+        if (isAnnounce && outcome.type === "final" && outcome.operationCodes[0] === 0) announced++;
+        schedule(outcome.atUs);
+      };
+      simulatedClient.send({ client: FIRST_CLIENT + sender, ...composed, onDone }, atUs);
+    });
+  }
+  schedule(0);
+  return {};
+}
