@@ -98,7 +98,17 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, contrac
     const best = { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
     return { ...terms, conditions, orderValueMin, bandPpm, ...best, contract: contracts.get(terms.market) };
   });
-  return { height, markets, assets, feeLevels, version: reader.version > 1 ? reader.version : undefined, venue, orderUnitsMin };
+  return {
+    height,
+    markets,
+    assets,
+    feeLevels,
+    version: reader.version > 1 ? reader.version : undefined,
+    venue,
+    orderUnitsMin,
+    subaccountFee,
+    bandPpm,
+  };
 }
 
 function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {

@@ -23,7 +23,7 @@ export function createFollower({ ledger, openLedger }: FollowerContext): Followe
 
   function findEventError({ event, payload, transaction }: ModuleEvent, { timeMs, delayMs }: VenueState): string | undefined {
     const layout = Object.values(venue.events)[event];
-    const { announcement = 0, by = "", ...fields } = layout?.decode(payload, 0) as EventFields;
+    const { announcement = 0, by = "", ...fields } = (layout?.decode(payload, 0) ?? {}) as EventFields;
     if (layout?.name === "announced") waiting.set(announcement, { approvers: new Set(), reachedMs: Number.POSITIVE_INFINITY });
     threshold = fields.threshold ?? threshold;
     if (announcement === 0) return undefined;
