@@ -55,6 +55,16 @@ const withoutDescriptions = {
   },
 };
 
+/** The page has these declarations only because margin's names them. A declaration's hash does not cover the advice of its errors. */
+const withoutAdvice = {
+  name: "without-advice",
+  enforce: "pre",
+  transform(code, id) {
+    if (!/\/types\/(venue|oracles)\/\1\.ts$/.test(id)) return undefined;
+    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) => errors.replace(/^( {4}\w+): ["`].*["`],$/gm, '$1: "Not shown.",'));
+  },
+};
+
 /** Asserts at the top level of a file compare constants. Every node and test runs them, and in the page they would only keep unused codecs. */
 const withoutConstantChecks = {
   name: "without-constant-checks",
@@ -65,16 +75,34 @@ const withoutConstantChecks = {
 /** Pages that are loaded on demand share components, and those become a chunk of their own. */
 const isLazy = ({ isDynamicEntry, moduleIds }) => isDynamicEntry || moduleIds.some((id) => /\/panel\/(?!index)\w+\.tsx$/.test(id));
 
+/** Left alone, the bundler makes a chunk for each combination of pages that shares code, and many small files compress badly. What every
+ *  visitor loads is therefore put into three: what the page imports, what the worker imports, and what both do. */
+function firstLoadChunkOf(id, context) {
+  const isImportedBy = (entry, importersOf) => {
+    const reached = new Set([id]);
+    // The loop also visits what it adds.
+    for (const each of reached) for (const importer of importersOf(context.getModuleInfo(each))) reached.add(importer);
+    return id !== fileOf(entry) && reached.has(fileOf(entry));
+  };
+  const isOfPage = isImportedBy("./main.ts", ({ importers }) => importers);
+  // What the worker loads later counts too, because the page's chunk needs a document.
+  const isOfWorker = isImportedBy("./worker.ts", ({ importers, dynamicImporters }) => [...importers, ...dynamicImporters]);
+  return isOfPage ? (isOfWorker ? "common" : "views") : isOfWorker ? "proofs" : null;
+}
+
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  plugins: [workerAsChunk, withoutTrees, withoutPlotHelpers, withoutDescriptions, withoutConstantChecks],
+  plugins: [workerAsChunk, withoutTrees, withoutPlotHelpers, withoutDescriptions, withoutAdvice, withoutConstantChecks],
   build: {
     modulePreload: { polyfill: false, resolveDependencies: (_file, files, { hostType }) => (hostType === "html" ? files : []) },
     // Codecs and routes that the page never uses are left out.
     rolldownOptions: {
       shimMissingExports: true,
-      // The prefix marks the files that are loaded on demand.
-      output: { chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js` },
+      output: {
+        // The prefix marks the files that are loaded on demand.
+        chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: firstLoadChunkOf, tags: ["$initial"] }] },
+      },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },
   },

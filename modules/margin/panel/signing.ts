@@ -4,10 +4,11 @@ import type { Verdict } from "../../../client/dashboard/proof/questions.ts";
 import type { Node } from "../../../client/dashboard/proof/worker.ts";
 import { accountFromSeed } from "../../../client/keys.ts";
 import { cancelOrder, openSubaccount, placeOrder } from "../../../client/market_operations.ts";
-import { encodeOperations } from "../../../client/modules/transactions.ts";
+import { linked } from "../../../client/operations.ts";
 import { createTrader } from "../../../client/trader.ts";
 import { verifyTableProof } from "../../../crypto/table_proof.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { tableRoutesOf } from "../../../types/rpc/module_routes.ts";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { describe } from "../../markets/panel/trading.ts";
@@ -41,7 +42,9 @@ export async function perform({ seed, subaccount, act }: MarginTask, { rpc, chai
     return done.isDone ? { ...done, orderId: act.order.id } : done;
   }
   const isNew = act.type === "deposit" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
-  const operation = { api: margin, name: act.type, input: { ...act.fields, subaccount } };
-  const encoded = encodeOperations(isNew ? [openSubaccount({ subaccount }), operation] : [operation], { isAtomic: true });
-  return encoded.ok ? describe(await send(encoded.slots), ADVICE) : { isDone: false, text: encoded.advice };
+  const layout = margin.operations[act.type];
+  const payload = new Uint8Array(layout.bytes);
+  layout.encode({ ...act.fields, subaccount } as never, payload, 0);
+  const slots = encodeLongOperation({ module: margin.id, operation: layout.number, payload });
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), ADVICE);
 }
