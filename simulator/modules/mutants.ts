@@ -66,7 +66,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "throw-halts-the-node",
     rule: "MK8",
     file: FRAME,
-    find: "      if (this.code === 0) this.fail(callable, textOf(error));\n",
+    find: "    if (this.code === 0) this.fail(owner, textOf(error));\n",
     replace: "      if (this.code === 0) throw error;\n",
     what: "A handler that throws stops the chain.",
     scenario: "modules_lacking",

@@ -11,8 +11,8 @@ import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
-import { cancel, DAVE } from "./market_world.ts";
-import { place, TradedNode } from "./traded_node.ts";
+import { cancel, DAVE, MarketWorld } from "./market_world.ts";
+import { genesis, place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
 
@@ -66,6 +66,22 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
     t.match(await rpcOf({ ...core, services: early }).receiptProof(hash), { failure: { code: "busy" } });
   }
   t.match(await rpcOf({ services: node.services() }).receiptProof(HASH), { failure: { code: "notFound" } });
+  node.stop();
+});
+
+t.test("X78: verifySlot: the next owner of a slot cannot claim an earlier height, nor the last owner a later one", async (t) => {
+  const node = new TradedNode(t, { world: new MarketWorld({ genesis, limits: { versionFirst: 2 } }) });
+  node.world.open();
+  const open = async (owner: typeof BOB) => {
+    const fromHeight = node.run({ open: [[owner, { type: "subaccountOpen", subaccount: 1 }]] });
+    const { certified } = must(await rpcOf({ services: node.services() }).subaccount({ owner, number: 1 }));
+    node.run({ open: [[owner, { type: "subaccountClose", subaccount: 1 }]] });
+    return { fromHeight, at: (height?: number) => verifySlot({ owner, number: 1, certified, height }, node.trust) };
+  };
+  const [first, second] = [await open(BOB), await open(CAROL)];
+  t.strictSame(must(second.at(second.fromHeight)), { slot: must(first.at()).slot, fromHeight: second.fromHeight });
+  t.match(second.at(second.fromHeight - 1), { ok: false, reason: "wrongSubaccount" });
+  t.match(first.at(second.fromHeight), { ok: false, reason: "wrongSubaccount" });
   node.stop();
 });
 

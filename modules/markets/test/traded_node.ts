@@ -20,7 +20,7 @@ import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "./market_wor
 
 const { validators, epoch } = genesisWith([]);
 const plain = marketGenesis();
-const genesis = { ...plain, validators, epoch, parameters: { ...plain.parameters, builderBondMin: 100n } };
+export const genesis = { ...plain, validators, epoch, parameters: { ...plain.parameters, builderBondMin: 100n } };
 
 export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperation, { type: "place" }>>): MarketOperation => ({
   ...{ type: "place", subaccount: 0, market: MARKET, side, mode: "limit", price: 100, size: 10, tillMs: 0, id: 1, ...fields },
