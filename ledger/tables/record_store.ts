@@ -13,6 +13,9 @@ const ACTION_APPENDED = 1;
 const ACTION_INDEXED = 2;
 const ACTION_UNINDEXED = 3;
 
+/** A power of two. */
+const RECENT_SLOTS = 1_024;
+
 export interface StoreOptions {
   readonly batch: HashBatch;
   readonly undo: UndoLog;
@@ -36,6 +39,10 @@ export class RecordStore implements Undoable {
   readonly #index: RecordIndex;
   readonly #undo: UndoLog;
   readonly #meta: MetaRecord;
+  /** By the low bits of a slot: the slot that was last saved to the undo log, and in which period. A trade changes each of its records
+   *  several times, and a market's whole step is one scope (X47). */
+  readonly #savedSlots = new Uint32Array(RECENT_SLOTS);
+  readonly #savedPeriods = new Float64Array(RECENT_SLOTS);
 
   constructor({ batch, undo, seed, meta }: StoreOptions, layout: StoreLayout) {
     this.table = new RecordTable({ depth: layout.depth, batch, keepsBefore: true });
@@ -93,8 +100,17 @@ export class RecordStore implements Undoable {
 
   /** Call before each change of a record; returns the page to write to. */
   prepare(slot: number): Uint32Array {
-    if (this.#undo.isOpen) this.#undo.saveRecord(this.table, slot);
+    if (this.#undo.isOpen) this.#save(slot);
     return this.table.prepare(slot);
+  }
+
+  #save(slot: number): void {
+    const at = slot & (RECENT_SLOTS - 1);
+    const { period } = this.#undo;
+    if (this.#savedSlots[at] === slot && this.#savedPeriods[at] === period) return;
+    this.#savedSlots[at] = slot;
+    this.#savedPeriods[at] = period;
+    this.#undo.saveRecord(this.table, slot);
   }
 
   undo(action: number, slot: number): void {

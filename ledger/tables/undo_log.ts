@@ -22,9 +22,15 @@ export class UndoLog {
   readonly #values = new NodeList();
   #records = new Uint32Array(64 * RECORD_WORDS);
   #recordCount = 0;
+  #period = 1;
 
   get isOpen(): boolean {
     return this.#scopes.count > 0;
+  }
+
+  /** Changes whenever a scope begins or ends. A record that was saved in this period need not be saved again. */
+  get period(): number {
+    return this.#period;
   }
 
   /** The number of open scopes. */
@@ -43,12 +49,14 @@ export class UndoLog {
 
   /** Begins a scope inside the one that is open, if any. */
   open(): void {
+    this.#period++;
     this.#scopes.push(this.#targets.length);
   }
 
   /** Ends the innermost scope and keeps what it did. Only the end of the outermost one forgets what was saved. */
   close(): void {
     assert(this.isOpen, "a scope is closed once");
+    this.#period++;
     this.#scopes.count--;
     if (this.isOpen) return;
     this.#targets.length = 0;
