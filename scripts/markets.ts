@@ -2,8 +2,8 @@
 
 import process from "node:process";
 import { MODULES } from "../modules/index.ts";
-import { compareMarkets } from "../modules/markets/sim/comparison.ts";
-import { EXIT_CODES } from "../node/command/failure.ts";
+import { compareMarkets, type Versions, versionsOfSeed } from "../modules/markets/sim/comparison.ts";
+import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { createOutput } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
@@ -16,17 +16,23 @@ const OPERATIONS_OF_SEED = 50_000;
 const OPTIONS = {
   operations: { type: "string", value: "N", about: `random operations in all (${OPERATIONS})` },
   seed: { type: "string", value: "N", about: `of the first ${OPERATIONS_OF_SEED} operations; the next ones follow from the next seed (1)` },
+  markets: {
+    type: "string",
+    value: "1|2|upgrade",
+    about: "the version of the markets, or an upgrade from 1 to 2 in each seed's run (by the seed)",
+  },
   json: { type: "boolean", about: "the result as one line of JSON on standard output" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run markets -- [options]        (with Deno: deno task markets [options])",
-  about:
-    "Compares the ledger's markets with their model over random blocks: result codes, events, state roots, and the checks K1, K3 and K4.",
+  about: "Compares the ledger's markets with their model over random blocks: result codes, events, state roots, and the checks MC1 to MC3.",
   examples: ["npm run markets -- --operations 100000 --seed 7"],
   notes: "Exit codes: 0 equal, 1 usage, 129 they differ.",
 });
+
+const VERSIONS: readonly Versions[] = [1, 2, "upgrade"];
 
 async function main(args: readonly string[]): Promise<number> {
   const values = readOptions(args, OPTIONS);
@@ -36,6 +42,8 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const wanted = integerOf(values.operations, { name: "--operations", min: 1, max: 1e12, fallback: OPERATIONS });
   const first = integerOf(values.seed, { name: "--seed", min: 0, max: 1e12, fallback: 1 });
+  const versions = VERSIONS.find((each) => String(each) === values.markets);
+  if (values.markets !== undefined && versions === undefined) throw new CommandFailure("usage", "--markets takes 1, 2 or upgrade");
   const modules = await loadModules(MODULES);
   const nowMs = (): number => performance.now();
   const output = createOutput({ json: values.json === true, stdout: process.stdout, stderr: process.stderr, nowMs });
@@ -49,6 +57,7 @@ async function main(args: readonly string[]): Promise<number> {
       modules,
       seed,
       operations,
+      versions: versions ?? versionsOfSeed(seed),
       onProgress: (now) => output.live(`seed ${seed}, ${before + now.operations} operations`),
     });
     for (const name of ["blocks", "operations", "fills"] as const) total[name] += run[name];

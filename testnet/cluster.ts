@@ -86,6 +86,8 @@ export interface ClusterOptions extends SignaturesChoice {
   /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
   readonly extraAssets?: NetworkPlan["extraAssets"];
+  /** More arguments of every node's launcher. */
+  readonly launcherArguments?: readonly string[] | undefined;
   /** Overrides the chain's default timing. */
   readonly timing?: Partial<ChainTiming>;
   /** Replaces the default chain. */
@@ -303,7 +305,16 @@ const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> 
 
 type Layout = Pick<
   ClusterOptions,
-  "directory" | "validators" | "applicationFile" | "runtime" | "control" | "watches" | "checkoutOf" | "smallDisks" | "chain"
+  | "directory"
+  | "validators"
+  | "applicationFile"
+  | "runtime"
+  | "control"
+  | "watches"
+  | "checkoutOf"
+  | "smallDisks"
+  | "chain"
+  | "launcherArguments"
 >;
 
 const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
@@ -325,6 +336,7 @@ function planOf(layout: Layout, index: number): ProcessPlan {
   const { watches } = layout;
   const facts = join(own, "facts");
   const args = [
+    ...(layout.launcherArguments ?? []),
     ...(layout.control === undefined ? [] : ["--control", layout.control.socket]),
     ...(watches === undefined ? [] : factsArguments({ directory: facts, index, watches }, layout)),
     ...(layout.chain?.builders[index - layout.validators]?.bidsUnheld === true ? ["--unheld-bids"] : []),

@@ -1,7 +1,8 @@
 /** Runs one validator for the testnet, with the command line of scripts/validator.ts. It loads the code at once, while the testnet still
  *  generates keys, and starts when the arguments arrive on standard input as a JSON list. When standard input closes, the testnet has
  *  exited, and the validator exits too.
- *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records facts for the checkers. */
+ *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records facts for the checkers.
+ *  `--planted-bugs BUGS` lets modules break their own code. */
 
 import { dirname } from "node:path";
 import process from "node:process";
@@ -11,6 +12,9 @@ import { ignoreStraySignals } from "../node/command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
+import type { TestnetModuleEntry } from "./module_testnet.ts";
+
+type LaunchedModule = NodeModuleEntry & TestnetModuleEntry;
 
 ignoreStraySignals();
 
@@ -18,6 +22,7 @@ const CONTROL = process.argv.indexOf("--control");
 const FACTS = process.argv.indexOf("--facts");
 /** Makes a builder record its bids. */
 const BID_FACTS = process.argv.indexOf("--bid-facts");
+const PLANTED_BUGS = process.argv.indexOf("--planted-bugs");
 
 const LOADED = Promise.all([
   import("../node/operator/command_line.ts"),
@@ -27,10 +32,18 @@ const LOADED = Promise.all([
 /** The code for faults is loaded only with `--control`. */
 const FAULTS = CONTROL < 0 ? undefined : Promise.all([import("./faults/faulty_parts.ts"), import("./control/wire.ts")]);
 
-async function run(line: string, modules: readonly NodeModuleEntry[]): Promise<number> {
+async function run(line: string, modules: readonly LaunchedModule[]): Promise<number> {
   const [{ runCommandLine }] = await LOADED;
+  if (PLANTED_BUGS > 0) await plantBugs(modules, JSON.parse(process.argv[PLANTED_BUGS + 1] ?? ""));
   const args = JSON.parse(line) as string[];
   return runCommandLine(args, { modules, ...(await withWatch(await withBids(await partsOf(args)))) });
+}
+
+async function plantBugs(modules: readonly LaunchedModule[], bugs: Readonly<Record<string, number>>): Promise<void> {
+  for (const { api, testnet } of modules) {
+    const bug = bugs[api.name];
+    if (bug !== undefined) await (await testnet?.())?.testnet.plantBug?.(bug);
+  }
 }
 
 /** Applies a builder's `--unheld-bids` and `--bid-facts`. Bids are recorded as they are sent. */
@@ -71,7 +84,7 @@ function exitWithTestnet(): void {
 }
 
 /** Waits for the arguments on standard input, then runs a node with these modules. */
-export function launch(modules: readonly NodeModuleEntry[]): void {
+export function launch(modules: readonly LaunchedModule[]): void {
   const lines = createInterface({ input: process.stdin });
   lines.once("line", (line) => {
     run(line, modules).then(

@@ -25,6 +25,8 @@ export interface ModuleTestnet<Settings = unknown> {
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** Resolves when the traffic runs. Called after the first final block. */
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
+  /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
+  plantBug?(bug: number): Promise<void>;
 }
 
 export interface PlannedNetwork {
@@ -46,6 +48,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly offOption: string;
   /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */
   readonly traffic?: string | undefined;
+  /** Tells `plantBug` what to break in every node. */
+  readonly plantedBug?: number;
   /** An option that the resumed network cannot satisfy, with the reason in parentheses. */
   readonly contradiction?: string;
 }
@@ -123,6 +127,13 @@ export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: 
     count: Math.max(0, ...plans.map(({ extraAssets }) => extraAssets)),
     owners: plans.reduce((sum, { accounts }) => sum + accounts, 0),
   };
+}
+
+/** What the plans ask of the cluster: assets in genesis, and the launcher's arguments that plant their bugs. */
+export function clusterNeedsOf(plans: readonly ModulePlan[]) {
+  const bugs = plans.flatMap(({ name, plantedBug }) => (plantedBug === undefined ? [] : [[name, plantedBug] as const]));
+  const launcherArguments = bugs.length === 0 ? [] : ["--planted-bugs", JSON.stringify(Object.fromEntries(bugs))];
+  return { extraAssets: extraAssetsOf(plans), launcherArguments };
 }
 
 /** Starts the planned traffic in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */

@@ -9,7 +9,7 @@ import { type Dashboard, openDashboard } from "./dashboard/server.ts";
 import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
-import { extraAssetsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
+import { clusterNeedsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
 import { withPlannedTraffic } from "./modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
@@ -175,7 +175,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     parameters: options.parameters,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
-    extraAssets: extraAssetsOf(options.modulePlans),
+    ...clusterNeedsOf(options.modulePlans),
     onReady: (name, ready, pid) =>
       context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
     onCrash: (exit) => onFailure(new ProcessEnded(exit)),

@@ -19,6 +19,12 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly quotes?: number | undefined;
   /** Spam of ten times as many transfers as the validators accept. Defaults to false. */
   readonly flood?: boolean | undefined;
+  /** One more trader tries to shut the others out with orders of one lot. */
+  readonly dust?: boolean | undefined;
+  /** The markets trade in an auction every so many ms. */
+  readonly auctionMs?: number | undefined;
+  /** Plants a bug in all validators that makes the last market halt at its first trade. */
+  readonly flaw?: boolean | undefined;
 }
 
 /** Resolves when blocks are final, transactions can be sealed, and the markets are open. If it throws, nothing is left running. */

@@ -140,6 +140,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/simulator/byzantine/strategies_run.test.ts",
   "test/simulator/epochs/scenarios.test.ts",
   "modules/markets/test/model_comparison.test.ts",
+  "modules/markets/test/nasdaq.test.ts",
   "test/simulator/module_sim.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/report/html_report.test.ts",

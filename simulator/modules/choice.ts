@@ -67,5 +67,7 @@ export function withChosen(scenario: Scenario, { modules, chosen }: LoadedChoice
     workload: workload.clients === 0 ? { ...workload, clients: 1, perSecond: 0 } : workload,
     modules: { ...plan, genesis: [...plan.genesis, ...added] },
   };
-  return needsLegacy(extended, modules) ? { markets: { perSecond: 0 }, ...extended } : extended;
+  // They need the newest markets from genesis on.
+  const { version: _, upgradeAtMs: __, ...markets } = scenario.markets ?? { perSecond: 0 };
+  return needsLegacy(extended, modules) ? { ...extended, markets } : extended;
 }

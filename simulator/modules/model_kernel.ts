@@ -7,12 +7,13 @@ import type { PendingOperation, WorkBounds } from "../../ledger/modules/interfac
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
-import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
 import { describeCode, OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";
-import type { ModelContext } from "../workload/module_model.ts";
+import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
 import { type DeclaredHooks, type DeclaredModule, declaredOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
@@ -29,6 +30,9 @@ export interface KernelModelOptions {
   readonly attempt: Attempt;
   /** Of the current block's epoch. */
   readonly validators: () => readonly Validator[];
+  readonly verifyEd25519: VerifyEd25519 | undefined;
+  /** UP11: returns false if no module with a legacy placement takes this entry of a plan. */
+  readonly upgrade: (planned: PlannedModule, block: ModelBlock) => boolean;
 }
 
 /** The transaction that an operation stands in. */
@@ -112,7 +116,7 @@ export class KernelModel {
     if (long === undefined) return this.#count(INVALID, MODULE_CODES.malformedRun);
     if (long.module === 0)
       return long.operation === 0 ? this.#submit(long.payload, context) : this.#count(INVALID, MODULE_CODES.unknownOperation);
-    const module = this.#active.find(({ api }) => api.id === long.module);
+    const module = this.#active.find(({ api }) => api.id === long.module && api.legacy === undefined);
     if (module === undefined) return this.#count(INVALID, MODULE_CODES.moduleInactive);
     const layout = Object.values(module.api.operations)[long.operation];
     if (layout === undefined) return this.#count(INVALID, MODULE_CODES.unknownOperation);
@@ -168,8 +172,8 @@ export class KernelModel {
   }
 
   #accept(payload: Uint8Array, isAlone: boolean): UpgradePlan | number {
-    const { chainId, ledger, validators } = this.#options;
-    assert(ledger.run !== undefined, "plans are submitted only in runs of a cluster");
+    const { chainId, validators, verifyEd25519: verify } = this.#options;
+    assert(verify !== undefined, "plans are submitted only where the model can verify them");
     return acceptPlan(payload, {
       chainId,
       height: this.#block.height,
@@ -177,7 +181,7 @@ export class KernelModel {
       isAlone,
       active: this.#active.map(({ planned }) => planned),
       validators: validators(),
-      verify: ledger.run.cluster.verifyEd25519,
+      verify,
     });
   }
 
@@ -212,6 +216,13 @@ export class KernelModel {
     const before = this.#active;
     const next: ModelModule[] = [];
     for (const planned of modules) {
+      const legacy = this.#options.modules.find(({ state }) => state?.api.id === planned.id && state.api.legacy !== undefined)?.state;
+      if (legacy !== undefined) {
+        // MK15: its leaf has an empty history and no tables.
+        if (!this.#options.upgrade(planned, this.#block)) return false;
+        next.push(new ModelModule(this.#host, { state: legacy, planned, parameters: {}, height, previous: undefined }));
+        continue;
+      }
       const known = this.#known.findLast(({ state: { api } }) => api.id === planned.id && api.version === planned.version);
       assert(known !== undefined, "the auditor has every module that a plan names");
       const layout = known.state.api.parameters;
@@ -220,7 +231,7 @@ export class KernelModel {
       const previous = before.find(({ api }) => api.id === planned.id);
       next.push(new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
     }
-    for (const { api } of next) this.#options.ledger.run?.tally?.expect(api);
+    for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);
     const kept = before.filter(({ api }) => !modules.some(({ id }) => id === api.id));
     const rankOf = ({ api }: ModelModule): number => this.#known.findIndex(({ state }) => state.api.id === api.id);
     this.#active = [...kept, ...next].sort((left, right) => rankOf(left) - rankOf(right));

@@ -2,7 +2,7 @@
  *  until the chain accepts it. A plan with a defect is sent once. Predicts nothing: the kernel's model does. */
 
 import { type ChainId, Height } from "../../types/ids.ts";
-import { planOperations, planSigningBytes, type UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, UpgradeStep } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
@@ -11,7 +11,6 @@ import { type Actor, actorOf, validatorKeysOf } from "../workload/genesis.ts";
 import type { TrafficContext } from "../workload/module_traffic.ts";
 import type { Outcome } from "../workload/simulated_client.ts";
 import { compose, transferTo } from "../workload/traffic.ts";
-import { type DeclaredHooks, plannedModulesOf } from "./declared.ts";
 
 export interface PlanTraffic {
   /** What genesis and the plans that have reached their heights name, the newest choice for each module. */
@@ -21,7 +20,9 @@ export interface PlanTraffic {
 }
 
 export interface PlanSender {
-  readonly modules: readonly DeclaredHooks[];
+  readonly steps: readonly UpgradeStep[];
+  /** The entries of a step's plan. */
+  readonly plannedOf: (step: UpgradeStep) => readonly PlannedModule[];
   readonly operator: Actor;
   readonly client: number;
 }
@@ -31,10 +32,11 @@ const LATE = Height.of(10_000_000);
 const OTHER_CHAIN = "7".repeat(64) as ChainId;
 const RETRY_US = 100_000;
 
-export function startPlanTraffic(context: TrafficContext, { modules, operator, client }: PlanSender): PlanTraffic {
+export function startPlanTraffic(context: TrafficContext, sender: PlanSender): PlanTraffic {
+  const { plannedOf, operator, client } = sender;
   const { scenario, traffic } = context;
   const { simulatedClient } = traffic;
-  const steps = [...(scenario.modules?.upgrades ?? [])];
+  const steps = [...sender.steps];
   const signer = createSigner(context, operator);
   const active = new Map(scenario.modules?.genesis.map((choice) => [choice.name, choice]));
   let sequence = 1;
@@ -44,7 +46,7 @@ export function startPlanTraffic(context: TrafficContext, { modules, operator, c
 
   function submit(step: UpgradeStep, atUs: number, heightsAhead: number): void {
     const { defect } = step;
-    const planned = plannedModulesOf(step.modules, context, modules);
+    const planned = plannedOf(step);
     const entries =
       defect === "badParameters" ? planned.map((each) => ({ ...each, parameters: Uint8Array.of(...each.parameters, 0) })) : planned;
     const height = simulatedClient.finalHeight + (defect === "tooLate" ? 0 : heightsAhead);

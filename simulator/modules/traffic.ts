@@ -2,7 +2,7 @@
 
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import type { ModuleChoice, Scenario } from "../scenario/manifest.ts";
+import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, actorOf, type Ed25519Keys, feeOf, type ModuleGenesis } from "../workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../workload/module_traffic.ts";
@@ -42,7 +42,8 @@ export function startDeclaredTraffic(context: TrafficContext, modules: readonly 
   let timeMs = 0;
   const now = () => ({ height: simulatedClient.finalHeight, timeMs });
   const drawer = createOperationDrawer({ stream, accounts: senders.map(({ account }) => account), now });
-  const plans = startPlanTraffic(context, { modules, operator, client: FIRST_CLIENT + SENDERS });
+  const plannedOf = (step: UpgradeStep) => plannedModulesOf(step.modules, context, modules);
+  const plans = startPlanTraffic(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
   const named = apisOf(choicesOf(plan), modules);
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
 

@@ -91,9 +91,15 @@ function builderMistakes({ builders, application }: Scenario): Mistake[] {
   return [{ path: "builders", message: "asks for the ledger: must be left out" }];
 }
 
-function marketMistakes({ markets, application }: Scenario): Mistake[] {
-  if (markets === undefined || application === "ledger") return [];
-  return [{ path: "markets", message: "asks for the ledger: must be left out" }];
+function marketMistakes({ markets, modules, application }: Scenario): Mistake[] {
+  if (markets === undefined) return [];
+  if (application !== "ledger") return [{ path: "markets", message: "asks for the ledger: must be left out" }];
+  const needsTraders = markets.upgradeAtMs !== undefined || markets.strategies !== undefined;
+  if (markets.flood === true && needsTraders) return [{ path: "markets.flood", message: "goes without upgradeAtMs and strategies" }];
+  if (markets.upgradeAtMs === undefined) return [];
+  const path = "markets.upgradeAtMs";
+  if (markets.version !== 1) return [{ path, message: "needs version: 1" }];
+  return (modules?.upgrades.length ?? 0) > 0 ? [{ path, message: "goes without modules.upgrades, whose plans would replace it" }] : [];
 }
 
 function moduleMistakes({ modules, application, weights }: Scenario): Mistake[] {

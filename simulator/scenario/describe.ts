@@ -47,7 +47,7 @@ export function describeScenario(scenario: Scenario): string {
     ["application", scenario.application],
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),
-    ...(scenario.markets === undefined ? [] : [["markets", `${scenario.markets.perSecond}/s`] as const]),
+    ...(scenario.markets === undefined ? [] : [["markets", marketsText(scenario.markets)] as const]),
     ...(scenario.members === undefined ? [] : [["members", membersText(scenario.members)] as const]),
     ...(scenario.modules === undefined ? [] : [["modules", modulesText(scenario.modules)] as const]),
     ["clients", workload.clients],
@@ -172,4 +172,9 @@ const byText = (validator: number | undefined): string => (validator === undefin
 
 function byzantineText({ validator, strategy, chance, views }: ByzantineRole): string {
   return `${validator}:${strategy}:${views === undefined ? chance : `views${views.join(",")}`}`;
+}
+
+function marketsText({ perSecond, ...more }: NonNullable<Scenario["markets"]>): string {
+  const given = (["version", "upgradeAtMs", "strategies"] as const).filter((key) => more[key] !== undefined);
+  return [`${perSecond}/s`, ...given.map((key) => `${key}:${more[key]}`)].join(",");
 }

@@ -83,7 +83,7 @@ function drawScenario(
   const sealedFaults = sealing === undefined ? [] : drawSealedFaults(stream("sealed faults"), { weights, faultsMs, swarm });
   const builders = drawBuilders(stream("builders"), { isLedger: application === "ledger" });
   const perSecondMax = perSecondMaxOf(protocol, faultsMs);
-  const markets = drawMarkets(stream("markets"), { isLedger: application === "ledger", perSecondMax });
+  const markets = drawMarkets(stream("markets"), { isLedger: application === "ledger", perSecondMax, faultsMs });
   const counts = { validators: weights.length, builders: builders?.length ?? 0 };
   const builderFaults = builders === undefined ? [] : drawBuilderFaults(stream("builder faults"), { ...counts, faultsMs });
   const sides = stream("sides of builders");

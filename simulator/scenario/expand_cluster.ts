@@ -144,10 +144,12 @@ export function drawSealing(
 /** SC6: returns undefined for a chain without markets. */
 export function drawMarkets(
   stream: Stream,
-  { isLedger, perSecondMax }: { readonly isLedger: boolean; readonly perSecondMax: number },
+  { isLedger, perSecondMax, faultsMs }: { readonly isLedger: boolean; readonly perSecondMax: number; readonly faultsMs: number },
 ): MarketPlan | undefined {
   if (!stream.chance(0.15) || !isLedger) return undefined;
-  return { perSecond: Math.max(1, Math.min(stream.between(3, 20), perSecondMax)) };
+  const perSecond = Math.max(1, Math.min(stream.between(3, 20), perSecondMax));
+  const versions = stream.pick([{}, {}, { version: 1 }, { version: 1, upgradeAtMs: stream.below(Math.ceil(faultsMs / 2)) }]);
+  return { perSecond, ...versions, ...(stream.chance(0.5) ? { strategies: 2 } : {}) };
 }
 
 /** Longest one-way delay, in ms. */

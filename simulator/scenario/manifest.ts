@@ -197,6 +197,12 @@ export interface MarketPlan {
   readonly flood?: boolean;
   /** Transactions of all traders together per simulated second; half of them sealed where the chain seals. */
   readonly perSecond: number;
+  /** The version of the markets at genesis. Left out: the newest. */
+  readonly version?: number;
+  /** When an operator submits the plan that upgrades version 1. */
+  readonly upgradeAtMs?: number;
+  /** How many of the strategies that game the markets are played, chosen by the seed. */
+  readonly strategies?: number;
 }
 
 /** plain and aggressive are the shipped strategies. lateBids: bids after the cut-off. unheldTails: tails of transactions that nobody else

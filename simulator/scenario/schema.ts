@@ -164,6 +164,14 @@ const sealingSchema = strict({
     .default({ ...DEFAULT_SEALING.mix }),
 });
 
+const marketsSchema = strict({
+  perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond),
+  flood: z.boolean().exactOptional().describe("Spam and cancels in place of the traders. Needs small blocks."),
+  version: integer(1, 2).exactOptional().describe("The version of the markets at genesis. Left out: the newest."),
+  upgradeAtMs: integer(0, 3_600_000).exactOptional().describe("When an operator submits the plan that upgrades version 1."),
+  strategies: integer(0, 11).exactOptional().describe("How many of the strategies that game the markets are played."),
+});
+
 const builderSchema = strict({
   strategy: oneOf(BUILDER_STRATEGIES)
     .default(DEFAULT_BUILDER.strategy)
@@ -274,12 +282,7 @@ function fileSchema(readText: TextReader) {
       builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
         .exactOptional()
         .describe("Block builders. Faults name them by the indices after those of the validators."),
-      markets: strict({
-        perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond),
-        flood: z.boolean().exactOptional().describe("Spam and cancels in place of the traders. Needs small blocks."),
-      })
-        .exactOptional()
-        .describe("Opens two order books with four traders."),
+      markets: marketsSchema.exactOptional().describe("Opens two order books with four traders."),
       members: membersSchema.exactOptional().describe("Lets the validator set change."),
       modules: modulesSchema.exactOptional().describe("Declared modules and their upgrade plans."),
       workload: workloadSchema.prefault({}).describe("The transactions that clients send."),

@@ -66,7 +66,7 @@ export interface ModuleGenesis {
   readonly spenders?: readonly Actor[];
   /** Accounts that get FUNDS of FEE_ASSET only. */
   readonly feePayers?: readonly Actor[];
-  /** The module's own fields of genesis. */
+  /** The module's own fields of genesis. The plans of all modules become one. */
   readonly sections?: Partial<Genesis>;
 }
 
@@ -158,7 +158,8 @@ export function workloadGenesis(options: {
   for (const { asset, amount } of balances) if (asset === FEE_ASSET) issued += amount;
   balances.push({ account: cast.vault, asset: FEE_ASSET, amount: RANGE - 1n - MINT_ROOM - issued });
   const sections = parts.reduce<Partial<Genesis>>((all, part) => Object.assign(all, part.sections), {});
-  return { assets, balances, ...sections };
+  const planned = parts.flatMap((part) => part.sections?.plan?.modules ?? []).sort((left, right) => left.id - right.id);
+  return { assets, balances, ...sections, ...(sections.plan && { plan: { ...sections.plan, modules: planned } }) };
 }
 
 /** L28: what the configuration of a simulated validator activates. */

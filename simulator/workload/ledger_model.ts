@@ -3,7 +3,9 @@
  *  lowest code. Modules extend it through the hooks of `module_model.ts`. */
 
 import type { Genesis } from "../../types/genesis.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { isModuleAccount } from "../modules/model_bank.ts";
@@ -47,6 +49,8 @@ export interface LedgerModelOptions {
   readonly limits: ModelLimits;
   readonly modules: readonly ModelHooks[];
   readonly run?: AuditedRun | undefined;
+  /** For the signatures of plans. Defaults to that of `run`. */
+  readonly verifyEd25519?: VerifyEd25519 | undefined;
 }
 
 export interface ModelBlockContent extends ModelBlock {
@@ -89,7 +93,7 @@ export class LedgerModel {
   /** Undo log of the current group. Undefined outside a group. */
   #groupUndo: (() => void)[] | undefined;
 
-  constructor({ genesis, chainId, limits, modules, run }: LedgerModelOptions) {
+  constructor({ genesis, chainId, limits, modules, run, verifyEd25519 = run?.cluster.verifyEd25519 }: LedgerModelOptions) {
     this.#genesis = genesis;
     this.#chainId = chainId;
     this.#limits = limits;
@@ -112,7 +116,8 @@ export class LedgerModel {
     const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo };
     this.modules = modules.flatMap((each) => each.createModel?.(ledger) ?? []);
     const validators = () => firstDefined(this.modules, (each) => each.validators?.()) ?? genesis.validators;
-    this.kernel = new KernelModel({ ledger, chainId, modules, validators, attempt: (act) => this.#attempt(act) });
+    const upgrade = (planned: PlannedModule, block: ModelBlock): boolean => this.modules.some((each) => each.upgrade?.(planned, block));
+    this.kernel = new KernelModel({ ledger, chainId, modules, validators, verifyEd25519, upgrade, attempt: (act) => this.#attempt(act) });
     const issuers = new Map(genesis.assets.map(({ asset, issuer }) => [asset, issuer]));
     for (const { account, asset, amount } of genesis.balances) {
       const payee = this.account(account, asset) ?? this.#storage.open({ id: account, asset });

@@ -8,6 +8,7 @@ import type { ExecutableBlock, ExecutionResult } from "../../types/application.t
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
@@ -102,6 +103,9 @@ export interface ModelBond {
 
 /** Hooks for a block, in the order in which they are called, and then what is read after a block. */
 export interface ModuleModel {
+  /** UP11: a plan names a later version of a module with a legacy placement. Returns true if that is this module, and it has switched.
+   *  A rollback undoes the switch. */
+  upgrade?(planned: PlannedModule, block: ModelBlock): boolean;
   beginBlock?(block: ModelBlock): void;
   /** The account that takes the fees of this block's open lane in place of the fee account. */
   feeRecipient?(): string | undefined;

@@ -13,6 +13,7 @@ import type { Stream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET, feeOf, SECOND_ASSET, type Sealer } from "./genesis.ts";
 import type { LyingSealer, SealingLie } from "./lying_sealer.ts";
 import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
+import type { Outcome } from "./simulated_client.ts";
 import { compose, linked, operation, send, type Traffic } from "./traffic.ts";
 
 export interface SealingParts {
@@ -149,13 +150,14 @@ export function sealOperations(
   sealed: SealedTraffic,
   content: readonly Operation[],
   given: { readonly client: number; readonly actor: Actor; readonly fee: number; readonly atUs: number; readonly validator: number },
+  onDone?: (outcome: Outcome) => void,
 ): void {
   const { key, traffic } = sealed;
   if (key === undefined) return;
   const { client, actor, fee, atUs, validator } = given;
   const made = make(sealed, key, { actor, content, gasLimit: content.length, fee });
   sealed.truths.tell(made.hash, { type: "content", content, seed: made.seed });
-  traffic.simulatedClient.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator }, atUs);
+  traffic.simulatedClient.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator, onDone }, atUs);
 }
 
 /** A transfer to one of the client's other accounts or to a partner. */

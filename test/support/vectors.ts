@@ -2,19 +2,25 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { gunzipSync } from "node:zlib";
 
 const DIRECTORY = path.resolve(import.meta.dirname, "..", "..", "..", "shared", "vectors");
 
 export interface Vectors<T> {
   /** The `skip` option of a test: why the file cannot be read, or false when it was. */
   readonly missing: string | false;
-  /** The parsed JSON; not to be touched when `missing` is a text. */
+  /** The content; not to be touched when `missing` is a text. */
   readonly vectors: T;
 }
 
-export function readVectors<T>(name: string): Vectors<T> {
+export const readVectors = <T>(name: string): Vectors<T> => read(name, (file) => JSON.parse(readFileSync(file, "utf8")) as T);
+
+/** Of a file that gzip has compressed. */
+export const readVectorText = (name: string): Vectors<string> => read(name, (file) => gunzipSync(readFileSync(file)).toString("utf8"));
+
+function read<T>(name: string, parse: (file: string) => T): Vectors<T> {
   const file = path.join(DIRECTORY, name);
-  if (existsSync(file)) return { missing: false, vectors: JSON.parse(readFileSync(file, "utf8")) as T };
+  if (existsSync(file)) return { missing: false, vectors: parse(file) };
   const missing = `published vectors ${name} are not beside this checkout`;
   return {
     missing,

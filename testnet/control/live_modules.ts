@@ -2,13 +2,13 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
-import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
+import { clusterNeedsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
 import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 
 export interface LiveModules {
-  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated">;
+  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
   stop(): Promise<void>;
@@ -36,7 +36,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
   const shutdown = new AbortController();
   const runs: ModuleRun[] = [];
   return {
-    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans), activated },
+    genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, pause, nowMs: runningMs, say: onProgress, isMeasured: false };

@@ -142,7 +142,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
   });
   const runtime = runtimeOf(options.runtime, 0);
-  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, runtime, applicationFile });
+  const launch = { runtime, applicationFile, launcherArguments: modules.genesis.launcherArguments };
+  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launch });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, observed);

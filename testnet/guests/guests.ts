@@ -56,6 +56,7 @@ export function createGuests(options: {
   readonly validators: number;
   readonly runtime: RuntimeName;
   readonly applicationFile?: string | undefined;
+  readonly launcherArguments?: readonly string[] | undefined;
   readonly control: { readonly socket: string; readonly token: string };
   readonly client: RpcClient;
   readonly onProcess: (pid: number) => void;
@@ -67,7 +68,7 @@ export function createGuests(options: {
     const name = `${kind}${guests.filter((guest) => guest.name.startsWith(kind)).length}`;
     const end = Promise.withResolvers<TwinEnd>();
     const config = writeGuestFiles({ directory, validators, name, twinOf });
-    const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket]);
+    const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket, ...(options.launcherArguments ?? [])]);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
     const supervisor = createSupervisor({

@@ -152,6 +152,8 @@ export interface Subaccount extends SubaccountId {
   readonly quoteNumber: number;
   /** X54: the greatest value of one order, in units. Left out: no limit. */
   readonly orderUnitsMax?: number;
+  /** X78: the first height whose events mean it by its slot. Version 1 does not record it. */
+  readonly fromHeight?: number;
 }
 
 export type AgentRights = "none" | "cancel" | "trade";

@@ -1,11 +1,12 @@
 /** Invariants of the markets, checked in the model after every block.
  *  MC1 Subaccounts hold exactly what was deposited and not withdrawn, and the vault covers it. MC2 Reserves equal what open orders need.
- *  MC3 No book is crossed, and no balance is negative. */
+ *  MC3 No book is crossed outside an auction, and no balance is negative. */
 
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_money.ts";
+import { greatest, isInAuction } from "./model_prices.ts";
 
 /** Describes the first violated invariant. */
 export function findMarketsError(ledger: Pick<LedgerModel, "account">, markets: MarketsModel): string | undefined {
@@ -45,11 +46,10 @@ function findReservesError(model: MarketsModel): string | undefined {
 
 /** MC3 */
 function findBooksError({ markets, orders }: MarketsModel): string | undefined {
-  for (const { market } of markets.all()) {
+  for (const { market } of markets.all().filter((each) => !isInAuction(each))) {
     const own = orders.all().filter((order) => order.market === market);
-    const bids = own.filter(({ side }) => side === "buy").map(({ price }) => price);
-    const asks = own.filter(({ side }) => side === "sell").map(({ price }) => price);
-    if (bids.some((bid) => asks.some((ask) => bid >= ask))) return `MC3: the book of market ${market} is crossed`;
+    const bid = own.reduce((best, { side, price }) => (side === "buy" ? greatest(best, price) : best), 0n);
+    if (own.some(({ side, price }) => side === "sell" && price <= bid)) return `MC3: the book of market ${market} is crossed`;
   }
   return undefined;
 }

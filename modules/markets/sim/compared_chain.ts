@@ -1,13 +1,17 @@
 /** The chain on which the markets are compared with their model: its accounts, and the setup before trading starts. */
 
+import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
+import { plannedMarketsOf, withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
+import { operation } from "../../../simulator/workload/traffic.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
-import { type AccountId, Epoch, TimestampMs } from "../../../types/ids.ts";
+import { type AccountId, type ChainId, Epoch, TimestampMs } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
-import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
+import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 import { MARKET_LIMITS } from "../limits.ts";
 
 const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
@@ -15,7 +19,9 @@ export const VENUE = personOf("venue");
 /** The issuer of all assets, which can pay any amount. */
 export const ISSUER = personOf("issuer");
 export const TRADERS = Array.from({ length: 6 }, (_, index) => personOf(`trader ${index}`));
-export const PROPOSER = "11".repeat(32) as AccountId;
+export const BUILDER = TRADERS[0] as AccountId;
+const VALIDATOR_SEED = sha256(asciiBytes("validator"));
+export const PROPOSER = toHex<AccountId>(ed25519PublicKeyOf(VALIDATOR_SEED));
 export const ASSETS = [1, 2, 3] as const;
 /** Registered, and admitted late or never. */
 const LATE_ASSET = 4;
@@ -37,20 +43,49 @@ export function marketFiguresOf(venue: AccountId): MarketParameters {
 }
 
 export const FULL_LIMITS = { ...LEDGER_LIMITS, markets: MARKET_LIMITS };
+export type ChainLimits = typeof FULL_LIMITS;
 
 /** Limits so low that random traders reach all of them. */
-export const NARROW_LIMITS: typeof FULL_LIMITS = {
+export const NARROW_LIMITS: ChainLimits = {
   ...FULL_LIMITS,
   markets: {
     ...MARKET_LIMITS,
-    ...{ assetsMax: 3, marketsMax: 3, subaccountsMax: 17, holdingsMax: 48 },
-    ...{ ordersMax: 60, ordersCrowded: 45, subaccountOrdersMax: 12, subaccountAgentsMax: 1, undoableCancelsMax: 6, looksMax: 8 },
-    ...{ fillOrKillOrdersMax: 4, vainLooksMax: 5, fillOrKillOrdersMin: 1, tradesMax: 6, marketTradesMax: 4, expiriesMax: 4 },
+    assetsMax: 3,
+    marketsMax: 3,
+    subaccountsMax: 17,
+    holdingsMax: 48,
+    ordersMax: 60,
+    ordersCrowded: 45,
+    subaccountOrdersMax: 12,
+    subaccountAgentsMax: 1,
+    undoableCancelsMax: 6,
+    looksMax: 8,
+    fillOrKillOrdersMax: 4,
+    fillOrKillOrdersMin: 1,
+    vainLooksMax: 5,
+    tradesMax: 6,
+    marketTradesMax: 4,
+    expiriesMax: 4,
+    auctionTradesMax: 2,
+    middleLevelsMax: 2,
   },
 };
 
+/** UP11: the fields of genesis for markets that begin with this version. Left out: the latest. */
+export function marketsSectionOf(venue: AccountId, version: number | undefined): Pick<Genesis, "markets" | "plan"> {
+  const section = { markets: marketFiguresOf(venue) };
+  return version === 1 ? section : withLatestMarkets(section);
+}
+
+/** The transaction that upgrades the compared chain from version 1 at this height. */
+export function upgradeAt(height: number, chainId: ChainId): Sending {
+  const plan = { name: "markets 2", sequence: 1, height, modules: [plannedMarketsOf(marketFiguresOf(VENUE))] };
+  const signatures = [{ publicKey: PROPOSER, signature: signEd25519(VALIDATOR_SEED, planSigningBytes(chainId, plan)) }];
+  return { sender: VENUE, operations: planOperations({ plan, signatures }) };
+}
+
 /** With `hasDeposits`, accounts and subaccounts cost a deposit. */
-export function comparedGenesis({ hasDeposits }: { readonly hasDeposits: boolean }): Genesis {
+export function comparedGenesis({ hasDeposits, version }: { readonly hasDeposits: boolean; readonly version: number }): Genesis {
   const storage = hasDeposits
     ? ({ rules: 2, accountDeposit: 30n, assetDeposit: 400n, feeBurnPercent: 40 } as const)
     : FIRST_RULES_PARAMETERS;
@@ -67,17 +102,17 @@ export function comparedGenesis({ hasDeposits }: { readonly hasDeposits: boolean
     balances: [VENUE, ...TRADERS]
       .flatMap((account) => ASSETS.map((asset) => ({ account, asset, amount: account === TRADERS[0] ? FORTUNE : FUNDS })))
       .slice(0, -1),
-    markets: marketFiguresOf(VENUE),
+    ...marketsSectionOf(VENUE, version),
   };
 }
 
-export interface Beginning {
+export interface Sending {
   readonly sender: AccountId;
   readonly operations: readonly Operation[];
 }
 
 /** The setup transactions, block by block. */
-export function beginningOfTrade(): readonly (readonly Beginning[])[] {
+export function beginningOfTrade(): readonly (readonly Sending[])[] {
   const asked = (...operations: readonly MarketOperation[]): Operation[] => operations.map(encodeMarketOperation);
   const markets = [
     { type: "marketOpen", market: 1, base: 2, quote: 1, lot: 3, tickValue: 1 },
@@ -92,21 +127,11 @@ export function beginningOfTrade(): readonly (readonly Beginning[])[] {
   const deposits = openings.flatMap(({ subaccount }) =>
     ASSETS.map((asset) => ({ type: "deposit", subaccount, asset, grains: DEPOSIT_GRAINS }) as const),
   );
-  const register: Operation = {
-    ...{
-      kind: OPERATION_KINDS.builderRegister,
-      flags: 0,
-      index: 0,
-      asset: 0,
-      account: TRADERS[0] as AccountId,
-      amount: 1_000n,
-      reference: 0,
-    },
-  };
+  const register = operation("builderRegister", { account: BUILDER, amount: 1_000n });
   return [
     [
       { sender: VENUE, operations: asked(...admitted, ...markets) },
-      { sender: TRADERS[0] as AccountId, operations: [register] },
+      { sender: BUILDER, operations: [register] },
     ],
     [...TRADERS, ISSUER].map((sender) => ({ sender, operations: asked(...openings, ...deposits) })),
   ];

@@ -9,7 +9,7 @@ import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
-import { marketFiguresOf } from "./compared_chain.ts";
+import { marketsSectionOf } from "./compared_chain.ts";
 
 /** Above the numbers of other clients. */
 const FIRST_CLIENT = 2_000;
@@ -68,7 +68,7 @@ function participantsOf({ seed, weights }: Scenario, ed25519: Ed25519Keys) {
 
 export function floodGenesis({ scenario, ed25519 }: Pick<TrafficContext, "scenario" | "ed25519">): ModuleGenesis {
   const { venue, spammers, traders } = participantsOf(scenario, ed25519);
-  const sections = { markets: marketFiguresOf(venue.account) };
+  const sections = marketsSectionOf(venue.account, scenario.markets?.version);
   return { spenders: [venue, ...spammers, ...traders.map(({ actor }) => actor)], sections };
 }
 

@@ -2,7 +2,7 @@
 
 import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
-import { compareMarkets } from "./comparison.ts";
+import { compareMarkets, versionsOfSeed } from "./comparison.ts";
 import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
 import { MarketsModuleModel } from "./module_model.ts";
 import { MUTANTS } from "./mutants.ts";
@@ -27,7 +27,7 @@ function mutationCase(index: number, modules: readonly SimulatedModule[]): Mutat
   return {
     name: { index, name: `markets seed ${seed}`, replay },
     run() {
-      const { difference } = compareMarkets({ seed, operations: OPERATIONS_PER_CASE, modules });
+      const { difference } = compareMarkets({ seed, operations: OPERATIONS_PER_CASE, versions: versionsOfSeed(seed), modules });
       return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
     },
   };

@@ -37,8 +37,17 @@ const KINDS = [
 ] as const satisfies readonly (readonly [string, Readonly<Record<string, ModelField>>])[];
 
 export type ModelOperationName = (typeof KINDS)[number][0];
+
+/** X72: bytes that are reserved in version 1. */
+const ADDED_IN_VERSION_2 = {
+  cancelAll: { number: LAST },
+  cancelAfter: { options: [8, 1], units: LAST },
+  marketSet: { batch: [12, 4], auctionAt: [24, 8] },
+} as const satisfies Partial<Record<ModelOperationName, Readonly<Record<string, ModelField>>>>;
+
 type KeysOf<Fields> = Fields extends unknown ? keyof Fields : never;
-export type ModelFieldName = KeysOf<(typeof KINDS)[number][1]>;
+export type ModelFieldName = KeysOf<(typeof KINDS)[number][1] | (typeof ADDED_IN_VERSION_2)[keyof typeof ADDED_IN_VERSION_2]>;
+type Layout = Readonly<Partial<Record<ModelFieldName, ModelField>>>;
 
 export interface ModelFields {
   readonly name: ModelOperationName;
@@ -52,10 +61,12 @@ export interface ModelFields {
 const FIRST_KIND = 32;
 
 /** Returns undefined if the operation is not a market operation. */
-export function readFields(operation: Operation): ModelFields | undefined {
+export function readFields(operation: Operation, version: number): ModelFields | undefined {
   const known = KINDS[operation.kind - FIRST_KIND];
   if (known === undefined) return undefined;
-  const [name, fields] = known as readonly [ModelOperationName, Readonly<Partial<Record<ModelFieldName, ModelField>>>];
+  const [name, first] = known as readonly [ModelOperationName, Layout];
+  const added: Partial<Record<ModelOperationName, Layout>> = version === 1 ? {} : ADDED_IN_VERSION_2;
+  const fields = { ...first, ...added[name] };
   const bytes = slotBytes(operation);
   const slice = (field: ModelFieldName): Uint8Array => {
     const [at, length] = fields[field] ?? [0, 0];

@@ -8,6 +8,7 @@ import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../../t
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
 import { ModelOrderOperations } from "./model_orders.ts";
+import { isInAuction, NO_MINUTES } from "./model_prices.ts";
 import type { Acting, MarketsLedger } from "./model_validation.ts";
 
 const MONEY_END = 2n ** 52n;
@@ -27,10 +28,11 @@ export class ModelMarketOperations extends ModelOrderOperations {
 
   /** Returns undefined if the operation is not a market operation. */
   run(operation: Operation, acting: Acting): readonly number[] | undefined {
-    const fields = readFields(operation);
+    const fields = readFields(operation, this.model.version);
     if (fields === undefined) return undefined;
     this.acting = acting;
     this.failing = [];
+    this.isDecided = false;
     this.failIf(operation.flags > 1, OP.reservedFlag);
     this.failIf(fields.usesReserved, OP.reservedField);
     this.#perform(fields);
@@ -47,11 +49,18 @@ export class ModelMarketOperations extends ModelOrderOperations {
     if (name === "place") return this.place(fields);
     if (name === "cancel") return this.cancel(fields);
     if (name === "cancelAll") return this.cancelAll(fields);
-    if (name === "cancelAfter") return this.cancelAfter(fields);
+    if (name === "cancelAfter") return fields.value("options") === 0n ? this.cancelAfter(fields) : this.#setOrderLimit(fields);
     if (name === "quote") return this.quote(fields);
     if (name === "assetAdmit") return this.#admitAsset(fields);
     if (name === "marketSet") return this.#setMarket(fields);
     return this.#openMarket(fields);
+  }
+
+  /** X54 */
+  #setOrderLimit(fields: ModelFields): void {
+    this.failIf(fields.value("options") > 1n, CODES.optionUnknown);
+    const subaccount = this.own(fields);
+    if (this.isFine && subaccount !== undefined) this.model.changeSubaccount(subaccount.name, { orderUnitsMax: fields.value("units") });
   }
 
   #openSubaccount(fields: ModelFields): void {
@@ -73,6 +82,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
   #closeSubaccount(fields: ModelFields): void {
     const subaccount = this.own(fields);
     if (subaccount === undefined) return;
+    this.settle(subaccount);
     const { name, owner, number, slot } = subaccount;
     const model = this.model;
     const holdings = model.holdings.all().filter((each) => each.subaccount === name);
@@ -84,6 +94,10 @@ export class ModelMarketOperations extends ModelOrderOperations {
     for (const holding of holdings) {
       model.holdings.set(`${name}/${holding.asset}`, undefined);
       model.slots.holdings.leave(holding.slot);
+    }
+    for (const { market, slot: own } of model.quoteNumbers.all().filter((each) => each.subaccount === name)) {
+      model.quoteNumbers.set(`${name}/${market}`, undefined);
+      model.slots.holdings.leave(own);
     }
     model.subaccounts.set(name, undefined);
     model.slots.subaccounts.leave(slot);
@@ -102,6 +116,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     this.failIf(asset === undefined, CODES.assetNotAdmitted);
     const amount = grains * 10n ** BigInt(asset?.digits ?? 0);
     const canPay = this.#ledger.canPay(sender, number, amount);
+    if (fields.name === "withdraw") this.settle(subaccount);
     this.failIf(canPay === undefined, CODES.accountNotOpen);
     if (asset === undefined || canPay === undefined || subaccount === undefined) return;
     const isDeposit = fields.name === "deposit";
@@ -178,9 +193,13 @@ export class ModelMarketOperations extends ModelOrderOperations {
   #setMarket(fields: ModelFields): void {
     const state = STATES[Number(fields.value("state"))];
     this.failIf(state === undefined, CODES.optionUnknown);
+    this.failIf(fields.value("auctionAt") >= NUMBERS_END, CODES.integerTooLarge);
     this.#validateVenue();
     const market = this.marketIn(fields);
-    if (this.isFine && market !== undefined && state !== undefined) this.model.markets.set(String(market.market), { ...market, state });
+    if (!this.isFine || market === undefined || state === undefined) return;
+    const [batchMs, atMs] = [Number(fields.value("batch")), Number(fields.value("auctionAt"))];
+    const hasAuction = batchMs !== 0 || atMs !== 0 || isInAuction(market);
+    this.model.changeMarket(market, { state, ...(hasAuction && { batchMs, auctionAtMs: atMs || this.model.timeMs + batchMs }) });
   }
 
   #openMarket(fields: ModelFields): void {
@@ -205,6 +224,16 @@ export class ModelMarketOperations extends ModelOrderOperations {
     this.failIf(markets.all().length >= this.model.limits.marketsMax, CODES.noRoom);
     if (!this.isFine) return;
     this.model.money.open(`${this.model.parameters.venue}/0`, quote);
-    markets.set(String(number), { market: number, base, quote, lot, tickValue, state: "open", told: undefined });
+    markets.set(String(number), {
+      market: number,
+      base,
+      quote,
+      lot,
+      tickValue,
+      state: "open",
+      batchMs: 0,
+      auctionAtMs: 0,
+      minutes: NO_MINUTES,
+    });
   }
 }

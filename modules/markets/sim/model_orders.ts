@@ -1,10 +1,12 @@
-/** Placing, cancelling and quoting in the model, and cancellation on silence (X14 to X18). The sender acts for its own subaccounts or as
+/** Placing, cancelling and quoting in the model, and cancellation on silence (X14 to X18, X73, X75). The sender acts for its own subaccounts or as
  *  an agent (X10). */
 
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
+import { isWhole } from "./model_marks.ts";
 import { assetPaid } from "./model_money.ts";
+import { countedPrice, cut, greatest, isInAuction, least } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";
 import { ModelValidation } from "./model_validation.ts";
 
@@ -12,6 +14,9 @@ const MONEY_END = 2n ** 52n;
 const PRICES_END = 2n ** 30n;
 const NUMBERS_END = 2n ** 53n;
 const LAYERS = 16n;
+const NUMBER_AHEAD_MS = 10_000;
+
+type Terms = Pick<ModelOrder, "side" | "mode" | "price" | "size">;
 
 const MODES = ["limit", "immediateOrCancel", "fillOrKill", undefined, "postOnly"] as const;
 
@@ -36,30 +41,38 @@ export class ModelOrderOperations extends ModelValidation {
     this.failIf(till !== 0n && till <= this.model.timeMs, CODES.endPassed);
   }
 
-  #validateSize(order: Pick<ModelOrder, "side" | "price" | "size">, market: ModelMarket): void {
-    this.failIf(this.#isTooSmall(order, market), CODES.orderTooSmall);
-    this.failIf(this.model.money.reserveOf(order, market) >= MONEY_END, CODES.orderTooLarge);
+  /** X77 */
+  #cut(side: Side, limit: bigint, market: ModelMarket): bigint {
+    return this.model.version === 1 ? limit : cut(side, limit, this.model.pricesIn(market));
   }
 
-  #isTooSmall({ price, size }: Pick<ModelOrder, "price" | "size">, { quote, tickValue }: ModelMarket): boolean {
-    const unit = this.model.assets.get(String(quote))?.unit ?? 0n;
-    return price * size * tickValue < BigInt(this.model.parameters.orderUnitsMin) * unit;
+  /** X11, X73: whether the order is too small as it is valued against the book. */
+  #countsTooLittle(order: Terms, market: ModelMarket): boolean {
+    const prices = this.model.pricesIn(market);
+    const inVersion1 = order.side === "sell" && prices.ask !== 0n ? least(order.price, prices.ask) : order.price;
+    const price = this.model.version === 1 ? inVersion1 : countedPrice(order, market, prices);
+    return this.model.isTooSmall({ price, size: order.size }, market);
   }
 
-  /** X11: the order as it is valued against the book. */
-  #counted<Order extends Pick<ModelOrder, "side" | "price" | "size">>(order: Order, { market }: ModelMarket): Order {
-    const most = this.model.sellPricesMax.get(market);
-    return order.side === "sell" && most !== undefined && most < order.price ? { ...order, price: most } : order;
+  /** X2, X54 */
+  #validateUpperBounds(orders: readonly Terms[], market: ModelMarket, { orderUnitsMax }: ModelSubaccount): void {
+    const { model } = this;
+    for (const order of orders) this.failIf(model.money.reserveOf(order, market) >= MONEY_END, CODES.orderTooLarge);
+    if (orderUnitsMax === 0n) return;
+    for (const { side, price, size } of orders) {
+      const worth = (side === "buy" ? price : greatest(price, model.pricesIn(market).bid)) * size * market.tickValue;
+      this.failHereIf(worth > orderUnitsMax * model.unitOf(market), CODES.orderAboveLimit);
+    }
   }
 
   /** Checks that this many more orders fit. */
-  #validateCapacity(subaccount: ModelSubaccount | undefined, count: number): void {
+  #validateCapacity(subaccount: ModelSubaccount, { count, mayRest }: { readonly count: number; readonly mayRest: boolean }): void {
     if (count === 0) return;
     const { limits, orders, slots } = this.model;
-    const own = subaccount === undefined ? [] : this.model.ordersOf(subaccount.name);
-    this.failIf(own.length + count > limits.subaccountOrdersMax, CODES.tooManyOrders);
+    this.failIf(this.model.ordersOf(subaccount.name).length + count > limits.subaccountOrdersMax, CODES.tooManyOrders);
+    this.failIf(mayRest && orders.all().length + count > limits.ordersMax, CODES.noRoom);
     // It may need two holdings that its subaccount does not have yet.
-    this.failIf(orders.all().length + count > limits.ordersMax || slots.holdings.taken + 2 > limits.holdingsMax, CODES.noRoom);
+    this.failIf(slots.holdings.taken + 2 > limits.holdingsMax, CODES.noRoom);
   }
 
   protected place(fields: ModelFields): void {
@@ -76,23 +89,28 @@ export class ModelOrderOperations extends ModelValidation {
     this.failIf(market?.state === "cancelsOnly", CODES.marketClosed);
     this.failIf(market?.state === "noTakers" && mode !== "postOnly", CODES.takersRefused);
     if (subaccount === undefined || market === undefined || mode === undefined) return;
+    this.failIf(isInAuction(market) && mode === "fillOrKill", CODES.takersRefused);
+    this.settle(subaccount);
     const side: Side = options % 2 === 1 ? "sell" : "buy";
+    const isImmediate = mode === "immediateOrCancel" || mode === "fillOrKill";
+    const limit = this.#cut(side, price, market);
     const order = {
       id: Number(id),
       market: market.market,
       side,
-      price,
+      price: limit,
       size,
       till: Number(till),
       mode,
       isSealed: this.acting.isSealed === true,
+      isCut: isImmediate && limit !== price,
     };
     this.failIf(this.model.orders.get(`${subaccount.name}/${id}`) !== undefined, CODES.orderExists);
-    this.failIf(this.#isTooSmall(this.#counted(order, market), market), CODES.orderTooSmall);
-    this.#validateSize(order, market);
+    this.failIf(this.#countsTooLittle(order, market), CODES.orderTooSmall);
+    this.#validateUpperBounds([order], market, subaccount);
     const { free } = this.model.money.holding(subaccount.name, assetPaid(side, market));
     this.failIf(free < this.model.money.reserveOf(order, market), CODES.freeTooLow);
-    this.#validateCapacity(subaccount, 1);
+    this.#validateCapacity(subaccount, { count: 1, mayRest: this.model.version === 1 || !isImmediate || isInAuction(market) });
     if (this.isFine) this.model.accept(subaccount, order);
   }
 
@@ -114,24 +132,47 @@ export class ModelOrderOperations extends ModelValidation {
     if (market !== ALL_MARKETS) this.marketIn(fields);
     const subaccount = this.#served(fields, "cancel", market);
     if (!this.isFine || subaccount === undefined) return;
-    const isWhole = market === ALL_MARKETS && sides === 3;
-    this.failIf(!this.#mayLookThrough(subaccount.name, isWhole), CODES.cancelTooCostly);
-    if (!this.isFine) return;
-    for (const order of this.model.ordersOf(subaccount.name)) {
-      const isMeant = (sides & (order.side === "buy" ? 1 : 2)) !== 0 && (market === ALL_MARKETS || order.market === market);
-      if (isMeant) this.model.end(order, "cancelled");
+    const meant = { market, sides };
+    if (this.model.version > 1) {
+      this.#raiseNumber(subaccount, { market, number: Math.min(Number(fields.value("number")), this.#numberMax) });
+      return this.model.marks.cancelAll(subaccount.name, meant, { isUndoable: this.acting.isUndoable === true });
     }
+    this.failIf(!this.#mayLookThrough(subaccount.name, isWhole(meant)), CODES.cancelTooCostly);
+    if (this.isFine) this.model.endMeant(subaccount.name, meant);
+  }
+
+  /** X75 */
+  get #numberMax(): number {
+    return (this.model.timeMs + NUMBER_AHEAD_MS) * 1_000;
+  }
+
+  #leastNumber({ name, quoted }: ModelSubaccount, market: number): number {
+    return Math.max(quoted, this.model.quoteNumbers.get(`${name}/${market}`)?.number ?? 0);
+  }
+
+  /** In version 1, for all markets, and where the market's record does not fit, the subaccount's own number rises. */
+  #raiseNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
+    const { model } = this;
+    const { name, quoteNumber: next } = subaccount;
+    if (number <= this.#leastNumber(subaccount, market)) return;
+    const known = model.quoteNumbers.get(`${name}/${market}`);
+    if (known !== undefined) return model.quoteNumbers.set(`${name}/${market}`, { ...known, number });
+    const hasRecord = model.version > 1 && market !== ALL_MARKETS && model.slots.holdings.taken < model.limits.holdingsMax;
+    if (!hasRecord) return model.changeSubaccount(name, { quoted: number });
+    const slot = model.slots.holdings.take();
+    model.quoteNumbers.set(`${name}/${market}`, { subaccount: name, market, slot, next, number });
+    model.changeSubaccount(name, { quoteNumber: slot });
   }
 
   /** X11: records a scan of the subaccount's orders, and returns whether it is allowed. */
-  #mayLookThrough(subaccount: string, isWhole: boolean): boolean {
+  #mayLookThrough(subaccount: string, leavesNone: boolean): boolean {
     const { looks, limits } = this.model;
     const count = this.model.ordersOf(subaccount).length;
     if (this.acting.isUndoable === true) {
       if (looks.undoable + count > limits.undoableCancelsMax) return false;
       looks.undoable += count;
     }
-    if (isWhole) return true;
+    if (leavesNone) return true;
     const sum = (looks.bySubaccount.get(subaccount) ?? 0) + count;
     if (sum <= limits.looksMax) looks.bySubaccount.set(subaccount, sum);
     return sum <= limits.looksMax;
@@ -159,21 +200,39 @@ export class ModelOrderOperations extends ModelValidation {
     this.#validateTill(till);
     const market = this.marketIn(fields);
     const subaccount = this.#served(fields, "trade", Number(fields.value("market")));
-    const asked = sides.filter(({ size }) => size > 0n);
-    this.failIf(market?.state === "cancelsOnly" && asked.length > 0, CODES.marketClosed);
+    this.failIf(market?.state === "cancelsOnly" && sides.some(({ size }) => size > 0n), CODES.marketClosed);
     if (subaccount === undefined || market === undefined) return;
-    this.failIf(number < subaccount.quoted, CODES.quoteTooOld);
-    for (const each of asked) this.#validateSize(each, market);
-    const idOf = (side: Side): number => quoteOrderId({ market: market.market, layer: Number(layer), side });
-    const fresh = asked.filter(({ side }) => this.model.orders.get(`${subaccount.name}/${idOf(side)}`) === undefined);
-    this.#validateCapacity(subaccount, fresh.length);
+    this.settle(subaccount);
+    const layered = sides.map(({ side, price, size }) => {
+      const id = quoteOrderId({ market: market.market, layer: Number(layer), side });
+      return { side, price: this.#cut(side, price, market), size, mode: "quote", id, till: Number(till) } as const;
+    });
+    const asked = layered.filter(({ size }) => size > 0n);
+    this.#validateNumber(subaccount, { market: market.market, number });
+    for (const each of asked) this.failIf(this.model.isTooSmall(each, market), CODES.orderTooSmall);
+    this.#validateUpperBounds(asked, market, subaccount);
+    const fresh = asked.filter(({ id }) => this.model.orders.get(`${subaccount.name}/${id}`) === undefined);
+    this.#validateCapacity(subaccount, { count: fresh.length, mayRest: true });
+    this.#validateRoomForNumber(subaccount, { market: market.market, number });
     if (!this.isFine) return;
-    this.model.subaccounts.set(subaccount.name, { ...subaccount, quoted: number });
-    for (const each of sides) this.#quoteSide(subaccount, market, { ...each, id: idOf(each.side), till: Number(till) });
+    this.#raiseNumber(subaccount, { market: market.market, number });
+    for (const each of layered) this.#quoteSide(subaccount, market, each);
+  }
+
+  #validateNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
+    this.failHereIf(this.model.version > 1 && number > this.#numberMax, CODES.quoteNumberAhead);
+    this.failIf(number < this.#leastNumber(subaccount, market), CODES.quoteTooOld);
+  }
+
+  /** A new record must leave room for the two holdings of the quote's orders. */
+  #validateRoomForNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
+    const { version, quoteNumbers, slots, limits } = this.model;
+    const isNew = version > 1 && number > subaccount.quoted && quoteNumbers.get(`${subaccount.name}/${market}`) === undefined;
+    this.failIf(isNew && slots.holdings.taken + 3 > limits.holdingsMax, CODES.noRoom);
   }
 
   /** X17: the size is cut to what the balance covers. */
-  #quoteSide(subaccount: ModelSubaccount, market: ModelMarket, asked: Pick<ModelOrder, "side" | "price" | "size" | "id" | "till">): void {
+  #quoteSide(subaccount: ModelSubaccount, market: ModelMarket, asked: Terms & Pick<ModelOrder, "id" | "till">): void {
     const { orders, money } = this.model;
     const before = orders.get(`${subaccount.name}/${asked.id}`);
     if (asked.size === 0n) {
@@ -183,8 +242,8 @@ export class ModelOrderOperations extends ModelValidation {
     const held =
       money.holding(subaccount.name, assetPaid(asked.side, market)).free + (before === undefined ? 0n : money.reserveOf(before, market));
     const size = largestBelow(asked.size, (each) => money.reserveOf({ ...asked, size: each }, market) <= held);
-    const quoted = { ...asked, size, market: market.market, mode: "quote", isSealed: this.acting.isSealed === true } as const;
-    const isGone = size === 0n || this.#isTooSmall(this.#counted(quoted, market), market);
+    const quoted = { ...asked, size, market: market.market, isSealed: this.acting.isSealed === true, isCut: false };
+    const isGone = size === 0n || this.#countsTooLittle(quoted, market);
     if (before === undefined) {
       const accepted = this.model.accept(subaccount, isGone ? { ...quoted, size: 0n } : quoted);
       if (isGone) this.model.end(accepted, "money");
@@ -199,6 +258,7 @@ export class ModelOrderOperations extends ModelValidation {
 
 /** The largest size up to `size` that satisfies a monotonic condition, or 0. */
 function largestBelow(size: bigint, isFine: (size: bigint) => boolean): bigint {
+  if (isFine(size)) return size;
   let [fine, above] = [0n, size + 1n];
   while (above - fine > 1n) {
     const middle = (fine + above) / 2n;

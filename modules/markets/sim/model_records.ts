@@ -23,6 +23,9 @@ export interface ModelMarketLimits {
   readonly tradesMax: number;
   readonly marketTradesMax: number;
   readonly expiriesMax: number;
+  /** X71, X80 */
+  readonly auctionTradesMax: number;
+  readonly middleLevelsMax: number;
 }
 
 export interface ModelMarketAsset {
@@ -44,8 +47,26 @@ export interface ModelMarket {
   readonly lot: bigint;
   readonly tickValue: bigint;
   readonly state: MarketState;
-  /** The state in the market's last event, if it had one. */
-  readonly told: MarketState | undefined;
+  /** X71: the time between auctions, and that of the next one. The market trades continuously while `auctionAtMs` is 0. */
+  readonly batchMs: number;
+  readonly auctionAtMs: number;
+  readonly minutes: ModelMinutes;
+}
+
+/** X54: the last two minutes with trades and their mean prices, and the sums of the last one. */
+export interface ModelMinutes {
+  readonly minute: number;
+  readonly mean: bigint;
+  readonly weights: bigint;
+  readonly weighted: bigint;
+  readonly minuteBefore: number;
+  readonly meanBefore: bigint;
+}
+
+/** The orders that a `cancelAll` means. `sides` has bit 0 for buys and bit 1 for sales. */
+export interface ModelMark {
+  readonly market: number;
+  readonly sides: number;
 }
 
 export interface ModelSubaccount {
@@ -56,10 +77,29 @@ export interface ModelSubaccount {
   readonly slot: number;
   /** The slot of its newest holding, or 0. */
   readonly holding: number;
-  /** Number of its last quote. */
+  /** The least number of a quote in any market. */
   readonly quoted: number;
   /** All its orders are cancelled above this height. Zero means never. */
   readonly cancelAfter: number;
+  /** X78. This field and the next ones are zero in version 1. */
+  readonly fromHeight: number;
+  /** X54: the greatest worth of an order, or 0. */
+  readonly orderUnitsMax: bigint;
+  /** X76 */
+  readonly mark: ModelMark | undefined;
+  readonly penaltyTillMs: number;
+  /** The slot of its newest quote number, or 0. */
+  readonly quoteNumber: number;
+}
+
+/** X75: the least number of a subaccount's quotes in one market. It has a slot among the holdings. */
+export interface ModelQuoteNumber {
+  readonly subaccount: string;
+  readonly market: number;
+  readonly slot: number;
+  /** The slot of the subaccount's previous quote number, or 0. */
+  readonly next: number;
+  readonly number: number;
 }
 
 /** A subaccount's balance of one asset, in grains. */
@@ -106,6 +146,8 @@ export interface ModelOrder {
   readonly till: number;
   readonly mode: "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly" | "quote";
   readonly isSealed: boolean;
+  /** X77: the band has cut the limit of an order that never rests. */
+  readonly isCut: boolean;
   /** The order's sequence number among all accepted orders. */
   readonly turn: number;
   /** Its entry in the book, or undefined if it does not rest. */

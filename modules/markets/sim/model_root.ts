@@ -8,7 +8,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
-import type { ModelOrder } from "./model_records.ts";
+import type { ModelHolding, ModelMarket, ModelOrder, ModelQuoteNumber, ModelSubaccount } from "./model_records.ts";
 import type { ModelSlots } from "./model_rows.ts";
 
 const stateType = new ContainerType({
@@ -23,6 +23,8 @@ const stateType = new ContainerType({
 
 const NEXT_FREE_AT = 120;
 const OPEN: Field = [124, 4, 1];
+const QUOTE_NUMBER_TAG = 2 ** 31;
+const CUT = 512;
 const RIGHTS = { none: 0, cancel: 1, trade: 2 } as const;
 const MODES = { limit: 0, immediateOrCancel: 2, fillOrKill: 4, postOnly: 8, quote: 256 } as const;
 
@@ -34,7 +36,7 @@ export function rootOfMarkets(model: MarketsModel): Uint8Array {
 
 /** The records of each table by slot, and the markets' own record. */
 export function recordsOfMarkets(model: MarketsModel) {
-  const { assets, markets, subaccounts, holdings, agents, orders, closed, slots } = model;
+  const { assets, markets, subaccounts, holdings, quoteNumbers, agents, orders, closed, slots } = model;
   const slotOf = (name: string): number => subaccounts.get(name)?.slot ?? 0;
   const formerOwner = (slot: number): readonly Field[] => {
     const former = closed.get(String(slot));
@@ -53,36 +55,11 @@ export function recordsOfMarkets(model: MarketsModel) {
       slot,
       [[0, 4, asset], [4, 4, digits], [8, 8, unit], [32, 8, held], OPEN],
     ]),
-    markets: listed(markets.all(), ({ market, base, quote, lot, tickValue, state }) => [
-      market,
-      [[0, 4, base], [4, 4, quote], [8, 8, lot], [16, 8, tickValue], [32, 4, MARKET_STATES[state]], OPEN],
-    ]),
-    subaccounts: pooled(slots.subaccounts, subaccounts.all(), formerOwner, ({ name, owner, number, holding, cancelAfter, quoted }) => [
-      ...([
-        [0, 32, owner],
-        [32, 4, number],
-        [36, 4, holding],
-      ] as const),
-      ...([
-        [40, 4, agentsOf(name)],
-        [48, 8, cancelAfter],
-        [56, 8, quoted],
-      ] as const),
-    ]),
-    holdings: pooled(slots.holdings, holdings.all(), none, ({ subaccount, asset, next, period, volume, volumeBefore, free, reserved }) => [
-      ...([
-        [0, 4, slotOf(subaccount)],
-        [4, 4, asset],
-        [8, 4, next],
-        [12, 4, period],
-      ] as const),
-      ...([
-        [16, 8, volume],
-        [24, 8, volumeBefore],
-        [32, 8, free],
-        [40, 8, reserved],
-      ] as const),
-    ]),
+    markets: listed(markets.all(), (market) => [market.market, marketFields(market)]),
+    subaccounts: pooled(slots.subaccounts, subaccounts.all(), formerOwner, (each) => subaccountFields(each, agentsOf(each.name))),
+    holdings: pooled(slots.holdings, [...holdings.all(), ...quoteNumbers.all()], none, (each) =>
+      "asset" in each ? holdingFields(each, slotOf(each.subaccount)) : quoteNumberFields(each, slotOf(each.subaccount)),
+    ),
     orders: pooled(slots.orders, orders.all(), none, (order) => orderFields(model, order)),
     agents: pooled(slots.agents, agents.all(), none, ({ key, owner, number, rights, market, till }) => [
       ...([
@@ -107,8 +84,66 @@ export function recordsOfMarkets(model: MarketsModel) {
   };
 }
 
+function marketFields({ base, quote, lot, tickValue, state, batchMs, auctionAtMs, minutes }: ModelMarket): readonly Field[] {
+  return [
+    [0, 4, base],
+    [4, 4, quote],
+    [8, 8, lot],
+    [16, 8, tickValue],
+    [32, 4, MARKET_STATES[state]],
+    [48, 4, batchMs],
+    [56, 8, auctionAtMs],
+    [64, 4, minutes.minute],
+    [68, 4, minutes.mean],
+    [72, 16, minutes.weights],
+    [88, 16, minutes.weighted],
+    [104, 4, minutes.minuteBefore],
+    [108, 4, minutes.meanBefore],
+    OPEN,
+  ];
+}
+
+function subaccountFields(subaccount: ModelSubaccount, agents: number): readonly Field[] {
+  return [
+    [0, 32, subaccount.owner],
+    [32, 4, subaccount.number],
+    [36, 4, subaccount.holding],
+    [40, 4, agents],
+    [48, 8, subaccount.cancelAfter],
+    [56, 8, subaccount.quoted],
+    [64, 8, subaccount.fromHeight],
+    [72, 8, subaccount.orderUnitsMax],
+    [80, 4, subaccount.mark?.market ?? 0],
+    [84, 4, subaccount.mark?.sides ?? 0],
+    [88, 8, subaccount.penaltyTillMs],
+    [96, 4, subaccount.quoteNumber],
+  ];
+}
+
+function holdingFields({ asset, next, period, volume, volumeBefore, free, reserved }: ModelHolding, subaccount: number): readonly Field[] {
+  return [
+    [0, 4, subaccount],
+    [4, 4, asset],
+    [8, 4, next],
+    [12, 4, period],
+    [16, 8, volume],
+    [24, 8, volumeBefore],
+    [32, 8, free],
+    [40, 8, reserved],
+  ];
+}
+
+function quoteNumberFields({ market, next, number }: ModelQuoteNumber, subaccount: number): readonly Field[] {
+  return [
+    [0, 4, QUOTE_NUMBER_TAG + subaccount],
+    [4, 4, market],
+    [8, 4, next],
+    [16, 8, number],
+  ];
+}
+
 function orderFields(model: MarketsModel, order: ModelOrder): readonly Field[] {
-  const { subaccount, subaccountSlot, id, market, side, mode, price, size, till, resting } = order;
+  const { subaccount, subaccountSlot, id, market, side, mode, price, size, till, resting, isCut } = order;
   const { base, quote } = model.marketOf(order);
   const holdingOf = (asset: number): number => model.holdings.get(`${subaccount}/${asset}`)?.slot ?? 0;
   return [
@@ -120,7 +155,7 @@ function orderFields(model: MarketsModel, order: ModelOrder): readonly Field[] {
       [20, 4, holdingOf(quote)],
     ] as const),
     ...([
-      [32, 4, MODES[mode] + (side === "sell" ? 1 : 0)],
+      [32, 4, MODES[mode] + (side === "sell" ? 1 : 0) + (isCut ? CUT : 0)],
       [36, 4, price],
       [40, 4, size],
       [48, 8, till],

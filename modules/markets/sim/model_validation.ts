@@ -36,13 +36,28 @@ export class ModelValidation {
   protected acting: Acting = { sender: "" };
   /** The failing conditions of the current operation. */
   protected failing: number[] = [];
+  /** True once a check has failed that comes before all later ones, whatever their codes. */
+  protected isDecided = false;
 
   constructor(model: MarketsModel) {
     this.model = model;
   }
 
   protected failIf(condition: boolean, code: number): void {
-    if (condition) this.failing.push(code);
+    if (condition && !this.isDecided) this.failing.push(code);
+  }
+
+  /** For the checks of version 2 whose place in the order is not that of their code. */
+  protected failHereIf(condition: boolean, code: number): void {
+    if (!condition || !this.isFine) return;
+    this.failing.push(code);
+    this.isDecided = true;
+  }
+
+  /** X76: if nothing has failed so far, ends the subaccount's marked orders. */
+  protected settle(subaccount: ModelSubaccount | undefined): void {
+    if (subaccount === undefined || !this.isFine) return;
+    this.failHereIf(!this.model.marks.settle(subaccount.name, { isUndoable: this.acting.isUndoable === true }), CODES.cancelTooCostly);
   }
 
   protected get isFine(): boolean {

@@ -6,9 +6,13 @@ import { isFunded, type Parties } from "../../../simulator/workload/ledger_model
 import type { RootParts } from "../../../simulator/workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
 import { assert } from "../../../types/assert.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import { marketParametersCodec } from "../../../types/genesis.ts";
 import { encodeMarketEvent } from "../../../types/markets/market_event.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
+import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { markets } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { findMarketsError } from "./checks.ts";
 import { MarketsModel } from "./model.ts";
@@ -29,6 +33,13 @@ export class MarketsModuleModel implements ModuleModel {
     this.model = new MarketsModel({ parameters, limits }, context.onUndo);
     this.#operations = new ModelMarketOperations(this.model, ledgerFor(context));
     this.#storage = context.storage;
+  }
+
+  upgrade({ id, version, parameters }: PlannedModule, block: ModelBlock): boolean {
+    const isNext = id === markets.id && version === this.model.version + 1;
+    if (!isNext || !bytesEqual(parameters, marketParametersCodec.encode(this.model.parameters))) return false;
+    this.model.upgrade(block);
+    return true;
   }
 
   beginBlock(block: ModelBlock): void {

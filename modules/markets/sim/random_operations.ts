@@ -16,6 +16,7 @@ import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactio
 
 /** What traders see before they act: the model's state, or their memory of what they sent. */
 export interface MarketsView {
+  readonly version: number;
   readonly height: number;
   readonly timeMs: number;
   readonly parameters: { readonly venue: AccountId };
@@ -70,7 +71,8 @@ const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
   [40, place],
   [22, quote],
   [10, cancel],
-  [1, cancelAll],
+  [2, cancelAll],
+  [0.3, orderLimitSet],
   [1, cancelAfter],
   [3, moveMoney],
   [1, agentSet],
@@ -133,10 +135,11 @@ function somePrice(stream: Stream): number {
   return PRICE + (stream.chance(0.08) ? stream.between(-400, 400) : stream.between(-6, 6));
 }
 
-/** Resting orders mostly leave a spread around the middle. */
+/** Resting orders mostly leave a spread around the middle, and some lie beyond the band. */
 function limitOf(stream: Stream, { side, mode }: { readonly side: Side; readonly mode: OrderMode }): number {
   const isAside = mode === "postOnly" && stream.chance(0.9);
-  return isAside ? PRICE + (side === "buy" ? -1 : 1) * stream.between(2, 9) : somePrice(stream);
+  if (!isAside) return somePrice(stream);
+  return PRICE + (side === "buy" ? -1 : 1) * (stream.chance(0.15) ? stream.between(90, 450) : stream.between(2, 9));
 }
 
 const someSize = (stream: Stream): number => (stream.chance(0.01) ? stream.pick([0, 2 ** 32 - 1]) : stream.between(1, SIZE));
@@ -146,8 +149,8 @@ function termsOf(
   kind: { readonly side: Side; readonly mode: OrderMode },
 ): { readonly price: number; readonly size: number } {
   const roll = stream.real();
-  if (roll < 0.01) return { price: PRICE + (kind.side === "buy" ? 400 : -400), size: 100 * SIZE };
-  if (roll < 0.014) return { price: 2 ** 30 - 1, size: 2 ** 32 - 1 };
+  if (roll < 0.03) return { price: PRICE + (kind.side === "buy" ? 400 : -400), size: kind.mode === "postOnly" ? 1 : 10 * SIZE };
+  if (roll < 0.034) return { price: 2 ** 30 - 1, size: 2 ** 32 - 1 };
   return { price: limitOf(stream, kind), size: someSize(stream) };
 }
 
@@ -163,9 +166,10 @@ function place(traders: RandomTraders, sender: AccountId): MarketOperation {
 }
 
 function quote(traders: RandomTraders, sender: AccountId): MarketOperation {
-  const { stream, model } = traders;
+  const { stream } = traders;
   const middle = stream.chance(0.1) ? somePrice(stream) : PRICE + stream.between(-1, 1);
-  const [bidSize, askSize] = [stream.chance(0.1) ? 0 : someSize(stream), stream.chance(0.1) ? 0 : someSize(stream)];
+  const sizeOfSide = (): number => (stream.chance(0.2) ? stream.below(2) : someSize(stream));
+  const [bidSize, askSize] = [sizeOfSide(), sizeOfSide()];
   const width = stream.between(stream.chance(0.05) ? 0 : 2, 8);
   return {
     ...{
@@ -175,8 +179,23 @@ function quote(traders: RandomTraders, sender: AccountId): MarketOperation {
       tillMs: someEnd(traders),
     },
     ...{ bid: bidSize === 0 ? 0 : Math.max(0, middle - width), bidSize, ask: askSize === 0 ? 0 : middle + width, askSize },
-    number: Math.max(0, model.height + stream.between(-1, 1)),
+    number: someNumber(traders),
   };
+}
+
+/** Mostly rises with the time. A few are at the bound of version 2, which keeps others out for seconds (X75). */
+function someNumber({ stream, model }: RandomTraders): number {
+  const roll = stream.real();
+  if (roll < 0.002) return (model.timeMs + 10_000 + stream.below(30)) * 1_000;
+  if (roll < 0.01 && model.version > 1) return Number.MAX_SAFE_INTEGER;
+  return Math.max(0, model.timeMs * 1_000 + stream.between(-1, 1));
+}
+
+/** Whether to use what only version 2 has. Version 1 must refuse it. */
+const usesVersion2 = ({ stream, model }: RandomTraders, chance: number): boolean => stream.chance(model.version > 1 ? chance : chance / 10);
+
+function orderLimitSet({ stream }: RandomTraders): MarketOperation {
+  return { type: "orderLimitSet", subaccount: stream.below(SUBACCOUNTS + 1), units: stream.chance(0.6) ? 0 : stream.between(100, 500) };
 }
 
 /** Mostly cancels an order that exists. */
@@ -192,7 +211,10 @@ function cancel(traders: RandomTraders, sender: AccountId): MarketOperation {
 }
 
 function cancelAll(traders: RandomTraders, sender: AccountId): MarketOperation {
-  return { type: "cancelAll", ...inMarket(traders, sender), sides: traders.stream.pick(["buy", "sell", "both"]) };
+  const { stream } = traders;
+  const scope = { ...inMarket(traders, sender), ...(stream.chance(0.3) && { market: ALL_MARKETS }) };
+  const number = usesVersion2(traders, 0.4) ? someNumber(traders) : 0;
+  return { type: "cancelAll", ...scope, sides: stream.pick(["buy", "sell", "both"]), number };
 }
 
 function cancelAfter(traders: RandomTraders, sender: AccountId): MarketOperation {
@@ -238,8 +260,9 @@ function agentSet(traders: RandomTraders, sender: AccountId): MarketOperation {
   };
 }
 
-/** Markets are open most of the time. */
-function asVenue({ stream, model, assets }: RandomTraders): MarketOperation {
+/** Markets are open most of the time, and in auction for a third of it. */
+function asVenue(traders: RandomTraders): MarketOperation {
+  const { stream, model, assets } = traders;
   const count = model.markets.all().length;
   const roll = stream.real();
   if (roll < 0.08)
@@ -257,7 +280,10 @@ function asVenue({ stream, model, assets }: RandomTraders): MarketOperation {
     return { type: "marketOpen", market: count + (stream.chance(0.9) ? 1 : 2), base: base as number, quote: quoted as number, ...terms };
   }
   const state = stream.chance(0.75) ? "open" : stream.pick(STATES);
-  return { type: "marketSet", market: stream.chance(0.02) ? count + 1 : 1 + stream.below(Math.max(1, count)), state };
+  const market = stream.chance(0.02) ? count + 1 : 1 + stream.below(Math.max(1, count));
+  if (!usesVersion2(traders, 0.4)) return { type: "marketSet", market, state };
+  const auctionAtMs = stream.chance(0.5) ? 0 : Math.max(0, model.timeMs + stream.between(-10, 100));
+  return { type: "marketSet", market, state, batchMs: stream.pick([0, 1, 25, 60]), auctionAtMs };
 }
 
 /** Sets a field that the operation's kind may not use. */

@@ -1,6 +1,8 @@
 /** Market traffic on a simulated chain. The venue opens the markets, traders deposit, and then all send random operations, sealed or open.
  *  Traders remember only what they sent, and predict no result. */
 
+import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { startPlanTraffic } from "../../../simulator/modules/plan_traffic.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import {
@@ -17,10 +19,12 @@ import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
-import { decodeMarketOperation, encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { marketFiguresOf } from "./compared_chain.ts";
+import { marketFiguresOf, marketsSectionOf } from "./compared_chain.ts";
 import { type MarketsView, randomOperations, type ViewedAgent, type ViewedOrder } from "./random_operations.ts";
+import { castStrategies, playInCluster } from "./strategies/in_cluster.ts";
+import { UNIT } from "./strategies/strategy.ts";
 
 const TRADERS = 4;
 const ASSETS = [FEE_ASSET, SECOND_ASSET] as const;
@@ -36,12 +40,20 @@ const ORDERS_REMEMBERED = 64;
 /** Expected time from the last final block to the block that includes a new order. */
 const AHEAD_MS = 300;
 
-const BEGINNING = [
-  { type: "assetAdmit", asset: FEE_ASSET, grainDigits: 1, unit: 100 },
-  { type: "assetAdmit", asset: SECOND_ASSET, grainDigits: 0, unit: 100 },
-  { type: "marketOpen", market: 1, base: SECOND_ASSET, quote: FEE_ASSET, lot: 3, tickValue: 1 },
-  { type: "marketOpen", market: 2, base: FEE_ASSET, quote: SECOND_ASSET, lot: 1, tickValue: 2 },
-] as const;
+/** Above the numbers of the traders' and other modules' clients. */
+const CLIENTS = { operator: 1_000, strategies: 1_001 } as const;
+const PLAN_HEIGHTS_AHEAD = 12;
+
+/** Strategies need a quote asset with a large unit, in which the random traders' orders would be too small. */
+function beginningOf({ hasStrategies }: { readonly hasStrategies: boolean }): readonly MarketOperation[] {
+  const second = hasStrategies ? { base: SECOND_ASSET, quote: FEE_ASSET } : { base: FEE_ASSET, quote: SECOND_ASSET };
+  return [
+    { type: "assetAdmit", asset: FEE_ASSET, grainDigits: 1, unit: 100 },
+    { type: "assetAdmit", asset: SECOND_ASSET, grainDigits: 0, unit: hasStrategies ? UNIT : 100 },
+    { type: "marketOpen", market: 1, base: SECOND_ASSET, quote: FEE_ASSET, lot: 3, tickValue: 1 },
+    { type: "marketOpen", market: 2, ...second, lot: 1, tickValue: 2 },
+  ];
+}
 
 const OPENINGS = [0, 1].flatMap((subaccount) => [
   { type: "subaccountOpen", subaccount } as const,
@@ -57,23 +69,37 @@ interface Sending {
 /** Funds the venue and the traders, and gives the chain its markets. */
 export function tradersGenesis({ scenario, ed25519 }: Pick<TrafficContext, "scenario" | "ed25519">): ModuleGenesis | undefined {
   if (scenario.markets === undefined) return undefined;
-  const { venue, traders } = participantsOf(scenario, ed25519);
-  return { spenders: [venue, ...traders], sections: { markets: marketFiguresOf(venue.account) } };
+  const { venue, traders, operators, casts } = participantsOf(scenario, ed25519);
+  const spenders = [venue, ...traders, ...operators, ...casts.flatMap(({ actors }) => actors)];
+  return { spenders, sections: marketsSectionOf(venue.account, scenario.markets.version) };
 }
 
-function participantsOf({ seed }: Scenario, ed25519: Ed25519Keys): { readonly venue: Actor; readonly traders: readonly Actor[] } {
+function participantsOf({ seed, markets }: Scenario, ed25519: Ed25519Keys) {
   const stream = createStream(seed, "traders' keys");
   const actor = (): Actor => actorOf(ed25519, stream.bytes(32));
-  return { venue: actor(), traders: Array.from({ length: TRADERS }, actor) };
+  const [venue, traders] = [actor(), Array.from({ length: TRADERS }, actor)];
+  const operators = markets?.upgradeAtMs === undefined ? [] : [actor()];
+  const venueSetting = { venue, parameters: marketFiguresOf(venue.account), base: FEE_ASSET, quote: SECOND_ASSET, firstMarket: 3 };
+  return { venue, traders, operators, casts: castStrategies({ ...venueSetting, count: markets?.strategies ?? 0, stream, actor }) };
 }
 
-export function startMarketTraffic({ scenario, ed25519, traffic, sealed, endsAtUs }: TrafficContext): ModuleTraffic | undefined {
+/** UP11 */
+function startUpgrade(context: TrafficContext, { venue, operator }: { readonly venue: Actor; readonly operator: Actor }) {
+  const step = { atMs: context.scenario.markets?.upgradeAtMs ?? 0, heightsAhead: PLAN_HEIGHTS_AHEAD, modules: [], isAwaited: true };
+  const plannedOf = () => [plannedMarketsOf(marketFiguresOf(venue.account))];
+  return startPlanTraffic(context, { steps: [step], plannedOf, operator, client: CLIENTS.operator });
+}
+
+export function startMarketTraffic(context: TrafficContext): ModuleTraffic | undefined {
+  const { scenario, ed25519, traffic, sealed, endsAtUs } = context;
   const { markets: plan, workload, builders = [], seed } = scenario;
   if (plan === undefined) return undefined;
   const { simulatedClient } = traffic;
-  const { venue, traders } = participantsOf(scenario, ed25519);
+  const { venue, traders, operators, casts } = participantsOf(scenario, ed25519);
+  const [upgrade] = operators.map((operator) => startUpgrade(context, { venue, operator }));
+  const versionOf = (): number => (plan.version === 1 && upgrade?.outstanding().length !== 0 ? 1 : 2);
   const stream = createStream(seed, "market workload");
-  const memory = new Memory(venue.account, () => simulatedClient.finalHeight);
+  const memory = new Memory(venue.account, { finalHeight: () => simulatedClient.finalHeight, versionOf });
   const known = { model: memory, stream, people: traders.map(({ account }) => account), assets: ASSETS };
   const firstClient = workload.clients + builders.length;
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
@@ -99,26 +125,35 @@ export function startMarketTraffic({ scenario, ed25519, traffic, sealed, endsAtU
     });
   }
 
-  sendOpen(venue, BEGINNING.map(encodeMarketOperation), {
+  const beginning = [...beginningOf({ hasStrategies: casts.length > 0 }), ...casts.flatMap(({ listing }) => listing)];
+  sendOpen(venue, beginning.map(encodeMarketOperation), {
     atUs: BEGINS_AT_US,
     expiryHeight: LATE,
     onDone({ atUs }) {
       if (atUs >= endsAtUs()) return;
       for (const trader of traders) sendOpen(trader, OPENINGS.map(encodeMarketOperation), { atUs, expiryHeight: LATE });
+      for (const [at, cast] of casts.entries()) playInCluster(context, cast, { atUs, client: CLIENTS.strategies + at, versionOf });
       scheduleNext(atUs + meanUs);
     },
   });
   return {
+    ...(upgrade && { outstanding: upgrade.outstanding }),
     observe(fact) {
+      upgrade?.observe(fact);
       if (fact.type === "finalized") memory.timeMs = Math.max(memory.timeMs, AHEAD_MS + (fact.blocks.at(-1)?.header.timeMs ?? 0));
     },
   };
 }
 
+interface SeenChain {
+  finalHeight(): number;
+  versionOf(): number;
+}
+
 /** What traders have sent, whether it succeeded or not. */
 class Memory implements MarketsView {
   readonly parameters: { readonly venue: AccountId };
-  readonly #finalHeight: () => number;
+  readonly #chain: SeenChain;
   readonly #markets: number[] = [1, 2];
   readonly #agents = new Map<string, ViewedAgent>();
   #orders: readonly ViewedOrder[] = [];
@@ -127,13 +162,17 @@ class Memory implements MarketsView {
   readonly agents = { get: (key: string) => this.#agents.get(key), all: () => [...this.#agents.values()] };
   readonly orders = { all: () => this.#orders };
 
-  constructor(venue: AccountId, finalHeight: () => number) {
+  constructor(venue: AccountId, chain: SeenChain) {
     this.parameters = { venue };
-    this.#finalHeight = finalHeight;
+    this.#chain = chain;
   }
 
   get height(): number {
-    return this.#finalHeight();
+    return this.#chain.finalHeight();
+  }
+
+  get version(): number {
+    return this.#chain.versionOf();
   }
 
   note(sender: AccountId, operations: readonly Operation[]): void {

@@ -86,6 +86,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
 
   function describeSubaccount(slot: number): Subaccount {
     const orderUnitsMax = subaccounts.getInteger(slot, SUBACCOUNT.orderUnitsMax);
+    const fromHeight = subaccounts.getInteger(slot, SUBACCOUNT.fromHeight);
     const held: Holding[] = [];
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) held.push(describeHolding(holding));
     return {
@@ -96,6 +97,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       cancelAfter: subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter),
       quoteNumber: state.quoteNumbers.highest(slot),
       ...(orderUnitsMax === 0 ? {} : { orderUnitsMax }),
+      ...(fromHeight === 0 ? {} : { fromHeight }),
     };
   }
 

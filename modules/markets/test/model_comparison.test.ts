@@ -4,10 +4,10 @@ import t from "tap";
 import { modules } from "../../../test/support/simulator.ts";
 import { compareMarkets } from "../sim/comparison.ts";
 
-/** Odd seeds run on a chain on which subaccounts cost a deposit, the third with narrow limits. */
+/** Odd seeds run on a chain on which subaccounts cost a deposit, and multiples of 3 with narrow limits. */
 for (const seed of [1, 2, 3]) {
-  t.test(`X1 to X27, MC1, MC2, MC3: compareMarkets, seed ${seed}: codes, events and roots equal the model's`, async (t) => {
-    const { difference, fills, codes, ends } = compareMarkets({ modules, seed, operations: 2_000 });
+  t.test(`X1 to X27, MC1, MC2, MC3: compareMarkets, version 1, seed ${seed}: codes, events and roots equal the model's`, async (t) => {
+    const { difference, fills, codes, ends } = compareMarkets({ modules, seed, versions: 1, operations: seed === 3 ? 4_000 : 2_000 });
     t.equal(difference, undefined);
     t.ok(fills > 50, `${fills} trades`);
     t.ok(codes.size > 20, `results: ${[...codes].join(", ")}`);
@@ -16,3 +16,20 @@ for (const seed of [1, 2, 3]) {
     t.ok(ends.has("room"), "orders end for want of room");
   });
 }
+
+t.test("X54, X71 to X80: compareMarkets, version 2 and the upgrade to it: codes, events and roots equal the model's", async (t) => {
+  const reached = new Set<string>();
+  for (const [seed, versions] of [
+    [4, 2],
+    [6, 2],
+    [9, "upgrade"],
+  ] as const) {
+    const { difference, version, fills, auctionFills, codes, ends } = compareMarkets({ modules, seed, versions, operations: 4_000 });
+    t.strictSame({ difference, version }, { difference: undefined, version: 2 }, `seed ${seed}`);
+    t.ok(fills - auctionFills > 50 && auctionFills > 10, `${fills} trades, ${auctionFills} of them in auctions`);
+    for (const name of [...codes, ...ends]) reached.add(name);
+  }
+  for (const name of ["quoteNumberAhead", "orderAboveLimit", "cancelTooCostly", "band", "money", "wouldTake", "room"]) {
+    t.ok(reached.has(name), `it reaches ${name}`);
+  }
+});

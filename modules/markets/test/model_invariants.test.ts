@@ -16,7 +16,12 @@ const [BUYER, SELLER] = TRADERS as [(typeof TRADERS)[0], (typeof TRADERS)[0]];
 
 /** Two orders rest, 10 ticks apart. */
 function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: MarketsModel } {
-  const ledger = new LedgerModel({ genesis: comparedGenesis({ hasDeposits: false }), chainId: CHAIN_ID, limits: FULL_LIMITS, modules });
+  const ledger = new LedgerModel({
+    genesis: comparedGenesis({ hasDeposits: false, version: 2 }),
+    chainId: CHAIN_ID,
+    limits: FULL_LIMITS,
+    modules,
+  });
   const order = (side: "buy" | "sell", price: number): readonly Operation[] => [
     encodeMarketOperation({ type: "place", subaccount: 0, market: 1, side, mode: "limit", price, size: 20, tillMs: 0, id: 1 }),
   ];

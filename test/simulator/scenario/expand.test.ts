@@ -49,7 +49,7 @@ t.test("expandSeed: one seed twice, the same scenario; other seeds, others", asy
 });
 
 /** Written down, so that another runtime or a slip in a stream shows. Whoever changes what seeds mean writes the new one here. */
-const DIGEST_OF_FIRST_SEEDS = "57197930e9d0057f";
+const DIGEST_OF_FIRST_SEEDS = "5d96f400c2a2f82c";
 
 t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are written down", async (t) => {
   const digest = createHash("sha256");

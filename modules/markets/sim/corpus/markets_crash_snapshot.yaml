@@ -9,7 +9,7 @@ seed: 1201
 protocol: { snapshotBlocks: 16 }
 sealing: { perSecond: 6 }
 builders: [{ bundlesPerSecond: 2 }]
-markets: { perSecond: 30 }
+markets: { perSecond: 30, version: 1 }
 workload: { clients: 1, perSecond: 4, mix: { transfer: 6, linked: 1 } }
 faults:
   - { type: kill, validator: 1, at: 1.5s, for: 400ms }

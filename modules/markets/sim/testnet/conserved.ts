@@ -6,20 +6,23 @@ import type { Answer } from "../../../../client/http.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
 import type { TrustOf } from "../../../../testnet/chain_trust.ts";
-import type { AccountId } from "../../../../types/ids.ts";
-import { MARKETS_ACCOUNT } from "../../../../types/markets/markets.ts";
+import { MARKETS_ACCOUNT, type SubaccountId } from "../../../../types/markets/markets.ts";
 
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;
 
-/** `owners` are all accounts that may have a subaccount number 0. A node that hides a subaccount can only make the check fail. In
+/** `subaccounts` are all that may exist. A node that hides a subaccount can only make the check fail. In
  *  `assets` a grain must be the smallest unit. Also returns false if the proofs cannot be had for one state. */
 export async function isConserved(
   rpc: Pick<Rpc, "subaccount" | "account">,
-  { owners, assets, trustOf }: { readonly owners: readonly AccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
+  {
+    subaccounts,
+    assets,
+    trustOf,
+  }: { readonly subaccounts: readonly SubaccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
 ): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const sums = await readSums(rpc, { owners, assets, trustOf });
+    const sums = await readSums(rpc, { subaccounts, assets, trustOf });
     if (sums !== undefined) return sums.every(({ held, vault }) => held === vault);
     // The chain advanced during the reads, and all proofs must be of one state.
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
@@ -37,10 +40,10 @@ interface AssetSums {
 
 async function readSums(
   rpc: Pick<Rpc, "subaccount" | "account">,
-  { owners, assets, trustOf }: Parameters<typeof isConserved>[1],
+  { subaccounts, assets, trustOf }: Parameters<typeof isConserved>[1],
 ): Promise<readonly AssetSums[] | undefined> {
   const [shown, vaults] = await Promise.all([
-    Promise.all(owners.map((owner) => rpc.subaccount({ owner, number: 0 }))),
+    Promise.all(subaccounts.map((id) => rpc.subaccount(id))),
     Promise.all(assets.map((asset) => rpc.account({ account: MARKETS_ACCOUNT, asset }))),
   ]);
   const [first] = vaults;
@@ -51,8 +54,8 @@ async function readSums(
   const held = new Map<number, bigint>();
   for (const [index, answer] of shown.entries()) {
     if (isMissing(answer)) continue;
-    const owner = owners[index] as AccountId;
-    const proven = verifyHoldings({ owner, number: 0, certified: answer.ok ? answer.value.certified : undefined }, trust);
+    const id = subaccounts[index] as SubaccountId;
+    const proven = verifyHoldings({ ...id, certified: answer.ok ? answer.value.certified : undefined }, trust);
     if (!proven.ok) return undefined;
     heights.add(proven.header.executedHeight);
     for (const { asset, free, reserved } of proven.value) held.set(asset, (held.get(asset) ?? 0n) + BigInt(free) + BigInt(reserved));

@@ -10,4 +10,5 @@ export const testnet: ModuleTestnet<MarketSettings> = {
   },
   plan: planMarkets,
   start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),
+  plantBug: async (market) => (await import("./planted_bug.ts")).plantBug(market),
 };

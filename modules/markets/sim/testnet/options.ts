@@ -11,11 +11,16 @@ export interface MarketSettings {
   readonly quotes: number;
   readonly makers: number;
   readonly takers: number;
+  /** One more trader tries to shut the others out with orders of one lot. */
+  readonly hasDust?: true;
+  /** The markets trade in auctions this far apart (X71). */
+  readonly auctionMs?: number;
 }
 
 const MARKETS_MAX = 16;
 const QUOTES_MAX = 200_000;
 const TRADERS_MAX = 200;
+const AUCTION_MS_MAX = 60_000;
 
 export const MARKET_OPTIONS = {
   markets: {
@@ -30,11 +35,18 @@ export const MARKET_OPTIONS = {
     about: "two-sided quotes per second of all makers (16 for each maker and market); needs --markets",
   },
   takers: { type: "string", value: "N", about: "traders that send a sealed order each second (20); needs --markets" },
+  dust: { type: "boolean", about: "one more trader tries to shut the others out with 9,000 orders of one lot at a time; needs --markets" },
+  "auction-ms": {
+    type: "string",
+    value: "N",
+    about: `the markets trade in an auction every N ms, up to ${AUCTION_MS_MAX}; needs --markets`,
+  },
+  flaw: { type: "boolean", about: "plants a bug in all validators that makes the last market halt at its first trade; needs --markets" },
 } as const;
 
 /** Returns undefined without markets. Throws CommandFailure "usage". */
 export function planMarkets(
-  values: OptionValues<typeof MARKET_OPTIONS> & { readonly "no-receipts"?: boolean },
+  values: OptionValues<typeof MARKET_OPTIONS> & { readonly "no-receipts"?: boolean; readonly keep?: boolean },
   { application, kept }: PlannedNetwork,
 ): ModuleNeeds<MarketSettings> | undefined {
   const keptMarkets = kept?.hasReceipts === true ? kept.extraAssets : 0;
@@ -43,12 +55,22 @@ export function planMarkets(
     integerOf(values[name], { name: `--${name}`, min: 0, max: TRADERS_MAX, fallback: markets === 0 ? 0 : fallback });
   // In a resumed network, genesis has fixed how many accounts own the traded assets.
   const funded = kept?.extraAssetOwners ?? Number.POSITIVE_INFINITY;
+  const dusters = values.dust === true ? 1 : 0;
   const makers = tradersOf("makers", Math.min(4, Math.ceil(funded / 2)));
-  const takers = tradersOf("takers", Math.min(20, Math.max(0, funded - makers)));
+  const takers = tradersOf("takers", Math.min(20, Math.max(0, funded - makers - dusters)));
+  const auctionMs = integerOf(values["auction-ms"], { name: "--auction-ms", min: 1, max: AUCTION_MS_MAX, fallback: 0 });
+  const hasPlantedBug = values.flaw === true;
   const quotes = integerOf(values.quotes, { name: "--quotes", min: 1, max: QUOTES_MAX, fallback: 0 });
   const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
     [markets === 0 && makers + takers > 0, "--makers and --takers need --markets: there is nothing to trade on without"],
     [quotes > 0 && makers === 0, "--quotes needs --markets and at least one maker"],
+    [markets === 0 && dusters > 0, "--dust needs --markets"],
+    [markets === 0 && auctionMs > 0, "--auction-ms needs --markets"],
+    [markets === 0 && hasPlantedBug, "--flaw needs --markets"],
+    [
+      hasPlantedBug && (values.keep === true || kept !== undefined),
+      "--flaw goes without a kept network: only validators with the bug can execute its blocks",
+    ],
     [application === "null" && markets > 0, "--markets needs --application ledger: the null application has no money"],
     [values["no-receipts"] === true && markets > 0, "--no-receipts goes without --markets: a chain with markets always certifies results"],
   ];
@@ -56,8 +78,9 @@ export function planMarkets(
   if (mistake !== undefined) throw new CommandFailure("usage", mistake);
   if (markets === 0) return undefined;
   const needs = {
-    settings: { markets, quotes, makers, takers },
-    accounts: makers + takers,
+    settings: { markets, quotes, makers, takers, ...(dusters > 0 && ({ hasDust: true } as const)), ...(auctionMs > 0 && { auctionMs }) },
+    ...(hasPlantedBug && { plantedBug: markets }),
+    accounts: makers + takers + dusters,
     extraAssets: markets,
     offOption: "--markets 0",
     traffic:

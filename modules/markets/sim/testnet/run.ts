@@ -7,6 +7,7 @@ import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testne
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { waitForSealingKey } from "../../../../testnet/sealed_traffic.ts";
 import { isConserved } from "./conserved.ts";
+import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
 import { baseAssetOf } from "./parameters.ts";
 import type { MarketsSummary } from "./tally.ts";
@@ -15,19 +16,22 @@ import { createMarketTraffic, openMarkets } from "./traffic.ts";
 const REQUEST_DEADLINE_MS = 10_000;
 
 export async function startMarkets(settings: MarketSettings, context: ModuleContext): Promise<ModuleRun> {
-  const { markets, quotes } = settings;
+  const { markets, quotes, auctionMs } = settings;
   const { files, accounts, say, targets, finalHeight } = context;
   say("waiting for the validators to make their sealing key, with which takers seal their orders");
   const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingSuite()]);
-  const [makers, takers] = [accounts.slice(0, settings.makers), accounts.slice(settings.makers)];
-  const options = { files, markets, quotes, makers, takers, targets, finalHeight, key, suite };
+  const [makers, takers] = [accounts.slice(0, settings.makers), accounts.slice(settings.makers, settings.makers + settings.takers)];
+  const duster = settings.hasDust === true ? accounts.at(-1) : undefined;
+  const options = { files, markets, quotes, auctionMs, makers, takers, duster, targets, finalHeight, key, suite };
   await openMarkets(options);
   say(`${markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
   const traffic = createMarketTraffic(options);
   traffic.start();
   if (context.isMeasured) traffic.count();
   // Users may trade with any account of the testnet, so the check covers all of them.
-  const owners = [files.issuer, ...files.accounts].map(({ account }) => account);
+  const subaccounts = [files.issuer, ...files.accounts].flatMap(({ account: owner }) =>
+    Array.from({ length: owner === duster?.account ? DUST_SUBACCOUNTS : 1 }, (_, number) => ({ owner, number })),
+  );
   const assets = [FEE_ASSET, ...Array.from({ length: markets }, (_, index) => baseAssetOf(index + 1))];
   return {
     openTransactions: () => traffic.tally.counters.open,
@@ -35,12 +39,18 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
     async conclude() {
       const [witness] = targets();
       const rpc = witness && createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
-      const conserved = rpc !== undefined && (await isConserved(rpc, { owners, assets, trustOf: await createTrustOf(rpc, files.genesis) }));
-      const summary: MarketsSummary = { ...traffic.tally.summary(), conserved };
-      const { orders, fills, volume } = summary;
+      const conserved =
+        rpc !== undefined && (await isConserved(rpc, { subaccounts, assets, trustOf: await createTrustOf(rpc, files.genesis) }));
+      const summary: MarketsSummary = { ...traffic.tally.summary(), ...traffic.incidents.summary(), conserved };
+      const { orders, fills, volume, shutOut, auctions, halted } = summary;
+      const incidents = [
+        duster !== undefined || shutOut > 0 ? `; ${shutOut} orders shut out` : "",
+        auctionMs === undefined ? "" : `; ${auctions} auctions`,
+        halted > 0 ? `; ${halted} of ${markets} markets halted` : "",
+      ].join("");
       return {
         summary,
-        text: `${orders} orders, ${fills} fills, volume ${volume}; money ${conserved ? "conserved" : "NOT SHOWN TO BE CONSERVED"}`,
+        text: `${orders} orders, ${fills} fills, volume ${volume}; money ${conserved ? "conserved" : "NOT SHOWN TO BE CONSERVED"}${incidents}`,
       };
     },
   };

@@ -17,6 +17,12 @@ export interface MarketsSummary {
   readonly fills: number;
   /** In units of the quote asset. */
   readonly volume: number;
+  /** Orders of makers and takers that were refused or ended for want of room on the chain or in a block. */
+  readonly shutOut: number;
+  /** Auctions in which something traded. */
+  readonly auctions: number;
+  /** Markets that a failed check has halted (X47). */
+  readonly halted: number;
   /** True if the subaccounts' holdings equal the vault's balance, proven against one certified state. */
   readonly conserved: boolean;
 }
@@ -37,7 +43,7 @@ export interface MarketTally {
   readonly counters: MarketCounters;
   noteSent(sent: Sent, nowMs: number): void;
   noteEvent(event: ChainEvent, nowMs: number): void;
-  summary(): Omit<MarketsSummary, "conserved">;
+  summary(): Omit<MarketsSummary, "conserved" | "shutOut" | "auctions" | "halted">;
 }
 
 const UNDER_WAY_MAX = 16_384;

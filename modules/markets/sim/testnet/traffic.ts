@@ -27,15 +27,19 @@ import { retryAfterStandstill, runningMs } from "../../../../testnet/running_tim
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 import type { SealingKey } from "../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { DUST_OPENING, dustFor } from "./dust.ts";
+import { createIncidents, type Incidents } from "./incidents.ts";
 import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "./parameters.ts";
 import { createRandomWalk } from "./random_walk.ts";
 import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
 
 export interface MarketTraffic {
   readonly tally: MarketTally;
+  readonly incidents: Incidents;
   start(): void;
   /** The tally follows the events of one validator from now on. */
   count(): void;
@@ -49,6 +53,9 @@ export interface MarketTrafficOptions {
   readonly quotes: number;
   readonly makers: readonly FundedAccount[];
   readonly takers: readonly FundedAccount[];
+  /** The trader of `--dust`. */
+  readonly duster?: FundedAccount | undefined;
+  readonly auctionMs?: number | undefined;
   readonly targets: () => readonly LoadTarget[];
   readonly finalHeight: () => number;
   readonly key: SealingKey;
@@ -59,6 +66,9 @@ const REQUEST_DEADLINE_MS = 5_000;
 const QUOTE_INTERVAL_MS = 250;
 const TAKE_INTERVAL_MS = 1_000;
 const PAY_INTERVAL_MS = 2_000;
+const DUST_INTERVAL_MS = 2_000;
+/** LN8: a higher fee class runs first. */
+const DUST_FEE_FACTOR = 4;
 const LATE_MS_MAX = 1_000;
 const LAYERS = 4;
 /** The distance between quote layers, in ticks. */
@@ -71,7 +81,8 @@ const SILENCE_HEIGHTS = 100;
 const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld", "nonceReplayed"]);
 
 /** Opens the markets, and gives every trader a subaccount with money. Throws CommandFailure "liveness" where that does not happen. */
-export async function openMarkets({ files, markets, makers, takers, targets, suite }: MarketTrafficOptions): Promise<void> {
+export async function openMarkets(options: MarketTrafficOptions): Promise<void> {
+  const { files, markets, makers, takers, duster, auctionMs, targets, suite } = options;
   const chainId = chainIdOf(files.genesis);
   const rpc = rpcOf(targets, 0);
   const send = (who: FundedAccount, operations: readonly Operation[]): Promise<void> =>
@@ -85,11 +96,13 @@ export async function openMarkets({ files, markets, makers, takers, targets, sui
     ...numbers.flatMap((market) => [
       admitAsset({ asset: baseAssetOf(market), grainDigits: 0, unit: UNIT }),
       openMarket({ market, base: baseAssetOf(market), quote: FEE_ASSET, lot: LOT, tickValue: TICK_VALUE }),
+      ...(auctionMs === undefined ? [] : [encodeMarketOperation({ type: "marketSet", market, state: "open", batchMs: auctionMs })]),
     ]),
   ]);
   const assets = [FEE_ASSET, ...numbers.map(baseAssetOf)];
   const money = assets.map((asset) => deposit({ asset, grains: DEPOSIT }));
-  await Promise.all([...makers, ...takers].map((who) => send(who, [openSubaccount(), ...money])));
+  const openings = [...makers, ...takers].map((who) => send(who, [openSubaccount(), ...money]));
+  await Promise.all([...openings, duster && send(duster, DUST_OPENING)]);
 }
 
 /** Also true if an earlier run on the same network has done it. */
@@ -110,6 +123,8 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   const { files, markets, makers, takers, targets, finalHeight } = options;
   const chainId = chainIdOf(files.genesis);
   const tally = createMarketTally();
+  const honest = [...makers, ...takers].map(({ account }) => account);
+  const incidents = createIncidents({ traders: honest, hasAuctions: options.auctionMs !== undefined });
   const pace = quotePaceOf(options);
   const walks = Array.from({ length: markets }, () => createRandomWalk(FIRST_PRICE));
   const prices = walks.map(() => FIRST_PRICE);
@@ -126,9 +141,12 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   }
 
   /** While no validator serves, nothing is sent. */
-  async function submit(trader: Trader, { bytes, sent, orders }: Submission): Promise<void> {
+  async function submit(trader: Trader, { bytes, hash, sent, orders }: Submission): Promise<void> {
     if (targets().length === 0) return;
-    tally.noteSent(sent, runningMs());
+    if (sent !== undefined) {
+      tally.noteSent(sent, runningMs());
+      incidents.noteSent(hash);
+    }
     const rpc = rpcOf(targets, trader.index);
     const answer = await rpc.submit(bytes, { signal: ending.signal });
     if (answer.ok) tally.counters.orders += orders;
@@ -148,6 +166,25 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     return made.transaction;
   }
 
+  function sealed({ account }: Trader, { nonce, operations, feeFactor }: Sealing): PreparedTransaction | undefined {
+    const gasLimit = Math.max(GAS_LIMIT, operations.length);
+    const terms = { gasLimit, fee: feeFactor * Number(feeIn(files, gasLimit)), expiryHeight: Height.of(finalHeight() + EXPIRES_AFTER) };
+    const made = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce, operations, ...terms });
+    return made.ok ? made.transaction : undefined;
+  }
+
+  /** Its transactions count neither as orders nor as shut out. */
+  function startDuster(who: FundedAccount): Promise<void> {
+    const trader = traderOf(who, 0);
+    const bursts = prices.map((_, at) => dustFor(at + 1));
+    let round = 0;
+    return repeat(DUST_INTERVAL_MS, async () => {
+      const burst = bursts[round++ % markets] ?? [];
+      const made = burst.flatMap((operations) => sealed(trader, { nonce: trader.nonce++, operations, feeFactor: DUST_FEE_FACTOR }) ?? []);
+      await Promise.all(made.map((transaction) => submit(trader, { ...transaction, sent: undefined, orders: 0 })));
+    });
+  }
+
   function startMaker(who: FundedAccount, maker: number): Promise<void> {
     const trader = traderOf(who, maker);
     return repeat(pace.intervalMs, () => {
@@ -157,7 +194,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
         cancelAfter({ height: Height.of(finalHeight() + SILENCE_HEIGHTS) }),
         ...quotes,
       ]);
-      return submit(trader, { bytes, sent: { type: "quotes", hash }, orders: 2 * quotes.length });
+      return submit(trader, { bytes, hash, sent: { type: "quotes", hash }, orders: 2 * quotes.length });
     });
   }
 
@@ -172,35 +209,34 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
       const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
       const size = 1 + SIZES.order + Math.floor(Math.random() * SIZES.order);
       const operations = [placeOrder({ market, side, price, size, id, mode: "immediateOrCancel" })];
-      const terms = {
-        gasLimit: GAS_LIMIT,
-        sizeClass: 0,
-        fee: Number(feeIn(files, GAS_LIMIT)),
-        expiryHeight: Height.of(finalHeight() + EXPIRES_AFTER),
-      };
-      const sealed = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce: id, operations, ...terms });
-      if (sealed.ok) await submit(trader, { bytes: sealed.transaction.bytes, sent: { type: "order", owner: account.id, id }, orders: 1 });
+      const made = sealed(trader, { nonce: id, operations, feeFactor: 1 });
+      if (made !== undefined) await submit(trader, { ...made, sent: { type: "order", owner: account.id, id }, orders: 1 });
     };
     const pay = (): Promise<void> => {
       const { bytes, hash } = signed(account, trader.nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
-      return submit(trader, { bytes, sent: { type: "transfer", hash }, orders: 0 });
+      return submit(trader, { bytes, hash, sent: { type: "transfer", hash }, orders: 0 });
     };
     return [repeat(TAKE_INTERVAL_MS, take), repeat(PAY_INTERVAL_MS, pay)];
   }
 
   async function listen(baseUrl: string, from: Height): Promise<void> {
-    const events = followEvents({ baseUrl, from, types: ["fill", "receipt"], signal: ending.signal });
-    for await (const event of events) tally.noteEvent(event, runningMs());
+    const events = followEvents({ baseUrl, from, types: ["fill", "receipt", "gone", "market"], signal: ending.signal });
+    for await (const event of events) {
+      tally.noteEvent(event, runningMs());
+      incidents.noteEvent(event);
+    }
   }
 
   return {
     tally,
+    incidents,
     start() {
       const walk = setInterval(() => {
         for (const [at, next] of walks.entries()) prices[at] = next();
       }, QUOTE_INTERVAL_MS);
       ending.signal.addEventListener("abort", () => clearInterval(walk), { once: true });
       running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
+      if (options.duster !== undefined) running.push(startDuster(options.duster));
     },
     count() {
       const [witness] = targets();
@@ -224,9 +260,16 @@ interface Trader {
   nonce: number;
 }
 
-interface Submission {
-  readonly bytes: Uint8Array;
-  readonly sent: Sent;
+interface Sealing {
+  readonly nonce: number;
+  readonly operations: readonly Operation[];
+  /** Times the least fee. */
+  readonly feeFactor: number;
+}
+
+interface Submission extends PreparedTransaction {
+  /** Undefined for what the summary leaves out. */
+  readonly sent: Sent | undefined;
   readonly orders: number;
 }
 

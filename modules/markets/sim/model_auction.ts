@@ -1,0 +1,117 @@
+/** X71 in the model: a market's step while it is in auction. Shares no code with `state/`. */
+
+import type { Side } from "../../../types/markets/markets.ts";
+import { greatest, least } from "./model_prices.ts";
+import type { ModelOrder } from "./model_records.ts";
+import { allows, type ModelStep, sizeOf } from "./model_step.ts";
+
+export function matchInAuction(step: ModelStep): void {
+  const { model, market } = step;
+  const entered = enter(step);
+  if (market.state !== "open" || market.auctionAtMs > model.timeMs) return;
+  cancelDead(step);
+  const price = findPrice(step);
+  if (price !== undefined && !tradeAt(price, entered, step)) return;
+  const unfilled = step.orders().filter(({ mode }) => mode === "immediateOrCancel");
+  for (const order of unfilled.sort((one, other) => one.slot - other.slot)) step.end(order, "unfilled");
+  const isUncrossed = uncross(step);
+  if (market.batchMs !== 0) model.changeMarket(market, { auctionAtMs: model.timeMs + market.batchMs });
+  else if (isUncrossed) {
+    model.changeMarket(market, { auctionAtMs: 0 });
+    model.reportMarket(market);
+  }
+}
+
+/** Returns how many orders rest. */
+function enter(step: ModelStep): number {
+  const { makers, takers } = step.arrivals();
+  const { state } = step.market;
+  if (state !== "open") {
+    for (const order of makers) {
+      if (state === "cancelsOnly") step.end(order, "marketClosed");
+      else step.rest(order);
+    }
+    for (const order of takers) step.end(order, "marketClosed");
+    return 0;
+  }
+  for (const order of takers) if (order.mode === "fillOrKill") step.end(order, "unfilled");
+  const entering = step.inOrderOfEntry([...makers, ...takers.filter(({ mode }) => mode !== "fillOrKill")]);
+  for (const order of entering) step.rest(order);
+  return entering.length;
+}
+
+/** Walks both sides as far as they could trade. */
+function cancelDead(step: ModelStep): void {
+  const { low, high } = step.prices;
+  const queues = { buy: step.queue("buy"), sell: step.queue("sell") };
+  const arrive = (side: Side): { readonly price: bigint; size: bigint } | undefined => {
+    for (let order = queues[side].shift(); order !== undefined; order = queues[side].shift()) {
+      const why = step.whyDead(order);
+      if (why === undefined) return { price: order.price, size: order.size };
+      step.end(order, why);
+    }
+    return undefined;
+  };
+  let [buy, sale] = [arrive("buy"), arrive("sell")];
+  while (buy !== undefined && sale !== undefined && least(buy.price, high) >= greatest(sale.price, low)) {
+    const size = least(buy.size, sale.size);
+    buy.size -= size;
+    sale.size -= size;
+    if (buy.size === 0n) buy = arrive("buy");
+    if (sale.size === 0n) sale = arrive("sell");
+  }
+}
+
+/** Demand and supply change only at a limit, so the best price is at or beside a limit, an edge of the band, or the reference. */
+function findPrice(step: ModelStep): bigint | undefined {
+  const { low, high, reference } = step.prices;
+  const [buys, sales] = [step.queue("buy"), step.queue("sell")];
+  const [highest, lowest] = [least(buys[0]?.price ?? 0n, high), greatest(sales[0]?.price ?? high + 1n, low)];
+  const limits = [...buys, ...sales].flatMap(({ price }) => [price - 1n, price, price + 1n]);
+  const prices = [...new Set([low, high, reference, ...limits])].filter((price) => price >= lowest && price <= highest);
+  const distance = (one: bigint, other: bigint): bigint => greatest(one, other) - least(one, other);
+  const rated = prices.map((price) => {
+    const lotsOf = (orders: readonly ModelOrder[]): bigint => sizeOf(orders.filter((order) => allows(order, price)));
+    const [demand, supply] = [lotsOf(buys), lotsOf(sales)];
+    return { price, volume: least(demand, supply), surplus: distance(demand, supply), distance: distance(price, reference) };
+  });
+  rated.sort((one, other) =>
+    Number(other.volume - one.volume || one.surplus - other.surplus || one.distance - other.distance || one.price - other.price),
+  );
+  return rated[0]?.price;
+}
+
+/** Returns false if a trade found no room. */
+function tradeAt(price: bigint, entered: number, step: ModelStep): boolean {
+  let [free, left] = [entered, step.model.limits.auctionTradesMax];
+  let last: readonly ModelOrder[] = [];
+  let hasRoom = true;
+  for (;;) {
+    const [buyer, seller] = [step.first("buy"), step.first("sell")];
+    if (buyer === undefined || seller === undefined || !allows(buyer, price) || !allows(seller, price)) break;
+    hasRoom = free > 0 || (left > 0 && step.blockRoom.trades > 0);
+    if (!hasRoom) break;
+    if (free > 0) free -= 1;
+    else {
+      left -= 1;
+      step.blockRoom.trades -= 1;
+    }
+    step.trade({ buyer, seller, price, taker: "auction" });
+    last = [buyer, seller];
+  }
+  for (const order of last.flatMap((each) => step.current(each) ?? [])) {
+    if (order.mode !== "immediateOrCancel" && step.isTooSmall(order)) step.end(order, "money");
+  }
+  return hasRoom;
+}
+
+/** Ends the orders that cross only outside the band. Returns false if the book stays crossed. */
+function uncross(step: ModelStep): boolean {
+  for (;;) {
+    const [buy, sale] = [step.first("buy"), step.first("sell")];
+    if (buy === undefined || sale === undefined || buy.price < sale.price) return true;
+    if (sale.price > step.prices.high) step.end(buy, "band");
+    else if (buy.price < step.prices.low) step.end(sale, "band");
+    else return false;
+  }
+}

@@ -1,0 +1,101 @@
+/** Continuous trading of version 2 in the model (X73, X74, X77, X79, X80). Shares no code with `state/`. */
+
+import type { Side } from "../../../types/markets/markets.ts";
+import { mayMeet, pairInTheMiddle, slidPrice, tradeWithBook, whyCancelled, whyNotAll } from "./model_matching.ts";
+import { least } from "./model_prices.ts";
+import type { ModelOrder } from "./model_records.ts";
+import { allows, type ModelStep, otherSide, placeOf, sizeOf } from "./model_step.ts";
+
+export function matchContinuously(step: ModelStep): void {
+  const { makers, takers } = step.arrivals();
+  const { state } = step.market;
+  for (const order of makers) {
+    if (state === "cancelsOnly") step.end(order, "marketClosed");
+    else step.rest(order);
+  }
+  if (state === "open") {
+    meetInTheMiddle(takers, step);
+    for (const given of takers) {
+      const taker = step.current(given);
+      if (taker !== undefined) take(taker, step);
+    }
+  } else for (const order of takers) step.end(order, "marketClosed");
+  slide(makers, step);
+}
+
+/** X80 */
+function meetInTheMiddle(takers: readonly ModelOrder[], step: ModelStep): void {
+  const isBetterThanBook = (order: ModelOrder): boolean => {
+    const best = step.first(order.side);
+    return best === undefined || !allows(best, order.price);
+  };
+  const candidates = takers.filter((order) => mayMeet(order) && isBetterThanBook(order));
+  const wantedBy = (side: Side): bigint => sizeOf(candidates.filter((order) => order.side === side));
+  const size = least(wantedBy("buy"), wantedBy("sell"));
+  if (size === 0n) return;
+  const [bid, ask] = [priceWithDepth("buy", size, step), priceWithDepth("sell", size, step)];
+  if (bid === undefined || ask === undefined || ask - bid < 2n) return;
+  const price = (bid + ask) / 2n;
+  const betterFor = ({ side }: ModelOrder): bigint =>
+    sizeOf(step.queue(otherSide(side)).filter((order) => order.price !== price && allows(order, price)));
+  const willing = candidates.filter((order) => allows(order, price) && order.size > betterFor(order));
+  pairInTheMiddle(willing, step, { price, needsRoom: false });
+}
+
+/** The price at which a side of the book adds up to `size`. */
+function priceWithDepth(side: Side, size: bigint, step: ModelStep): bigint | undefined {
+  const levels = [...Map.groupBy(step.queue(side), ({ price }) => price)].slice(0, step.model.limits.middleLevelsMax);
+  let sum = 0n;
+  for (const [price, orders] of levels) {
+    sum += sizeOf(orders);
+    if (sum >= size) return price;
+  }
+  return undefined;
+}
+
+function take(given: ModelOrder, step: ModelStep): void {
+  const whyNot = given.mode === "fillOrKill" ? whyNotAll(given, step, { bound: given.price, tradesMax: step.room + 1 }) : undefined;
+  if (whyNot !== undefined) return whyNot === "room" ? step.end(given, whyNot) : leave(given, step);
+  let hasTraded = false;
+  for (let taker = step.current(given); taker !== undefined; taker = step.current(given)) {
+    const met = step.metBy(taker);
+    if (met === undefined) return leave(taker, step);
+    const why = whyCancelled(met, taker, step);
+    if (why !== undefined) {
+      step.end(met, why);
+      continue;
+    }
+    if (hasTraded && step.room === 0) return step.end(taker, "room");
+    if (hasTraded) step.useRoom();
+    hasTraded = true;
+    tradeWithBook(taker, met, step);
+    const left = step.current(met);
+    if (left !== undefined && step.isTooSmall(left)) step.end(left, "money");
+  }
+}
+
+/** What becomes of a taker that finds nothing more. */
+function leave(taker: ModelOrder, step: ModelStep): void {
+  if (taker.mode !== "limit") step.end(taker, taker.isCut && step.first(otherSide(taker.side)) !== undefined ? "band" : "unfilled");
+  else if (step.isTooSmall(taker)) step.end(taker, "money");
+  else step.rest(taker);
+}
+
+/** X79 */
+function slide(makers: readonly ModelOrder[], step: ModelStep): void {
+  const present = { bid: step.first("buy")?.price ?? 0n, ask: step.first("sell")?.price ?? 0n };
+  const { bid, ask } = step.prices.bid + step.prices.ask === 0n ? present : step.prices;
+  const middle = bid !== 0n && ask !== 0n ? (bid + ask) / 2n : bid + ask;
+  const beyond = ({ side, price }: ModelOrder): number => Number(side === "buy" ? price - middle : middle - price);
+  const crossing = makers.flatMap((order) => step.current(order) ?? []).filter((order) => step.metBy(order) !== undefined);
+  for (const { name } of crossing) step.absent.add(name);
+  for (const order of crossing.sort((one, other) => beyond(one) - beyond(other) || placeOf(one) - placeOf(other))) {
+    step.absent.delete(order.name);
+    const met = step.metBy(order);
+    if (met === undefined) continue;
+    const price = slidPrice(order, met);
+    if (price === undefined) step.end(order, "wouldTake");
+    else if (step.isTooSmall({ price, size: order.size })) step.end(order, "money");
+    else step.rest(order, price);
+  }
+}
