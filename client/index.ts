@@ -147,6 +147,7 @@ export {
   transfer,
   voidPending,
 } from "./operations.ts";
+export type { FeedChange } from "./oracles/feed_change.ts";
 export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";

@@ -8,8 +8,10 @@ import { oracles as api } from "../../types/oracles/oracles.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
-import { inputError, orThrow, show } from "../modules/errors.ts";
+import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
+import { type AnnounceResult, venue } from "../venue/index.ts";
+import { type FeedChange, setFeedInputOf } from "./feed_change.ts";
 
 /** What never changes about a feed. */
 export interface FeedInfo {
@@ -52,6 +54,8 @@ export interface OraclesClient {
     prices: Readonly<Record<string, Decimal>>,
     options?: OperationOptions & { readonly timeMs?: number | undefined },
   ): Promise<Receipt>;
+  /** For a key of the venue: announces a new feed, or a change of one. It runs when the venue has approved it and its delay has passed. */
+  setFeed(change: FeedChange, options?: OperationOptions): Promise<AnnounceResult>;
 }
 
 type Raw = ModuleClient<typeof api>;
@@ -85,6 +89,13 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         return value === undefined ? throwUnknown(raw, info.symbol) : indexViewOf(info, value, { height, timeMs: header.timeMs });
       },
       report: (prices, options) => report({ client, raw, feed }, prices, options),
+      async setFeed(change, options) {
+        checkKeys(change, ["symbol", "decimals", "reporters", "jumpLimit"], 'setFeed({ symbol: "BTC/USD", decimals: 2, reporters })');
+        const symbol = symbolOf(change.symbol);
+        const present = (await list(raw)).find((each) => each.symbol === symbol);
+        const input = setFeedInputOf({ ...change, symbol }, present && { ...present, reporters: present.reporters.map((each) => each.reporter) });
+        return client.use(venue).venue.announce(raw.operations.setFeed(input), options);
+      },
     };
   },
 };

@@ -1,16 +1,20 @@
 /** The commands of the oracles. */
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { addFeedSet } from "./feed_set.ts";
 import { addFeeds } from "./feeds.ts";
 import { addReporter } from "./reporter.ts";
 
 export const commands: ModuleCommands = {
   add(program, ending) {
     addFeeds(program);
+    addFeedSet(program);
     addReporter(program, ending);
   },
   examples: {
     feeds: ["feeds", "feeds BTC/USD", "feeds BTC/USD --prove"],
+    feed: ["feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0"],
+    "feed set": ["feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0", "feed set BTC/USD --jump-limit 10% --seed-file venue.seed"],
     reporter: ["reporter sources.json --dry-run --duration 5", "reporter sources.json --seed-file reporter.seed"],
   },
 };

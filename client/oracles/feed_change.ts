@@ -1,0 +1,31 @@
+/** X88: a change of a feed in the module's units. It is checked here, since the chain refuses it only when its announcement is due. */
+
+import { parsePercent } from "../../types/assets/units.ts";
+import * as feeds from "../../types/oracles/feeds.ts";
+import { oracles } from "../../types/oracles/oracles.ts";
+import { asInput } from "../modules/assets.ts";
+import { inputError } from "../modules/errors.ts";
+import { idOf } from "../modules/session.ts";
+
+/** What is left out stays as it is. A new feed needs `decimals` and `reporters`. */
+export interface FeedChange {
+  readonly symbol: string;
+  readonly decimals?: number | undefined;
+  /** 4 to 16 accounts. They replace the present ones. */
+  readonly reporters?: readonly string[] | undefined;
+  /** A larger move of the index waits two seconds for confirmation. A new feed has "5%". */
+  readonly jumpLimit?: string | undefined;
+}
+
+/** The arguments of `setFeed`. `present` is the feed as it is, if it exists. Throws ClientError "badInput". */
+export function setFeedInputOf(change: FeedChange, present: Omit<FeedChange, "symbol"> = {}) {
+  const { symbol, decimals = present.decimals, reporters: ids = present.reporters, jumpLimit = present.jumpLimit } = change;
+  if (decimals === undefined || !Array.isArray(ids)) throw inputError(`${symbol} is a new feed, so it needs decimals and a list of reporters.`);
+  if (decimals !== (present.decimals ?? decimals)) throw inputError(`${symbol} has ${present.decimals} decimals, and they never change.`);
+  const jumpPpm = jumpLimit === undefined ? feeds.JUMP_PPM_DEFAULT : asInput(() => parsePercent(jumpLimit, "the jump limit"));
+  if (decimals >>> 0 !== decimals || decimals > feeds.FEED_DECIMALS_MAX || jumpPpm < feeds.JUMP_PPM_MIN)
+    throw inputError(oracles.errors.badTerms.advice);
+  const reporters = feeds.encodeReporters(ids.map((id: string) => idOf(id, "reporters")));
+  if (feeds.decodeReporters(reporters) === undefined) throw inputError(oracles.errors.badReporters.advice);
+  return { symbol, decimals, jumpPpm, reporters };
+}

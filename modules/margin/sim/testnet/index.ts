@@ -1,0 +1,27 @@
+/** Margin's part of a testnet: perpetuals on the oracles' feeds, with automatic traders, and a check that their money is conserved. */
+
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
+import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
+import { TESTNET_FEEDS_MAX } from "../../../oracles/sim/testnet/price_paths.ts";
+import { accountsFor, type PerpSettings } from "./parameters.ts";
+
+export const testnet: ModuleTestnet<PerpSettings> = {
+  options: {
+    perps: {
+      type: "string",
+      value: "N",
+      about: `perpetuals with reporters, traders and backstops, up to ${TESTNET_FEEDS_MAX}; 0 for none (0)`,
+    },
+  },
+  help: { example: "sealstone testnet --perps 2 --duration 30                   # perpetuals, with liquidations" },
+  parameters: { contracts: "", ...DEFAULT_CONTRACT_FEES },
+  plan(values) {
+    const perps = perpsOf(values);
+    if (perps === 0) return undefined;
+    const accounts = accountsFor(perps);
+    const traffic = `${accounts} traders on ${perps} perpetual${perps === 1 ? "" : "s"}`;
+    return { settings: { perps }, accounts, extraAssets: 0, activates: true, offOption: "--perps 0", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startPerps(settings, context),
+};
