@@ -62,5 +62,11 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./oracles/sim/testnet/index.ts"),
     commands: () => import("./oracles/commands/index.ts"),
   },
-  { api: margin, state: () => import("./margin/state/index.ts") },
+  {
+    api: margin,
+    state: () => import("./margin/state/index.ts"),
+    node: () => import("./margin/node/index.ts"),
+    testnet: () => import("./margin/sim/testnet/index.ts"),
+    commands: () => import("./margin/commands/index.ts"),
+  },
 ];

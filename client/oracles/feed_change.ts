@@ -20,7 +20,8 @@ export interface FeedChange {
 /** The arguments of `setFeed`. `present` is the feed as it is, if it exists. Throws ClientError "badInput". */
 export function setFeedInputOf(change: FeedChange, present: Omit<FeedChange, "symbol"> = {}) {
   const { symbol, decimals = present.decimals, reporters: ids = present.reporters, jumpLimit = present.jumpLimit } = change;
-  if (decimals === undefined || !Array.isArray(ids)) throw inputError(`${symbol} is a new feed, so it needs decimals and a list of reporters.`);
+  if (decimals === undefined || !Array.isArray(ids))
+    throw inputError(`${symbol} is a new feed, so it needs decimals and a list of reporters.`);
   if (decimals !== (present.decimals ?? decimals)) throw inputError(`${symbol} has ${present.decimals} decimals, and they never change.`);
   const jumpPpm = jumpLimit === undefined ? feeds.JUMP_PPM_DEFAULT : asInput(() => parsePercent(jumpLimit, "the jump limit"));
   if (decimals >>> 0 !== decimals || decimals > feeds.FEED_DECIMALS_MAX || jumpPpm < feeds.JUMP_PPM_MIN)

@@ -93,7 +93,10 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         checkKeys(change, ["symbol", "decimals", "reporters", "jumpLimit"], 'setFeed({ symbol: "BTC/USD", decimals: 2, reporters })');
         const symbol = symbolOf(change.symbol);
         const present = (await list(raw)).find((each) => each.symbol === symbol);
-        const input = setFeedInputOf({ ...change, symbol }, present && { ...present, reporters: present.reporters.map((each) => each.reporter) });
+        const input = setFeedInputOf(
+          { ...change, symbol },
+          present && { ...present, reporters: present.reporters.map((each) => each.reporter) },
+        );
         return client.use(venue).venue.announce(raw.operations.setFeed(input), options);
       },
     };

@@ -67,6 +67,6 @@ export const oracles = defineModule({
     badReporters: `Name ${feeds.REPORTERS_MIN} to ${feeds.REPORTERS_MAX} different reporters.`,
     decimalsFixed: "The decimals of a feed never change. Give those that it has.",
     tooManyFeeds: `A chain has at most ${feeds.FEEDS_MAX} feeds.`,
-    notApproved: "The venue has not approved exactly this change, or its delay has not passed. Announce it, and send it again then.",
+    notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
   },
 });

@@ -22,18 +22,29 @@ t.test("MC1, MC4, MC5: the testnet's check notices a lost grain, a lost lot and 
       listings: table([{ market: 1 }, { asset: 1 }]),
       marks: table([{ market: 1 }, { dust: 0 }]),
       pools: { get: () => ok({ held: 110, fees: 10 }) },
-      accounts: table([{ owner: "a", subaccount: 0 }, { asset: 1, cash, debt: 0 }]),
+      accounts: table([
+        { owner: "a", subaccount: 0 },
+        { asset: 1, cash, debt: 0 },
+      ]),
       positions: table([{ market: 1 }, { long: 2, short: 0, fundingSum: 3n << 31n }], [{ market: 1 }, { long: 0, short, fundingSum: 0n }]),
       health: () => ok({ equity }),
     };
     return findImbalance(reader, 1, () => Promise.resolve(balance));
   };
   const errors = await Promise.all([{}, { cash: 96 }, { balance: 109n }, { short: 1 }, { equity: -1 }].map(check));
-  t.same(errors.map((error) => error?.slice(-4, -1)), [undefined, "MC1", "MC1", "MC4", "MC5"]);
+  t.same(
+    errors.map((error) => error?.slice(-4, -1)),
+    [undefined, "MC1", "MC1", "MC4", "MC5"],
+  );
 });
 
 t.test("delaysOf: a delay counts from the first price that the index before did not know", async (t) => {
-  const indices = [[11_000, 10_600], [12_000, 11_600], [13_000, 11_600], [15_000, 14_600]].map(([timeMs, reportedMs]) => ({ feed: 1, timeMs, reportedMs }));
+  const indices = [
+    [11_000, 10_600],
+    [12_000, 11_600],
+    [13_000, 11_600],
+    [15_000, 14_600],
+  ].map(([timeMs, reportedMs]) => ({ feed: 1, timeMs, reportedMs }));
   const delayOf = (causedMs) => delaysOf(indices, [{ feed: 1, causedMs, doneMs: causedMs + 50 }]).p50;
   t.same([11_000, 12_000, 13_000, 15_000].map(delayOf), [null, 1_050, 2_050, 3_050]);
 });

@@ -31,7 +31,8 @@ async function setFeed(symbol: string, options: Options): Promise<void> {
   const client = clientOf(options, await readSigner(options)).use(oracles).oracles;
   const { announcements, receipt } = await sent(client.setFeed({ symbol, decimals, reporters, jumpLimit }, { prove: false }));
   const announcement = announcements[0]?.announcement;
-  const next = announcement === undefined ? "It needed no delay" : `It is announcement ${announcement}; "sealstone venue" shows when it runs`;
+  const next =
+    announcement === undefined ? "It needed no delay" : `It is announcement ${announcement}; "sealstone venue" shows when it runs`;
   const text = `Block ${receipt.height}: announced the feed ${symbol.toUpperCase()}. ${next}.`;
   printResult({ announcement: announcement ?? null, hash: receipt.hash, height: receipt.height }, { json, text, pipe: "text" });
 }
