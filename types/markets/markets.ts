@@ -11,6 +11,8 @@ export const MARKETS_ACCOUNT: AccountId = toHex<AccountId>(asciiBytes("sealstone
 export const ALL_MARKETS = 2 ** 32 - 1;
 /** Ids that users choose for orders are below this; those of quotes begin here. */
 export const ORDER_ID_MAX = 2 ** 52;
+/** The ids of forced and triggered orders, which a module sends, begin here. */
+export const SENT_ORDER_ID_FIRST = ORDER_ID_MAX + 2 ** 51;
 export const QUOTE_LAYERS = 16;
 
 /** noTakers: orders rest and nothing trades, while a first book builds up. */
@@ -214,9 +216,9 @@ export function quoteOrderId({ market, layer, side }: { readonly market: number;
   return ORDER_ID_MAX + (market * QUOTE_LAYERS + layer) * 2 + (side === "sell" ? 1 : 0);
 }
 
-/** Undefined: the id is one that a user chose. */
+/** Undefined: the id is one that a user or a module chose. */
 export function quoteOfOrderId(id: number): { readonly market: number; readonly layer: number; readonly side: Side } | undefined {
-  if (id < ORDER_ID_MAX) return undefined;
+  if (id < ORDER_ID_MAX || id >= SENT_ORDER_ID_FIRST) return undefined;
   const place = Math.floor((id - ORDER_ID_MAX) / 2);
   return { market: Math.floor(place / QUOTE_LAYERS), layer: place % QUOTE_LAYERS, side: id % 2 === 1 ? "sell" : "buy" };
 }

@@ -7,7 +7,7 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { assert } from "../../../types/assert.ts";
 import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import type { EventLog } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
@@ -20,7 +20,6 @@ import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "./service.ts";
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
 /** X73: these orders close positions of any size. */
 const HAS_NO_LEAST = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
-const SENT_ID_FIRST = ORDER_ID_MAX + 2 ** 51;
 
 /** Two orders that meet, by their slots. */
 export interface Pair {
@@ -139,7 +138,7 @@ export class MarketStep {
     const { orders } = this.state;
     const { subaccount } = sent;
     const flags = sent.flags | ORDER_OPTIONS.immediateOrCancel;
-    const id = SENT_ID_FIRST + sent.id;
+    const id = SENT_ORDER_ID_FIRST + sent.id;
     const price = this.band.cut((flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
     let { size } = sent;
     // X65: what waits for the same auction adds up.

@@ -1,6 +1,5 @@
 /** Opens the perpetuals of a testnet, starts their traders, and sums up what became of them. */
 
-import { SENT_ORDER_ID_FIRST } from "../../../../";
 import { admitAsset, openSubaccount } from "../../../../client/market_operations.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
@@ -11,6 +10,7 @@ import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
+import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
