@@ -109,7 +109,10 @@ export async function cancelTrigger(context: MarginContext, request: MarginReque
   checkKeys(request, keysOf("id"), "cancelTrigger({ id })");
   const { id, subaccount: given, ...how } = request;
   const { subaccount } = await context.accountOf({ subaccount: given });
-  return context.send([context.module.operations.cancelTrigger({ subaccount, id: wholeNumberOf(id, "id", 2 ** 32) })], how);
+  return context.send([context.module.operations.cancelTrigger({ subaccount, id: wholeNumberOf(id, "id", 2 ** 32) })], {
+    ...how,
+    urgent: true,
+  });
 }
 
 /** FE7: it is sent alone and open, because only then is it urgent. */
@@ -119,7 +122,7 @@ export async function takeOver(context: MarginContext, request: Takeover): Promi
   const from = { owner: idOf(target?.owner, "target.owner"), target: subaccountOf(target.subaccount, "target.subaccount") };
   const sharePpm = /^\s*100(\.0*)?\s*%\s*$/.test(share) ? WHOLE_SHARE_PPM : asInput(() => parsePercent(share, "a share that is not all"));
   const { subaccount } = await context.accountOf({ subaccount: given });
-  return context.send([context.module.operations.takeOver({ subaccount, ...from, sharePpm })], how);
+  return context.send([context.module.operations.takeOver({ subaccount, ...from, sharePpm })], { ...how, urgent: true });
 }
 
 export async function takeFromFund(

@@ -195,7 +195,7 @@ export class ModuleRuntime implements DeclaredModules {
     frame.transaction = undefined;
     const { key, rank = 0 } = urgency ?? {};
     if (frame.code !== 0 || typeof key !== "string" || key.length > URGENT_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
-    return { group: hook.module, key: `${hook.module}/${key}`, rank };
+    return { group: `${hook.module}.${hook.name}`, key: `${hook.module}/${key}`, rank };
   }
 
   /** L2: the fee of a transaction of so many slots, given the one that the chain's parameters ask. */

@@ -11,7 +11,7 @@ export interface Urgency {
 
 /** The urgency of one operation, with a key that no other module has. */
 export interface UrgentClaim {
-  /** The module, or the kind of a one-slot operation. Each group has its own room, so cancels never crowd out reports. */
+  /** The kind of operation. Each group has its own room, so cancels never crowd out reports or takeovers. */
   readonly group: string;
   readonly key: string;
   readonly rank: number;

@@ -212,7 +212,7 @@ t.test("MK20: the hook sees arguments, sender and the last block; one that fails
     const bytes = buildTransaction({ payload, sign: () => new Uint8Array(64) });
     return world.ledger.plain.urgentClaims(bytes, 0, bytes.length);
   };
-  t.same(claimsOf(first, 1), [{ group: "first", key: `first/${BOB} 0 1`, rank: 1 }]);
+  t.same(claimsOf(first, 1), [{ group: "first.mark", key: `first/${BOB} 0 1`, rank: 1 }]);
   t.equal(claimsOf(second, 1), undefined);
   for (const number of [2, 3, 4, 5, 6]) t.equal(claimsOf(first, number), undefined, `mark ${number}`);
   world.send(call(first, "mark", { number: 1 }));
