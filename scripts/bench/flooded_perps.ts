@@ -1,4 +1,4 @@
-/** Perpetuals under tenfold spam (FE6, TN30): two runs of the testnet on the same prices, one calm and one with `--flood`. */
+/** Perpetuals under tenfold spam (FE6, TN30): two runs of the testnet, one calm and one with `--flood`. */
 
 import type { MarginSummary } from "../../modules/margin/sim/testnet/run.ts";
 import type { OraclesSummary } from "../../modules/oracles/sim/testnet/run.ts";
