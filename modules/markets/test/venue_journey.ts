@@ -24,6 +24,7 @@ export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<vo
   await checkOpening(t, world);
   await checkTrades(t, world);
   await checkMaking(t, world);
+  await checkAuctions(t, world);
 }
 
 async function checkOpening(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
@@ -62,7 +63,7 @@ async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: Wor
   await refuses(
     taker.markets.buy({ market, size: "0.01" }),
     "badInput",
-    /the minimum in SOL\/EUR is 5 EUR: at 100.43 that takes at least 0.050 SOL/,
+    /the minimum in SOL\/EUR is 5 EUR: at 99.43 that takes at least 0.051 SOL/,
   );
   await refuses(taker.markets.buy({ market, size: "5" }), "fundsTooLow", /the account has 200 EUR/);
   await refuses(taker.markets.buy({ market, size: 2 as never }), "badInput", /in a string/);
@@ -151,4 +152,20 @@ async function checkMaking(t: Test, { maker, taker, refuses }: World): Promise<v
   const onSigned = async () => ++signed === 2 && (await taker.markets.cancel({ id: crossing.id, ...FAST }));
   const renewed = await maker.markets.quote({ market, ask, onSigned, ...FAST });
   t.same([renewed.ask.price, signed], ["100.00", 2], "X22: a quote that slid is sent again until it rests at its price");
+}
+
+async function checkAuctions(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
+  await taker.markets.limitOrders({ amount: "8", asset: "EUR", ...FAST });
+  await refuses(taker.markets.buy({ market, size: "0.1", price: "100", ...FAST }), "orderAboveLimit", /limit/);
+  await taker.markets.limitOrders({ amount: "0", asset: "EUR", ...FAST });
+  const { conditions } = await venue.markets.setState({ market, state: "open", batchMs: 100, ...FAST });
+  t.match(conditions, { auction: { batchMs: 100 }, band: { reference: "100.00" }, isHalted: false }, "X71");
+  const steps = await Array.fromAsync(taker.markets.iceberg({ market, side: "buy", size: "0.1", visible: "0.1", price: "102", ...FAST }));
+  t.match(steps.at(-1), { status: "filled", averagePrice: "100.00" });
+
+  const held = Promise.withResolvers();
+  const late = maker.markets.quote({ market, ask: { price: "105", size: "0.1" }, onSigned: () => held.promise, ...FAST });
+  await maker.markets.cancel(FAST);
+  held.resolve();
+  await refuses(late, "quoteTooOld", /higher number/);
 }
