@@ -1,0 +1,75 @@
+/** The model's operations that an agent may send too (X10): triggers (X70), takeovers (X44) and purchases from a fund (X45). */
+
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
+import { equityOf, isActive, lotValueOf, MILLION } from "./amounts.ts";
+import { endTrigger, nextSequence } from "./changes.ts";
+import { isReached } from "./liquidation.ts";
+import type { Account, Contract, Input, Model, Result } from "./store.ts";
+import * as takeovers from "./takeovers.ts";
+
+type Refusal = Exclude<Result, "ok">;
+type Scope = { readonly subaccount: number; readonly market: number };
+
+function servedBy({ store, context }: Model, { subaccount, market }: Scope, right: "cancel" | "trade"): Account | Refusal {
+  const slot = context.markets.authorize(context.sender.words, subaccount, market, AGENT_RIGHTS[right]);
+  if (slot < 0) return slot === -MARKET_CODES.noRight ? "noRight" : "subaccountNotFound";
+  return store.accountAt(slot) ?? "noMarginAccount";
+}
+
+function inContract(model: Model, scope: Scope, act: (account: Account, contract: Contract) => Result): Result {
+  const [account, contract] = [servedBy(model, scope, "trade"), model.store.contractOf(scope.market)];
+  if (typeof account === "string") return account;
+  if (account.id.owner !== model.context.sender.id) model.reach("X70 by an agent");
+  if (contract === undefined) return "contractNotFound";
+  return contract.pool === account.pool ? act(account, contract) : "wrongAsset";
+}
+
+export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result {
+  const { store, context, limits } = model;
+  const { subaccount: _subaccount, ...terms } = input;
+  return inContract(model, input, (account, contract) => {
+    const { triggers, pool } = account;
+    if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
+    const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
+    const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
+    if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
+    if (isReached(terms, contract)) return "triggerReached";
+    if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
+    if (triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
+    if (store.accounts.flatMap((each) => each.triggers).length >= limits.triggersMax) return "noRoom";
+    if (equityOf(account) < 10n * pool.unit * BigInt(triggers.length + 1)) return "marginTooLow";
+    const sequence = nextSequence(model);
+    store.set(account, { triggers: [...triggers, { ...terms, sequence }].sort((left, right) => left.id - right.id) });
+    context.emit.triggerPlaced({ ...account.id, ...terms, sequence: BigInt(sequence) });
+    return "ok";
+  });
+}
+
+export function cancelTrigger(model: Model, { subaccount, id }: Input<"cancelTrigger">): Result {
+  for (const account of model.store.accounts) {
+    const trigger = account.triggers.find((each) => each.id === id);
+    if (trigger === undefined || servedBy(model, { subaccount, market: trigger.market }, "cancel") !== account) continue;
+    endTrigger(model, account, trigger, "cancelled");
+    return "ok";
+  }
+  const account = servedBy(model, { subaccount, market: ALL_MARKETS }, "cancel");
+  return typeof account === "string" ? account : "triggerNotFound";
+}
+
+const resultOf = (taken: takeovers.Taken): Result => (typeof taken === "string" ? taken : "ok");
+
+export function takeOver(model: Model, input: Input<"takeOver">): Result {
+  const taker = servedBy(model, { subaccount: input.subaccount, market: ALL_MARKETS }, "trade");
+  if (typeof taker === "string") return taker;
+  if (input.sharePpm < 1 || input.sharePpm > MILLION) return "badShare";
+  const target = model.store.accounts.find(({ id }) => id.owner === input.owner && id.subaccount === input.target);
+  return target === undefined ? "notOpenToTakeover" : resultOf(takeovers.takeOver(model, { taker, target }, BigInt(input.sharePpm)));
+}
+
+export function takeFromFund(model: Model, input: Input<"takeFromFund">): Result {
+  return inContract(model, input, (taker, contract) =>
+    isActive(model, contract) ? resultOf(takeovers.takeFromFund(model, taker, contract, BigInt(input.size))) : "contractNotActive",
+  );
+}

@@ -1,0 +1,104 @@
+/** What an account is worth and what it needs (X30, X36, X37), as the table "Amounts" of EXACTLY.md defines it. Nothing here writes. */
+
+import { MARKET_STATES } from "../../../../types/markets/markets.ts";
+import type { Account, Contract, Model, Position, Prices } from "./store.ts";
+
+export const MILLION = 1_000_000n;
+export const SUM_SCALE = 2n ** 32n;
+const LOTS_MAX = 2n ** 32n - 1n;
+
+export const abs = (value: bigint): bigint => (value < 0n ? -value : value);
+export const min = (...values: readonly bigint[]): bigint => values.reduce((least, each) => (each < least ? each : least));
+export const max = (left: bigint, right: bigint): bigint => (left > right ? left : right);
+export const divideUp = (value: bigint, by: bigint): bigint => (value > 0n ? (value + by - 1n) / by : value / by);
+export const descending = (left: bigint, right: bigint): number => Number(right - left);
+
+export function sum<Item>(items: readonly Item[], amountOf: (item: Item) => bigint): bigint {
+  let total = 0n;
+  for (const item of items) total += amountOf(item);
+  return total;
+}
+
+/** The marks and funding sums at which an account is valued. */
+export type PricesOf = (contract: Contract) => Prices;
+const PRESENT: PricesOf = (contract) => contract;
+
+export const lotValueOf = (contract: Contract): bigint => contract.mark * contract.tickValue;
+export const maintenanceRateOf = ({ terms }: Contract): bigint => BigInt(terms.initialPpm) / 2n;
+export const discountOf = (contract: Contract): bigint => (contract.mark * maintenanceRateOf(contract)) / (2n * MILLION);
+export const capLotsOf = (contract: Contract): bigint =>
+  min(LOTS_MAX, (BigInt(contract.terms.capUnits) * contract.pool.unit) / lotValueOf(contract));
+/** X90: the most lots that the orders of a position may lead to. */
+export const lotsMaxOf = (contract: Contract): bigint => min(LOTS_MAX, 2n ** 50n / lotValueOf(contract));
+
+/** X37. */
+export function initialRateOf(contract: Contract, longs = contract.longs): bigint {
+  const [base, cap] = [BigInt(contract.terms.initialPpm), BigInt(contract.terms.capUnits)];
+  const open = divideUp(longs * lotValueOf(contract), contract.pool.unit);
+  if (2n * open <= cap) return base;
+  return open >= cap ? MILLION : base + divideUp((MILLION - base) * (2n * open - cap), cap);
+}
+
+export function needOf(contract: Contract, lots: bigint, longs = contract.longs): bigint {
+  if (lots === 0n) return 0n;
+  return max(10n * contract.pool.unit, divideUp(abs(lots) * lotValueOf(contract) * initialRateOf(contract, longs), MILLION));
+}
+
+export function maintenanceOfLots(contract: Contract, lots: bigint, mark = contract.mark): bigint {
+  if (lots === 0n) return 0n;
+  return max(5n * contract.pool.unit, divideUp(abs(lots) * mark * contract.tickValue * maintenanceRateOf(contract), MILLION));
+}
+
+export const owedOf = ({ size, fundingSum }: Position, prices: Prices): bigint =>
+  divideUp(size * (prices.fundingSum - fundingSum), SUM_SCALE);
+
+export function worthOf(position: Position, prices: Prices = position.contract): bigint {
+  return position.size * prices.mark * position.contract.tickValue - owedOf(position, prices);
+}
+
+export function equityOf({ cash, positions }: Account, pricesOf = PRESENT): bigint {
+  return cash + sum(positions, (position) => worthOf(position, pricesOf(position.contract)));
+}
+
+export function maintenanceOf({ positions }: Account, pricesOf = PRESENT): bigint {
+  return sum(positions, ({ contract, size }) => maintenanceOfLots(contract, size, pricesOf(contract).mark));
+}
+
+export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
+export const initialOf = ({ positions }: Account): bigint => sum(positions, (position) => needOf(position.contract, worstOf(position)));
+export const freeMarginOf = (account: Account): bigint => max(0n, equityOf(account) - initialOf(account));
+export const valueOf = (positions: readonly Position[]): bigint => sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
+export const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
+export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(contract.fund) - contract.floor);
+
+/** X35: what may leave the account by its margin alone. It is negative if the account is short of that. */
+export function spareOf(account: Account): bigint {
+  const kept = max(divideUp(valueOf(account.positions), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
+  return equityOf(account) - max(initialOf(account), kept);
+}
+
+export const findPosition = ({ positions }: Account, contract: Contract): Position | undefined =>
+  positions.find((position) => position.contract === contract);
+
+/** The account's position, or an empty one that it does not hold. */
+export const positionOf = (account: Account, contract: Contract): Position =>
+  findPosition(account, contract) ?? { contract, size: 0n, cost: 0n, buys: 0n, sells: 0n, reducers: 0, fundingSum: 0n, fundingPaid: 0n };
+
+/** The account as it would be with so many more lots, bought at the mark. Only margins may be computed from the result. */
+export function withLots(account: Account, contract: Contract, lots: bigint): Account {
+  const position = positionOf(account, contract);
+  return { ...account, positions: [...account.positions.filter((each) => each !== position), { ...position, size: position.size + lots }] };
+}
+
+/** `direction` is 1 for a buyer and −1 for a seller. */
+export const reducibleOf = ({ size }: Position, direction: bigint): bigint => max(0n, -direction * size);
+
+export const isActive = ({ context }: Model, { status, market }: Contract): boolean =>
+  status === "live" && context.markets.stateOf(market) === MARKET_STATES.open;
+
+export const activePositionsOf = (model: Model, { positions }: Account): readonly Position[] =>
+  positions.filter(({ contract, size }) => size !== 0n && isActive(model, contract));
+
+/** X30: whether the account itself may have so many more positions. */
+export const mayHold = ({ limits }: Model, { mode, positions }: Account, more: number): boolean =>
+  positions.length + more <= (mode === "isolated" ? 1 : limits.accountPositionsMax);

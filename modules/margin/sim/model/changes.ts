@@ -1,0 +1,112 @@
+/** The model's basic changes: of a position with its funding (X30, X32), of cash, and of the money that the module holds (X55). */
+
+import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
+import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
+import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
+import type { margin } from "../../api.ts";
+import { abs, findPosition, max, min, owedOf, positionOf, SUM_SCALE } from "./amounts.ts";
+import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
+
+type Why<Name extends "positionClosed" | "triggerEnded"> = ValuesOf<(typeof margin.events)[Name]>["why"];
+
+export const HELD_END = 2n ** 51n;
+const COST_MAX = 2n ** 52n;
+const REFILL_MS = 8n * 3_600_000n;
+
+export const sideOf = (lots: bigint): "buy" | "sell" => (lots > 0n ? "buy" : "sell");
+
+export function credit({ store }: Model, account: Account, grains: bigint): void {
+  store.set(account, { cash: account.cash + grains });
+}
+
+export function moveCash(model: Model, { from, to }: { readonly from: Account; readonly to: Account }, grains: bigint): void {
+  credit(model, from, -grains);
+  credit(model, to, grains);
+}
+
+/** Replaces a position of the account, and removes it once it is empty. */
+export function putPosition({ store }: Model, account: Account, position: Position): void {
+  const { contract, size, buys, sells, reducers } = position;
+  const isKept = account.mode === "fund" || size !== 0n || buys !== 0n || sells !== 0n || reducers !== 0;
+  const positions = [...account.positions.filter((each) => each.contract !== contract), ...(isKept ? [position] : [])];
+  store.set(account, { positions: positions.sort((left, right) => left.contract.market - right.contract.market) });
+}
+
+/** Buys so many lots, or sells them if the number is negative. */
+export function change(model: Model, account: Account, contract: Contract, { lots, price }: Change): void {
+  const position = positionOf(account, contract);
+  const [before, after] = [position.size, position.size + lots];
+  const owed = owedOf(position, contract);
+  const dust = contract.dust + SUM_SCALE * owed - before * (contract.fundingSum - position.fundingSum);
+  if (dust >= SUM_SCALE) model.reach("X32 dust makes a grain");
+  if (owed !== 0n) model.reach(owed > 0n ? "X32 funding paid" : "X32 funding received");
+  credit(model, contract.fund, dust / SUM_SCALE);
+  model.store.set(contract, { dust: dust % SUM_SCALE, longs: contract.longs + max(0n, after) - max(0n, before) });
+  const lotPrice = price * contract.tickValue;
+  credit(model, account, -owed - lots * lotPrice);
+  const isFlipped = before * after < 0n;
+  if (isFlipped) model.reach("X30 change of sides");
+  const reduced = (): bigint => position.cost - (position.cost * abs(lots)) / abs(before);
+  const cost = isFlipped ? abs(after) * lotPrice : before * lots < 0n ? reduced() : min(COST_MAX, position.cost + abs(lots) * lotPrice);
+  putPosition(model, account, { ...position, size: after, cost, fundingSum: contract.fundingSum, fundingPaid: position.fundingPaid + owed });
+  if (before === 0n || before * after > 0n) return;
+  for (const trigger of account.triggers) {
+    if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(model, account, trigger, "positionClosed");
+  }
+}
+
+interface Change {
+  readonly lots: bigint;
+  readonly price: bigint;
+}
+
+/** Reports lots that left a position without an order. `lots` are those of the closing trade. */
+export function reportClosed({ context }: Model, { id }: Account, { market, mark }: Contract, closing: Closing): void {
+  const { lots, why, grains = 0n } = closing;
+  context.emit.positionClosed({ ...id, side: sideOf(lots), why, market, size: Number(abs(lots)), price: Number(mark), grains });
+}
+
+interface Closing {
+  readonly lots: bigint;
+  readonly why: Why<"positionClosed">;
+  readonly grains?: bigint;
+}
+
+/** Passes a whole position to its fund at the mark. */
+export function passToFund(model: Model, account: Account, contract: Contract, closing: Omit<Closing, "lots">): void {
+  const lots = findPosition(account, contract)?.size ?? 0n;
+  change(model, account, contract, { lots: -lots, price: contract.mark });
+  change(model, contract.fund, contract, { lots, price: contract.mark });
+  moveCash(model, { from: account, to: contract.fund }, closing.grains ?? 0n);
+  reportClosed(model, account, contract, { ...closing, lots: -lots });
+}
+
+export function endTrigger({ store, context }: Model, account: Account, trigger: Trigger, why: Why<"triggerEnded">): void {
+  store.set(account, { triggers: account.triggers.filter((each) => each !== trigger) });
+  context.emit.triggerEnded({ ...account.id, why, id: trigger.id, market: trigger.market, sequence: BigInt(trigger.sequence) });
+}
+
+export function endOrders({ context }: Model, { slot }: Account): void {
+  context.markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
+}
+
+export function nextSequence({ store }: Model): number {
+  store.set(store, { sequence: store.sequence + 1 });
+  return store.sequence;
+}
+
+/** X55: the allowance at this time. */
+export function allowanceOf({ held, allowance, allowanceMs }: Pool, timeMs: number): bigint {
+  const capacity = held / 10n;
+  return min(capacity, allowance + (capacity * min(BigInt(timeMs) - allowanceMs, REFILL_MS)) / REFILL_MS);
+}
+
+export function addHeld({ store, context }: Model, pool: Pool, grains: bigint): void {
+  const { timeMs } = context.block;
+  store.set(pool, { allowance: allowanceOf(pool, timeMs), allowanceMs: BigInt(timeMs), held: pool.held + grains });
+}
+
+export function payIn(model: Model, account: Account, grains: bigint): void {
+  addHeld(model, account.pool, grains);
+  model.store.set(account, { cash: account.cash + grains, paidIn: account.paidIn + grains });
+}

@@ -1,0 +1,76 @@
+/** The model as a module that a ledger can run in place of the real one, on the real markets and oracles. It writes no table, so its ledger
+ *  has other roots and cannot be restored. */
+
+import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
+import type { Clearing } from "../../../markets/state/service.ts";
+import { margin } from "../../api.ts";
+import type { MarginLimits } from "../../limits.ts";
+import * as own from "./account_operations.ts";
+import * as agent from "./agent_operations.ts";
+import type { Branch } from "./branches.ts";
+import { liquidationRules } from "./liquidation.ts";
+import { beginBlock } from "./marks.ts";
+import { orderRules } from "./orders.ts";
+import { type Context, type Input, type Model, type Result, Store } from "./store.ts";
+import * as venue from "./venue_operations.ts";
+
+type Name = keyof typeof margin.operations;
+
+const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Result } = {
+  deposit: own.deposit,
+  withdraw: own.ofOwner(own.withdraw),
+  move: own.ofOwner(own.move),
+  setMode: own.ofOwner(own.setMode),
+  closeAccount: own.ofOwner(own.closeAccount),
+  setTopUp: own.ofOwner(own.setTopUp),
+  placeTrigger: agent.placeTrigger,
+  cancelTrigger: agent.cancelTrigger,
+  takeOver: agent.takeOver,
+  takeFromFund: agent.takeFromFund,
+  setBackstop: own.ofOwner(own.setBackstop),
+  giveToFund: venue.giveToFund,
+  openContract: venue.openContract,
+  setTerms: venue.setTerms,
+  lowerCap: venue.lowerCap,
+  settleContract: venue.settleContract,
+  collectFees: venue.collectFees,
+};
+
+const UNBOUNDED = 2 ** 30;
+
+/** `reach` gets each branch that is taken, and "operation: result" of each operation. */
+export function createMarginModel(limits: MarginLimits, reach: (name: string) => void): { state: ModuleState; store: Store } {
+  const store = new Store();
+  const state = implement(margin, (context: Context) => {
+    const model: Model = { store, context, limits, reach: (branch: Branch) => reach(branch) };
+    store.log = context.undo;
+    const handlerOf = <N extends Name>(name: N) =>
+      decoded(context, name, (input) => {
+        const result = OPERATIONS[name](model, input);
+        reach(`${name}: ${result}`);
+        return result;
+      });
+    const names = Object.keys(OPERATIONS) as Name[];
+    const clearing: Clearing = {
+      ...orderRules(model),
+      ...liquidationRules(model),
+      reference: (market) => Number(store.contractOf(market)?.mark ?? 0n),
+      bandPpm: (market) => store.contractOf(market)?.terms.initialPpm ?? 0,
+      isTrading: (market) => store.contractOf(market)?.status !== "grace",
+      check: () => true,
+    };
+    const unanswered = (): undefined => undefined;
+    return {
+      operations: Object.fromEntries(names.map((name) => [name, handlerOf(name)])) as Handlers<typeof margin>["operations"],
+      queries: { contracts: unanswered, health: unanswered, atRisk: unanswered, takeovers: unanswered, backstops: unanswered, totals: unanswered },
+      callbacks: { clearing },
+      work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
+      activate: () => venue.activate(model),
+      beginBlock() {
+        store.clearJournal();
+        beginBlock(model);
+      },
+    };
+  });
+  return { state, store };
+}

@@ -1,0 +1,139 @@
+/** The model's work after the transactions of a block: backstops (X44), forced orders (X43, X45) and triggers (X70). */
+
+import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
+import * as amounts from "./amounts.ts";
+import { abs, activePositionsOf, descending, divideUp, equityOf, freeMarginOf, isBelowMaintenance, lotValueOf } from "./amounts.ts";
+import { MILLION, max, min, positionOf, sum } from "./amounts.ts";
+import { endTrigger, nextSequence, sideOf } from "./changes.ts";
+import type { Account, Contract, Model, Pool, Trigger } from "./store.ts";
+import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
+
+interface Queued {
+  readonly account: Account;
+  readonly contract: Contract;
+}
+
+export const strengthOf = (account: Account, offer = account.offer): bigint => min(offer, freeMarginOf(account));
+
+export function isReached({ kind, side, triggerPrice }: Omit<Trigger, "sequence">, { mark }: Contract): boolean {
+  return (kind === "stop") === (side === "sell") ? mark <= triggerPrice : mark >= triggerPrice;
+}
+
+export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
+  let forced: readonly Queued[] = [];
+  let fired: readonly (Queued & { readonly trigger: Trigger })[] = [];
+  return {
+    beforeTrading() {
+      forced = chooseForced(model);
+      const reached = model.store.accounts.flatMap((account) =>
+        account.triggers.flatMap((trigger) => {
+          const contract = model.store.contractOf(trigger.market) as Contract;
+          return isReached(trigger, contract) && amounts.isActive(model, contract) ? [{ account, contract, trigger }] : [];
+        }),
+      );
+      if (reached.length > model.limits.firedMax) model.reach("X70 triggers wait");
+      fired = reached.sort((left, right) => left.trigger.sequence - right.trigger.sequence).slice(0, model.limits.firedMax);
+    },
+    forcedOrders(market, send) {
+      for (const queued of forced) if (queued.contract.market === market) sendForced(model, queued, send);
+    },
+    triggeredOrders(market, send) {
+      for (const { account, trigger } of fired) {
+        if (trigger.market !== market || !account.triggers.includes(trigger)) continue;
+        endTrigger(model, account, trigger, "fired");
+        const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
+        send(account.slot, flags, trigger.limit, trigger.size, trigger.sequence);
+      }
+    },
+  };
+}
+
+/** Returns the funds, and then the accounts, that the backstops have left for the book. */
+function chooseForced(model: Model): readonly Queued[] {
+  const { store, limits } = model;
+  const second = Math.floor(model.context.block.timeMs / 1_000);
+  const lines = new Map(store.pools.map((pool) => [pool, lineOf(model, pool)]));
+  const queue: Queued[] = [];
+  for (const contract of store.contracts) {
+    const { fund, pool } = contract;
+    if (fund.forcedSecond === second || activePositionsOf(model, fund).length === 0) continue;
+    store.set(fund, { forcedSecond: second });
+    askInTurn(model, lines.get(pool) ?? [], { isNeeded: () => saleableOf(contract) > 0n, ask: (each) => buyFromFund(model, each, contract) });
+    queue.push({ account: fund, contract });
+  }
+  const due = store.traders
+    .filter((account) => account.forcedSecond !== second && isBelowMaintenance(account) && activePositionsOf(model, account).length > 0)
+    .map((account) => ({ account, rank: (1_024n * equityOf(account)) / amounts.maintenanceOf(account) }))
+    .sort((left, right) => descending(right.rank, left.rank));
+  if (due.length > limits.forcedMax) model.reach("X43 accounts wait");
+  for (const { account } of due.slice(0, limits.forcedMax)) {
+    store.set(account, { forcedSecond: second });
+    const isNeeded = (): boolean => isOpenToTakeover(model, account);
+    askInTurn(model, lines.get(account.pool) ?? [], { isNeeded, ask: (taker) => takeShare(model, { taker, target: account }) });
+    const [largest] = activePositionsOf(model, account)
+      .map(({ contract, size }) => ({ contract, margin: amounts.maintenanceOfLots(contract, size) }))
+      .sort((left, right) => descending(left.margin, right.margin));
+    if (largest !== undefined && isBelowMaintenance(account)) queue.push({ account, contract: largest.contract });
+  }
+  return queue;
+}
+
+function lineOf(model: Model, pool: Pool): Account[] {
+  const { store, limits, context } = model;
+  const offers = store.accounts
+    .filter((account) => account.pool === pool && account.offer > 0n)
+    .map((account) => ({ account, strength: strengthOf(account) }))
+    .filter(({ strength }) => strength > 0n)
+    .sort((left, right) => descending(left.strength, right.strength));
+  if (offers.length > limits.backstopsMax) model.reach("X44 only the strongest");
+  const line = offers.slice(0, limits.backstopsMax).map(({ account }) => account);
+  const first = context.block.height % line.length;
+  return [...line.slice(first), ...line.slice(0, first)];
+}
+
+function askInTurn(model: Model, line: Account[], { isNeeded, ask }: { isNeeded(): boolean; ask(backstop: Account): Taken }): void {
+  for (let turns = line.length; turns > 0 && isNeeded(); turns--) {
+    const backstop = line.shift() as Account;
+    const taken = ask(backstop);
+    if (typeof taken === "string") {
+      model.reach("X44 backstop takes nothing");
+      continue;
+    }
+    model.store.set(backstop, { offer: backstop.offer - taken });
+    line.push(backstop);
+  }
+}
+
+function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken {
+  const value = lotValueOf(contract);
+  const lots = min(backstop.offer / value, (freeMarginOf(backstop) * MILLION) / (amounts.initialRateOf(contract) * value));
+  const taken = takeFromFund(model, backstop, contract, lots);
+  if (typeof taken === "bigint") model.reach("X45 backstop buys from the fund");
+  return taken;
+}
+
+function takeShare(model: Model, parties: { readonly taker: Account; readonly target: Account }): Taken {
+  const { taker, target } = parties;
+  const positions = activePositionsOf(model, target);
+  const need = sum(positions, ({ contract, size }) => amounts.needOf(contract, size));
+  const share = min(MILLION, (taker.offer * MILLION) / amounts.valueOf(positions), (freeMarginOf(taker) * MILLION) / need);
+  const taken = takeOver(model, parties, share);
+  if (typeof taken === "bigint") model.reach("X44 backstop takes over");
+  return taken;
+}
+
+function sendForced(model: Model, { account, contract }: Queued, send: SendOrder): void {
+  const { size } = positionOf(account, contract);
+  const isFund = account.mode === "fund";
+  if (size === 0n || !(isFund || isBelowMaintenance(account))) return;
+  const lots = min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotValueOf(contract))));
+  const affordable = (isFund ? amounts.aboveFloorOf(contract) : equityOf(account)) / (abs(size) * contract.tickValue);
+  const distance = min(amounts.discountOf(contract), affordable);
+  if (affordable < amounts.discountOf(contract)) model.reach("X43 equity narrows the limit");
+  if (lots < abs(size)) model.reach("X43 closes a part");
+  const limit = Number(size > 0n ? contract.mark - distance : contract.mark + distance);
+  const sequence = nextSequence(model);
+  const order = { side: sideOf(-size), market: contract.market, size: Number(lots), limit, sequence: BigInt(sequence) };
+  model.context.emit.liquidating({ ...account.id, ...order });
+  send(account.slot, ORDER_FLAGS.reduceOnly | (size > 0n ? ORDER_FLAGS.sell : 0), limit, Number(lots), sequence);
+}

@@ -1,0 +1,85 @@
+/** How the model moves the marks: top-ups (X52), bankrupt accounts (X45) and deleveraging (X46). This is step 4 of EXACTLY.md. */
+
+import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, type PricesOf, positionOf, sum, worthOf } from "./amounts.ts";
+import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
+import type { Account, Contract, Model, Prices } from "./store.ts";
+
+export interface Move extends Prices {
+  readonly fundingPpm: bigint;
+}
+
+/** Returns false if the marks have to wait for the next block. */
+export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boolean {
+  const { store, limits } = model;
+  const next: PricesOf = (contract) => moves.get(contract) ?? contract;
+  for (const account of store.traders) if (account.topUpLimit > 0n) topUp(model, account, next);
+  for (let round = 0; round < limits.roundsMax; round++) {
+    for (const account of store.traders) if (equityOf(account, next) < 0n) passToFunds(model, account, next);
+    if (round > 0) model.reach("X46 another round");
+    const closed = [...moves.keys()].filter(
+      (contract) => positionOf(contract.fund, contract).size !== 0n && equityOf(contract.fund, next) < contract.floor,
+    );
+    for (const contract of closed) deleverage(model, contract);
+    if (closed.length > 0) continue;
+    for (const [contract, move] of moves) store.set(contract, move);
+    return true;
+  }
+  model.reach("X46 marks wait");
+  return false;
+}
+
+function topUp(model: Model, account: Account, next: PricesOf): void {
+  const { markets, emit } = model.context;
+  const { id, pool, topUpLimit, topUpSource } = account;
+  const [equity, maintenance] = [equityOf(account, next), maintenanceOf(account, next)];
+  const source = markets.subaccountOf(id.owner, topUpSource);
+  if (4n * equity >= 5n * maintenance || source === 0) return;
+  const grains = min(2n * maintenance - equity, topUpLimit, BigInt(markets.free(source, pool.asset)), HELD_END - 1n - pool.held);
+  if (grains <= 0n || !markets.takeFree(source, pool.asset, Number(grains))) return;
+  payIn(model, account, grains);
+  model.store.set(account, { topUpLimit: topUpLimit - grains });
+  emit.toppedUp({ ...id, source: topUpSource, grains });
+}
+
+function passToFunds(model: Model, account: Account, next: PricesOf): void {
+  const { pool } = account;
+  endOrders(model, account);
+  const equity = equityOf(account);
+  model.store.set(pool, { bankrupt: pool.bankrupt + 1n, fundPaid: pool.fundPaid - equityOf(account, next) });
+  const losses = account.positions
+    .filter(({ size }) => size !== 0n)
+    .map((position) => ({ contract: position.contract, loss: max(0n, worthOf(position) - worthOf(position, next(position.contract))) }));
+  model.reach(losses.length > 1 ? "X45 several funds" : "X45 one fund");
+  const total = sum(losses, ({ loss }) => loss);
+  const partOf = ({ loss }: { readonly loss: bigint }): bigint => (equity * loss) / total;
+  const [greatest] = losses.toSorted((left, right) => descending(left.loss, right.loss));
+  for (const each of losses) {
+    const grains = partOf(each) + (each === greatest ? equity - sum(losses, partOf) : 0n);
+    passToFund(model, account, each.contract, { why: "bankrupt", grains });
+  }
+}
+
+function deleverage(model: Model, contract: Contract): void {
+  const { fund, mark, pool } = contract;
+  const { size } = positionOf(fund, contract);
+  const direction = size > 0n ? 1n : -1n;
+  const spare = aboveFloorOf(contract);
+  const holders = model.store.traders
+    .map((account) => ({ account, lots: -direction * positionOf(account, contract).size }))
+    .filter(({ lots }) => lots > 0n);
+  const total = sum(holders, ({ lots }) => lots);
+  const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * abs(size)) / total;
+  const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(abs(size) - sum(holders, shareOf)));
+  if (odd.length > 0) model.reach("X46 odd lots");
+  model.reach(spare > 0n ? "X46 fund pays" : "X46 fund has nothing to share");
+  for (const holder of holders) {
+    const lots = shareOf(holder) + (odd.includes(holder) ? 1n : 0n);
+    if (lots === 0n) continue;
+    const grains = (spare * lots) / abs(size);
+    change(model, holder.account, contract, { lots: direction * lots, price: mark });
+    moveCash(model, { from: fund, to: holder.account }, grains);
+    reportClosed(model, holder.account, contract, { lots: direction * lots, why: "deleveraged", grains });
+    model.store.set(pool, { deleveraged: pool.deleveraged + 1n });
+  }
+  change(model, fund, contract, { lots: -size, price: mark });
+}

@@ -1,0 +1,189 @@
+/** The model's work before the transactions of a block: marks and funding (X31, X32, X41, X50, X90), gaps (X42), the circuit breaker (X65),
+ *  settling (X29) and collateral calls (X52). The numbers of steps are those of EXACTLY.md. */
+
+import { MARKET_STATES } from "../../../../types/markets/markets.ts";
+import { activePositionsOf, divideUp, equityOf, isBelowMaintenance, MILLION, maintenanceOf, max, min, positionOf } from "./amounts.ts";
+import { SUM_SCALE, sum } from "./amounts.ts";
+import { endOrders, endTrigger, passToFund } from "./changes.ts";
+import { type Move, moveMarks } from "./losses.ts";
+import type { Contract, Model } from "./store.ts";
+
+const MINUTE_MS = 60_000;
+const BATCH_MS = 5_000;
+
+export function beginBlock(model: Model): void {
+  const { store } = model;
+  const second = Math.floor(model.context.block.timeMs / 1_000);
+  if (second > store.second || store.isWaiting) beginSecond(model, second);
+  let budget = model.limits.settledMax;
+  for (const contract of store.contracts) if (contract.status === "settling") budget = settle(model, contract, budget);
+  updateCalls(model);
+}
+
+/** Steps 1 to 5. */
+function beginSecond(model: Model, second: number): void {
+  const { store, context } = model;
+  const contracts = store.contracts.filter(({ status }) => status !== "settling");
+  for (const contract of contracts) turnClock(model, contract, second);
+  const marks = validMarksOf(model, contracts);
+  const moves = new Map<Contract, Move>();
+  for (const contract of contracts) {
+    const mark = marks.get(contract);
+    noteGap(model, contract, mark !== undefined);
+    if (mark === undefined || context.block.timeMs < contract.graceUntilMs) continue;
+    if (contract.graceUntilMs !== 0) {
+      model.reach("X42 grace ends");
+      store.set(contract, { graceUntilMs: 0 });
+      tripBreaker(model, contract, second);
+    }
+    moves.set(contract, moveOf(model, contract, mark, contract.status === "live" ? Math.min(30, second - store.second) : 1));
+  }
+  const hasMoved = moveMarks(model, moves);
+  store.set(store, { second, isWaiting: !hasMoved });
+  for (const contract of contracts) {
+    const status = context.block.timeMs < contract.graceUntilMs ? "grace" : hasMoved && moves.has(contract) ? "live" : "stale";
+    if (status !== "live") store.set(contract, { fundingPpm: 0n });
+    if (status === contract.status) continue;
+    store.set(contract, { status });
+    context.emit.statusChanged({ market: contract.market, status, mark: Number(contract.mark) });
+  }
+  for (const account of store.traders) {
+    const hasOrders = account.positions.some(({ buys, sells, reducers }) => buys + sells > 0n || reducers > 0);
+    if (!hasOrders || !isBelowMaintenance(account) || activePositionsOf(model, account).length === 0) continue;
+    model.reach("X43 orders cancelled");
+    endOrders(model, account);
+  }
+}
+
+/** Step 1. */
+function turnClock(model: Model, contract: Contract, second: number): void {
+  const { store, context } = model;
+  const { market } = contract;
+  if (20n * contract.forcedLots > contract.longs + contract.forcedLots) {
+    model.reach("X65 forced closes pass 5 %");
+    tripBreaker(model, contract, store.second);
+    store.set(contract, { forcedLots: 0n });
+  }
+  if (contract.breakerUntilMs > 0 && context.block.timeMs >= contract.breakerUntilMs) {
+    model.reach("X65 breaker ends");
+    store.set(contract, { breakerUntilMs: 0 });
+    if (context.markets.batchMsOf(market) === BATCH_MS) context.markets.setAuction(market, 0);
+  }
+  const isInAnother = (seconds: number): boolean => Math.floor(second / seconds) !== Math.floor(store.second / seconds);
+  if (isInAnother(60) && contract.forcedLots > 0n) model.reach("X65 minute ends below 5 %");
+  if (isInAnother(60)) store.set(contract, { forcedLots: 0n });
+  if (isInAnother(3_600)) store.set(contract, { floor: (3n * equityOf(contract.fund)) / 4n });
+  if (isInAnother(3_600) && store.second > 0) model.reach("X45 floor of a new hour");
+}
+
+function tripBreaker({ store, context }: Model, contract: Contract, second: number): void {
+  const { market, breakerUntilMs } = contract;
+  const untilMs = (Math.floor(second / 60) + 2) * MINUTE_MS;
+  if (breakerUntilMs === 0 && context.markets.batchMsOf(market) !== 0) return;
+  if (untilMs <= context.block.timeMs || untilMs <= breakerUntilMs) return;
+  store.set(contract, { breakerUntilMs: untilMs });
+  context.markets.setAuction(market, BATCH_MS);
+  context.emit.breakerTripped({ market, untilMs: BigInt(untilMs) });
+}
+
+/** Step 2. */
+function validMarksOf(model: Model, contracts: readonly Contract[]): ReadonlyMap<Contract, bigint> {
+  const { store, context } = model;
+  const marks = new Map<Contract, bigint>();
+  for (const contract of contracts) {
+    const { feed, tick } = contract.listing;
+    if (!context.oracles.isValid(feed)) continue;
+    const mark = (BigInt(context.oracles.price(feed)) + tick / 2n) / tick;
+    if (mark >= 1n && mark < 2n ** 29n && mark * contract.tickValue < 2n ** 40n) marks.set(contract, mark);
+    else model.reach("X90 mark out of range");
+  }
+  for (const pool of store.pools) {
+    const own = store.contracts.filter((contract) => contract.pool === pool);
+    if (sum(own, (each) => each.longs * max(each.mark, marks.get(each) ?? 0n) * each.tickValue) <= 3n * 2n ** 50n) continue;
+    model.reach("X90 open interest out of range");
+    for (const contract of own) if ((marks.get(contract) ?? 0n) > contract.mark) marks.delete(contract);
+  }
+  return marks;
+}
+
+/** The start of step 3. */
+function noteGap(model: Model, contract: Contract, isValid: boolean): void {
+  const { store, context } = model;
+  const { timeMs } = context.block;
+  const lackedBlocks = timeMs - 1_000 * store.second >= 30_000;
+  if (contract.longs > 0n && (lackedBlocks || (isValid && timeMs - contract.validMs >= 30_000))) {
+    model.reach(lackedBlocks ? "X42 gap without blocks" : "X42 gap without an index");
+    store.set(contract, { graceUntilMs: timeMs + 60_000 });
+  }
+  if (isValid) store.set(contract, { validMs: timeMs });
+}
+
+/** X32. */
+function moveOf(model: Model, contract: Contract, mark: bigint, seconds: number): Move {
+  const { markets } = model.context;
+  const { market, tickValue, pool } = contract;
+  const state = markets.stateOf(market);
+  if (state === MARKET_STATES.cancelsOnly) {
+    model.reach("X32 none in a halted market");
+    return { mark, fundingSum: contract.fundingSum, fundingPpm: 0n };
+  }
+  const lots = divideUp(10_000n * pool.unit, mark * tickValue);
+  const atMark = lots * mark;
+  const hasBook = state === MARKET_STATES.open && markets.batchMsOf(market) === 0;
+  const impactOf = (isSell: boolean): bigint => (hasBook ? priceSumOf(model, { market, isSell, lots }) : undefined) ?? atMark;
+  const premium = (MILLION * (max(0n, impactOf(false) - atMark) - max(0n, atMark - impactOf(true)))) / atMark;
+  const clamp = (value: bigint, bound: bigint): bigint => max(-bound, min(bound, value));
+  const fundingPpm = clamp(premium + clamp(100n - premium, 500n), 80_000n);
+  if (fundingPpm !== 100n) model.reach(fundingPpm > 0n ? "X32 premium" : "X32 discount");
+  if (fundingPpm === 80_000n || fundingPpm === -80_000n) model.reach("X32 rate at its bound");
+  const accrued = (fundingPpm * mark * tickValue * BigInt(seconds) * SUM_SCALE) / (MILLION * 28_800n);
+  return { mark, fundingSum: contract.fundingSum + accrued, fundingPpm };
+}
+
+/** The sum of the prices of the best lots. Undefined if the side is too thin. */
+function priceSumOf({ context, limits }: Model, side: { readonly market: number; readonly isSell: boolean; readonly lots: bigint }) {
+  const { market, isSell } = side;
+  let [missing, total] = [side.lots, 0n];
+  let price = context.markets.best(market, isSell);
+  for (let level = 0; level < limits.impactLevelsMax && price !== 0 && missing > 0n; level++) {
+    const lots = min(missing, BigInt(context.markets.sizeAt(market, isSell, price)));
+    [missing, total] = [missing - lots, total + lots * BigInt(price)];
+    price = context.markets.worse(market, isSell, price);
+  }
+  return missing === 0n ? total : undefined;
+}
+
+/** Step 6. Returns what is left of the budget. */
+function settle(model: Model, contract: Contract, budget: number): number {
+  const { store, context } = model;
+  const { market, fund } = contract;
+  const holders = store.traders.filter((account) => positionOf(account, contract).size !== 0n);
+  for (const account of holders.slice(0, budget)) passToFund(model, account, contract, { why: "settled" });
+  const left = Math.max(0, budget - holders.length);
+  const triggers = store.accounts
+    .flatMap((account) => account.triggers.filter((each) => each.market === market).map((trigger) => ({ account, trigger })))
+    .sort((first, second) => first.trigger.sequence - second.trigger.sequence);
+  for (const { account, trigger } of triggers.slice(0, left)) endTrigger(model, account, trigger, "settled");
+  if (holders.length + triggers.length > budget) {
+    model.reach("X29 settling goes on");
+    return 0;
+  }
+  store.set(fund, { positions: [] });
+  store.set(store, { contracts: store.contracts.filter((each) => each !== contract) });
+  context.markets.closeContract(market);
+  context.emit.contractSettled({ market, mark: Number(contract.mark) });
+  return left - triggers.length;
+}
+
+/** Step 7. */
+function updateCalls(model: Model): void {
+  const due = model.store.traders
+    .map((account) => ({ account, equity: equityOf(account), maintenance: maintenanceOf(account) }))
+    .filter(({ account, equity, maintenance }) => (account.isCalled ? 2n * equity >= 3n * maintenance : 4n * equity < 5n * maintenance));
+  if (due.length > model.limits.callsMax) model.reach("X52 calls wait");
+  for (const { account, equity, maintenance } of due.slice(0, model.limits.callsMax)) {
+    model.store.set(account, { isCalled: !account.isCalled });
+    if (account.isCalled) model.context.emit.called({ ...account.id, equity, maintenance });
+    else model.reach("X52 call ends");
+  }
+}

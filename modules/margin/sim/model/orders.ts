@@ -1,0 +1,211 @@
+/** Orders and fills in the model: X35, X37, X50, X70 and X91, as the section "Orders" of EXACTLY.md has them. */
+
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { EVENT_TAKERS } from "../../../../types/markets/market_event.ts";
+import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets/state/service.ts";
+import * as amounts from "./amounts.ts";
+import { equityOf, MILLION, maintenanceOf, max, min, needOf, positionOf, reducibleOf, sum, worstOf } from "./amounts.ts";
+import { change, credit, putPosition } from "./changes.ts";
+import type { Account, Contract, Model, Position } from "./store.ts";
+
+/** One side of an order or a trade. */
+interface Party {
+  readonly account: Account;
+  readonly contract: Contract;
+  readonly position: Position;
+  /** 1 buys, and −1 sells. */
+  readonly direction: bigint;
+  readonly flags: number;
+}
+
+interface Fill {
+  readonly size: bigint;
+  readonly price: bigint;
+}
+
+const has = ({ flags }: Party, flag: keyof typeof ORDER_FLAGS): boolean => (flags & ORDER_FLAGS[flag]) !== 0;
+const reducible = ({ position, direction }: Party): bigint => reducibleOf(position, direction);
+const isNew = ({ account, position }: Party): boolean => !account.positions.includes(position);
+const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || party.contract.status !== "live";
+
+export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered"> {
+  const partiesOf = ({ market, buyer, buyerFlags, seller, sellerFlags }: Trade): readonly [Party, Party] => [
+    partyOf(model, buyer, market, buyerFlags),
+    partyOf(model, seller, market, sellerFlags),
+  ];
+  return {
+    accept: (slot, market, flags, _price, size, replaced) => accept(model, partyOf(model, slot, market, flags), { size, replaced }),
+    reserve: (slot, market, flags, size, isFirst) => addOpen(model, partyOf(model, slot, market, flags), BigInt(size), isFirst ? 1 : 0),
+    release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
+    mayFill: (trade) => mayFill(model, trade, partiesOf(trade)),
+    fill: (trade) => fill(model, trade, partiesOf(trade)),
+    covered: (slot, market, flags, price, size) =>
+      Number(covered(model, partyOf(model, slot, market, flags), { price: BigInt(price), size: BigInt(size) })),
+  };
+}
+
+function partyOf({ store }: Model, slot: number, market: number, flags: number): Party {
+  const [account, contract] = [store.accountAt(slot) as Account, store.contractOf(market) as Contract];
+  return { account, contract, position: positionOf(account, contract), direction: (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n, flags };
+}
+
+function accept(model: Model, party: Party, { size, replaced }: { readonly size: number; readonly replaced: number }): number {
+  const { account, contract, direction } = party;
+  const { limits, store } = model;
+  if (contract.mark === 0n || contract.status === "settling") return -MARKET_CODES.marketClosed;
+  if (contract.pool !== account.pool) return -MARKET_CODES.freeTooLow;
+  if (has(party, "reduceOnly")) {
+    if (party.position.reducers < limits.reducersMax) return Math.min(size, Number(reducible(party)));
+    model.reach("X70 too many reduce-only orders");
+    return -MARKET_CODES.tooManyOrders;
+  }
+  const isTableFull = store.positionCount >= limits.positionsMax;
+  if (isNew(party) && (isTableFull || !amounts.mayHold(model, account, 1))) {
+    model.reach(isTableFull ? "X30 no room on the chain" : "X30 no room in the account");
+    return has(party, "quote") ? 0 : -MARKET_CODES[isTableFull ? "noRoom" : "tooManyOrders"];
+  }
+  const side = direction > 0n ? "buys" : "sells";
+  const position = { ...party.position, [side]: party.position[side] - BigInt(replaced) };
+  if (contract.status !== "live") {
+    const lots = Number(max(0n, reducible(party) - position[side]));
+    model.reach(size <= lots ? "X50 order reduces" : "X50 order would not reduce");
+    return size <= lots || has(party, "quote") ? Math.min(size, lots) : -MARKET_CODES.marketClosed;
+  }
+  const others = account.positions.filter((each) => each.contract !== contract);
+  const budget = equityOf(account) - amounts.initialOf({ ...account, positions: others });
+  const accepted = largestUpTo(BigInt(size), (lots) => {
+    const exposure = direction * position.size + position[side] + lots;
+    return exposure <= worstOf(position) || (exposure <= amounts.lotsMaxOf(contract) && needOf(contract, exposure) <= budget);
+  });
+  if (accepted < size) model.reach(has(party, "quote") ? "X35 quote cut" : "X35 order refused");
+  else if (needOf(contract, worstOf(position)) > budget) model.reach("X35 order raises no need");
+  if (amounts.initialRateOf(contract) > contract.terms.initialPpm) model.reach("X37 initial rate has risen");
+  return Number(accepted);
+}
+
+/** The largest number up to `most` that meets a monotonic condition, or 0. */
+function largestUpTo(most: bigint, isMet: (lots: bigint) => boolean): bigint {
+  if (isMet(most)) return most;
+  let [met, unmet] = [0n, most];
+  while (unmet - met > 1n) {
+    const middle = (met + unmet) / 2n;
+    if (isMet(middle)) met = middle;
+    else unmet = middle;
+  }
+  return met;
+}
+
+function addOpen(model: Model, party: Party, lots: bigint, orders: number): void {
+  if (has(party, "forced") || has(party, "triggered")) return;
+  const position = positionOf(party.account, party.contract);
+  const side = party.direction > 0n ? "buys" : "sells";
+  const changes = has(party, "reduceOnly") ? { reducers: position.reducers + orders } : { [side]: position[side] + lots };
+  putPosition(model, party.account, { ...position, ...changes });
+}
+
+/** Step 1 of `mayFill`. */
+function isBarred(model: Model, party: Party): boolean {
+  const { account } = party;
+  if (onlyReduces(party) && reducible(party) === 0n) return true;
+  if (has(party, "forced") && account.mode !== "fund" && !amounts.isBelowMaintenance(account)) {
+    model.reach("X43 stops at h = 1");
+    return true;
+  }
+  return isNew(party) && (!amounts.mayHold(model, account, 1) || model.store.positionCount + 2 > model.limits.positionsMax);
+}
+
+const equityAfter = ({ account, contract, direction }: Party, { size, price }: Fill): bigint =>
+  equityOf(account) + direction * size * (contract.mark - price) * contract.tickValue;
+
+/** Step 3 of `mayFill`. `longs` gives the initial rate. */
+function stands(model: Model, party: Party, fill: Fill, { fee, longs }: { readonly fee: bigint; readonly longs: bigint }): boolean {
+  const { account, contract, direction } = party;
+  const equity = equityAfter(party, fill) - fee;
+  if (account.mode === "fund") return equity >= contract.floor;
+  if (has(party, "forced")) return equity >= 0n;
+  const after = amounts.withLots(account, contract, direction * fill.size);
+  if (equity >= sum(after.positions, (each) => needOf(each.contract, each.size, each.contract === contract ? longs : undefined)))
+    return true;
+  const isReducing = fill.size <= reducible(party) && equity >= 0n;
+  const keepsHealth = isReducing && equity * maintenanceOf(account) >= equityOf(account) * maintenanceOf(after);
+  model.reach(keepsHealth ? "X35 fill reduces" : isReducing ? "X35 fill would lower h" : "X35 fill lacks margin");
+  return keepsHealth;
+}
+
+function feeOf(party: Party, fill: Fill, role: "taker" | "maker" | "auction"): bigint {
+  const { contract } = party;
+  const { takerPpm, makerPpm, rebatePpm } = contract.terms;
+  const value = fill.size * fill.price * contract.tickValue;
+  if (party.account.mode === "fund") return 0n;
+  if (has(party, "forced")) return min((value * amounts.maintenanceRateOf(contract)) / (5n * MILLION), max(0n, equityAfter(party, fill)));
+  if (role === "auction") return (value * BigInt(takerPpm + makerPpm - rebatePpm)) / (2n * MILLION);
+  return (value * BigInt(role === "taker" ? takerPpm : makerPpm - rebatePpm)) / MILLION;
+}
+
+/** Of the buyer and of the seller. */
+function feesOf([buyer, seller]: readonly [Party, Party], fill: Fill, taker: number): readonly [bigint, bigint] {
+  if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) {
+    const role = taker === EVENT_TAKERS.both ? "taker" : "auction";
+    return [feeOf(buyer, fill, role), feeOf(seller, fill, role)];
+  }
+  const isBuying = taker === EVENT_TAKERS.buy;
+  const ofTaker = feeOf(isBuying ? buyer : seller, fill, "taker");
+  const ofMaker = max(-ofTaker, feeOf(isBuying ? seller : buyer, fill, "maker"));
+  return isBuying ? [ofTaker, ofMaker] : [ofMaker, ofTaker];
+}
+
+function mayFill(model: Model, trade: Trade, parties: readonly [Party, Party]): number {
+  const [buyer, seller] = parties;
+  const { contract } = buyer;
+  const inOrder = trade.taker === EVENT_TAKERS.sell ? [seller, buyer] : parties;
+  const cancel = (party: Party): number => (party === buyer ? CANCEL.buyer : CANCEL.seller);
+  const barred = inOrder.find((party) => isBarred(model, party));
+  if (barred !== undefined) return cancel(barred);
+  const wanted = min(BigInt(trade.size), ...parties.filter(onlyReduces).map(reducible));
+  if (wanted < trade.size) model.reach("X70 cut when it trades");
+  const size = min(wanted, max(0n, amounts.capLotsOf(contract) - contract.longs) + sum(parties, reducible));
+  if (size < wanted) model.reach("X37 cap cuts a fill");
+  const hasOneTaker = trade.taker === EVENT_TAKERS.buy || trade.taker === EVENT_TAKERS.sell;
+  if (size === 0n) return hasOneTaker ? cancel(inOrder[0] as Party) : CANCEL.both;
+  const fill = { size, price: BigInt(trade.price) };
+  const fees = feesOf(parties, fill, trade.taker);
+  const longs = contract.longs + sum(parties, ({ position, direction }) => max(0n, position.size + direction * size) - max(0n, position.size));
+  const failing = inOrder.find((party) => !stands(model, party, fill, { fee: fees[party === buyer ? 0 : 1], longs }));
+  return failing === undefined ? Number(size) : cancel(failing);
+}
+
+function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): void {
+  const { store } = model;
+  const [buyer, seller] = parties;
+  const { contract } = buyer;
+  const [size, price] = [BigInt(trade.size), BigInt(trade.price)];
+  const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
+  for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {
+    change(model, party.account, contract, { lots: party.direction * size, price });
+    addOpen(model, party, -size, open === trade.size ? -1 : 0);
+    credit(model, party.account, -fee);
+    if (fee < 0n) model.reach("X91 rebate");
+    if (has(party, "triggered")) model.reach("X70 trigger trades");
+    if (has(party, "forced")) model.reach(party.account.mode === "fund" ? "X45 fund trades on the book" : "X43 forced fill");
+  }
+  if (trade.taker >= EVENT_TAKERS.both) model.reach(trade.taker === EVENT_TAKERS.both ? "X91 fill in the middle" : "X91 fill in an auction");
+  const forced = parties.filter((party) => has(party, "forced"));
+  const ofFund = forced.length > 0 ? buyerFee + sellerFee : (buyerFee + sellerFee) / 5n;
+  const { pool } = contract;
+  credit(model, contract.fund, ofFund);
+  const liquidated = pool.liquidated + BigInt(forced.filter(({ account }) => account.mode !== "fund").length);
+  store.set(pool, { fees: pool.fees + buyerFee + sellerFee - ofFund, liquidated });
+  if (forced.length > 0) store.set(contract, { forcedLots: contract.forcedLots + size });
+  Object.assign(trade, { buyerFee: Number(buyerFee), sellerFee: Number(sellerFee) });
+}
+
+function covered(model: Model, party: Party, { size: asked, price }: Fill): bigint {
+  if (isBarred(model, party)) return 0n;
+  const size = onlyReduces(party) ? min(asked, reducible(party)) : asked;
+  if (has(party, "reduceOnly") || has(party, "forced")) return size;
+  const { contract } = party;
+  const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs };
+  if (size <= amounts.lotsMaxOf(contract) + reducible(party) && stands(model, party, { size, price }, terms)) return size;
+  model.reach("X35 not covered in an auction");
+  return 0n;
+}

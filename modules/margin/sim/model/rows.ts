@@ -1,0 +1,72 @@
+/** The rows that the module's tables must have, and its answers to `health`, according to the model. */
+
+import type { Values } from "../../../../types/modules/declaration.ts";
+import type { margin } from "../../api.ts";
+import { holdsUnpriced } from "./account_operations.ts";
+import { equityOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum, valueOf } from "./amounts.ts";
+import { allowanceOf } from "./changes.ts";
+import type { Account, Contract, Position, Store } from "./store.ts";
+
+/** Each row has the fields of its key and of its value. The order of rows is not that of the tables. */
+export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables, readonly Values[]>> {
+  const { accounts, contracts, second, sequence, isWaiting } = store;
+  return {
+    accounts: accounts.map(({ id, slot, pool, cash, paidIn, topUpLimit, forcedSecond, topUpSource, mode, isCalled }) => {
+      const money = { cash: max(0n, cash), debt: max(0n, -cash), paidIn, topUpLimit };
+      return { ...id, slot, asset: pool.asset, ...money, forcedSecond: BigInt(forcedSecond), topUpSource, mode, isCalled };
+    }),
+    positions: accounts.flatMap(({ id, positions }) => positions.map((position) => ({ ...id, ...positionRowOf(position) }))),
+    triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each, sequence: BigInt(each.sequence) }))),
+    listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({ market, ...listing, tickValue, ...terms, fund: fund.id.subaccount })),
+    marks: contracts.map((contract) => markRowOf(contract, accounts)),
+    funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
+    pools: store.pools.map((pool) => ({ ...pool })),
+    offers: accounts.filter(({ offer }) => offer > 0n).map(({ id, offer }) => ({ ...id, grains: offer })),
+    clock: [{ second: BigInt(second), sequence: BigInt(sequence), isWaiting }],
+  };
+}
+
+function positionRowOf({ contract, size, cost, buys, sells, reducers, fundingSum, fundingPaid }: Position): Values {
+  const lots = { long: Number(max(0n, size)), short: Number(max(0n, -size)), buys, sells, reducers };
+  const funding = { fundingPaid: max(0n, fundingPaid), fundingReceived: max(0n, -fundingPaid) };
+  return { market: contract.market, ...lots, cost, fundingSum: BigInt.asUintN(128, fundingSum), ...funding };
+}
+
+function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
+  const { market, status, floor, forcedLots } = contract;
+  const lotsOf = (direction: bigint): number => Number(sum(accounts, (each) => max(0n, direction * positionOf(each, contract).size)));
+  return {
+    market,
+    status,
+    mark: Number(contract.mark),
+    fundingSum: BigInt.asUintN(128, contract.fundingSum),
+    fundingPpm: Number(BigInt.asUintN(32, contract.fundingPpm)),
+    dust: Number(contract.dust),
+    longs: lotsOf(1n),
+    shorts: lotsOf(-1n),
+    floor,
+    forcedLots,
+    validMs: BigInt(contract.validMs),
+    graceUntilMs: BigInt(contract.graceUntilMs),
+    breakerUntilMs: BigInt(contract.breakerUntilMs),
+  };
+}
+
+/** X35, X50, X55. */
+export function withdrawableOf(account: Account, timeMs: number): bigint {
+  return holdsUnpriced(account) ? 0n : max(0n, min(spareOf(account), account.paidIn + allowanceOf(account.pool, timeMs)));
+}
+
+export function healthOf(account: Account, timeMs: number): Readonly<Record<string, bigint>> {
+  const { cash, positions } = account;
+  const margins = { initial: initialOf(account), maintenance: maintenanceOf(account) };
+  return { cash, equity: equityOf(account), value: valueOf(positions), ...margins, withdrawable: withdrawableOf(account, timeMs) };
+}
+
+/** Whether the account is below maintenance margin if this one mark moves. */
+export function isLiquidatedAt(account: Account, contract: Contract, mark: bigint): boolean {
+  const pricesOf = (each: Contract) => (each === contract ? { mark, fundingSum: each.fundingSum } : each);
+  return equityOf(account, pricesOf) < maintenanceOf(account, pricesOf);
+}
+
+export const fundingOwedOf = (position: Position): bigint => owedOf(position, position.contract);

@@ -1,0 +1,151 @@
+/** The state of the margin model: plain objects with BigInt fields, and a journal that takes changes back. The model is written from
+ *  SPEC.md and EXACTLY.md. It keeps no index and no watch list, and scans everybody. */
+
+import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import type { MarketsService } from "../../../markets/state/service.ts";
+import type { OracleService } from "../../../oracles/state/service.ts";
+import type { VenueService } from "../../../venue/state/service.ts";
+import type { margin } from "../../api.ts";
+import type { MarginLimits } from "../../limits.ts";
+import type { Branch } from "./branches.ts";
+
+export type Context = ModuleContext<typeof margin> & {
+  readonly markets: MarketsService;
+  readonly venue: VenueService;
+  readonly oracles: OracleService;
+};
+export type Input<Name extends keyof typeof margin.operations> = ValuesOf<(typeof margin.operations)[Name]>;
+export type Result = "ok" | keyof typeof margin.errors;
+export type Terms = Omit<Input<"setTerms">, "market">;
+
+/** What every function of the model works on. */
+export interface Model {
+  readonly store: Store;
+  readonly context: Context;
+  readonly limits: MarginLimits;
+  /** Counts that a branch of a rule was taken. */
+  reach(branch: Branch): void;
+}
+
+export interface Pool {
+  readonly asset: number;
+  readonly unit: bigint;
+  /** In the asset's smallest units. */
+  readonly grain: bigint;
+  readonly held: bigint;
+  readonly fees: bigint;
+  readonly allowance: bigint;
+  readonly allowanceMs: bigint;
+  readonly liquidated: bigint;
+  readonly takenOver: bigint;
+  readonly bankrupt: bigint;
+  readonly fundPaid: bigint;
+  readonly deleveraged: bigint;
+}
+
+export interface Prices {
+  readonly mark: bigint;
+  readonly fundingSum: bigint;
+}
+
+export interface Contract extends Prices {
+  readonly market: number;
+  readonly listing: Omit<Input<"openContract">, keyof Terms>;
+  readonly terms: Terms;
+  readonly tickValue: bigint;
+  readonly pool: Pool;
+  readonly fund: Account;
+  readonly status: "stale" | "live" | "grace" | "settling";
+  readonly fundingPpm: bigint;
+  readonly dust: bigint;
+  readonly longs: bigint;
+  readonly floor: bigint;
+  readonly forcedLots: bigint;
+  readonly validMs: number;
+  readonly graceUntilMs: number;
+  readonly breakerUntilMs: number;
+}
+
+export interface Position {
+  readonly contract: Contract;
+  readonly size: bigint;
+  readonly cost: bigint;
+  readonly buys: bigint;
+  readonly sells: bigint;
+  readonly reducers: number;
+  readonly fundingSum: bigint;
+  /** Negative if it has received more. */
+  readonly fundingPaid: bigint;
+}
+
+export type Trigger = Omit<Input<"placeTrigger">, "subaccount"> & { readonly sequence: number };
+
+export interface Account {
+  readonly id: { readonly owner: AccountId; readonly subaccount: number };
+  readonly slot: number;
+  readonly pool: Pool;
+  readonly mode: "cross" | "isolated" | "fund";
+  readonly cash: bigint;
+  readonly paidIn: bigint;
+  readonly topUpLimit: bigint;
+  readonly topUpSource: number;
+  readonly forcedSecond: number;
+  readonly isCalled: boolean;
+  /** What it still offers to take as a backstop. */
+  readonly offer: bigint;
+  /** By market. */
+  readonly positions: readonly Position[];
+  /** By id. */
+  readonly triggers: readonly Trigger[];
+}
+
+export class Store {
+  readonly pools: readonly Pool[] = [];
+  /** By market. */
+  readonly contracts: readonly Contract[] = [];
+  /** By slot, with the funds. */
+  readonly accounts: readonly Account[] = [];
+  /** In the order of their numbers. */
+  readonly funds: readonly { readonly feed: number; readonly account: Account }[] = [];
+  readonly second: number = 0;
+  readonly sequence: number = 0;
+  readonly isWaiting: boolean = false;
+  /** The undo log of the ledger that runs the model. */
+  log: Context["undo"] | undefined;
+  #journal: { readonly row: object; readonly before: object }[] = [];
+
+  /** The only way to change a row, or the store itself. */
+  set<Row extends object>(row: Row, changes: Partial<Row>): void {
+    const before: Partial<Row> = {};
+    for (const name in changes) before[name] = row[name];
+    this.log?.saveAction(this, 0, this.#journal.push({ row, before }) - 1);
+    Object.assign(row, changes);
+  }
+
+  undo(_action: number, index: number): void {
+    const { row, before } = this.#journal[index] as { readonly row: object; readonly before: object };
+    Object.assign(row, before);
+  }
+
+  /** Call it where nothing earlier can be taken back. */
+  clearJournal(): void {
+    this.#journal = [];
+  }
+
+  accountAt(slot: number): Account | undefined {
+    return this.accounts.find((account) => account.slot === slot);
+  }
+
+  contractOf(market: number): Contract | undefined {
+    return this.contracts.find((contract) => contract.market === market);
+  }
+
+  get traders(): readonly Account[] {
+    return this.accounts.filter(({ mode }) => mode !== "fund");
+  }
+
+  get positionCount(): number {
+    return this.accounts.reduce((count, { positions }) => count + positions.length, 0);
+  }
+}

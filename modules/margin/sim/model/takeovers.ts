@@ -1,0 +1,85 @@
+/** Takeovers of accounts (X44) and purchases from a fund (X45) in the model, for operations and backstops alike. */
+
+import * as amounts from "./amounts.ts";
+import { abs, equityOf, MILLION, maintenanceOf, min, positionOf, sum, withLots } from "./amounts.ts";
+import { change, moveCash, reportClosed, sideOf } from "./changes.ts";
+import type { Account, Contract, Model, Result } from "./store.ts";
+
+/** The value at the marks that was taken, or why nothing was. */
+export type Taken = bigint | Exclude<Result, "ok">;
+
+interface Part {
+  readonly contract: Contract;
+  /** What the taker gets: negative for a short position. */
+  readonly lots: bigint;
+}
+
+export const isOpenToTakeover = (model: Model, account: Account): boolean =>
+  account.mode !== "fund" &&
+  3n * equityOf(account) < 2n * maintenanceOf(account) &&
+  amounts.activePositionsOf(model, account).length > 0;
+
+export function takeOver(model: Model, { taker, target }: { readonly taker: Account; readonly target: Account }, share: bigint): Taken {
+  const { pool } = target;
+  if (taker === target) return "sameSubaccount";
+  if (taker.pool !== pool) return "wrongAsset";
+  if (!isOpenToTakeover(model, target)) return "notOpenToTakeover";
+  const parts = amounts
+    .activePositionsOf(model, target)
+    .map(({ contract, size }) => ({ contract, lots: (size * share) / MILLION }))
+    .filter(({ lots }) => lots !== 0n);
+  const value = sum(parts, ({ contract, lots }) => abs(lots) * amounts.lotValueOf(contract));
+  if (share < MILLION && value < 1_000n * pool.unit) return "badShare";
+  const rest = parts.reduce((account, { contract, lots }) => withLots(account, contract, -lots), target);
+  const equity = (equityOf(target) * (maintenanceOf(target) - maintenanceOf(rest))) / maintenanceOf(target);
+  const refusal = findRefusal(model, taker, parts, equity);
+  if (refusal !== undefined) return refusal;
+  model.reach(share < MILLION ? "X44 a share" : "X44 everything");
+  for (const part of parts) {
+    const { contract, lots } = part;
+    change(model, target, contract, { lots: -lots, price: contract.mark });
+    change(model, taker, contract, { lots, price: contract.mark });
+    reportClosed(model, target, contract, { lots: -lots, why: "takeover" });
+    reportTaken(model, taker, part, contract.mark);
+  }
+  moveCash(model, { from: target, to: taker }, equity);
+  model.store.set(pool, { takenOver: pool.takenOver + 1n });
+  model.context.emit.takenOver({ ...target.id, takerSubaccount: taker.id.subaccount, taker: taker.id.owner, value, equity });
+  return value;
+}
+
+/** The lots that the fund can sell. */
+export function saleableOf(contract: Contract): bigint {
+  const lots = abs(positionOf(contract.fund, contract).size);
+  const loss = amounts.discountOf(contract) * contract.tickValue;
+  return loss === 0n ? lots : min(lots, amounts.aboveFloorOf(contract) / loss);
+}
+
+export function takeFromFund(model: Model, taker: Account, contract: Contract, wanted: bigint): Taken {
+  if (wanted === 0n) return "badAmount";
+  const count = min(wanted, saleableOf(contract));
+  if (count === 0n) return "fundCannotSell";
+  const { size } = positionOf(contract.fund, contract);
+  const direction = size > 0n ? 1n : -1n;
+  const [part, discount] = [{ contract, lots: direction * count }, amounts.discountOf(contract)];
+  const refusal = findRefusal(model, taker, [part], count * discount * contract.tickValue);
+  if (refusal !== undefined) return refusal;
+  if (count < min(wanted, abs(size))) model.reach("X45 floor cuts a sale");
+  const price = contract.mark - direction * discount;
+  change(model, contract.fund, contract, { lots: -part.lots, price });
+  change(model, taker, contract, { lots: part.lots, price });
+  reportTaken(model, taker, part, price);
+  return count * amounts.lotValueOf(contract);
+}
+
+function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain: bigint): Exclude<Result, "ok"> | undefined {
+  const after = parts.reduce((account, { contract, lots }) => withLots(account, contract, lots), taker);
+  const added = after.positions.length - taker.positions.length;
+  if (added > 0 && !amounts.mayHold(model, taker, added)) return "tooManyPositions";
+  if (added > 0 && model.store.positionCount + added > model.limits.positionsMax) return "noRoom";
+  return equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined;
+}
+
+function reportTaken({ context }: Model, { id }: Account, { contract, lots }: Part, price: bigint): void {
+  context.emit.positionTaken({ ...id, side: sideOf(lots), market: contract.market, size: Number(abs(lots)), price: Number(price) });
+}

@@ -1,0 +1,155 @@
+/** The model's operations on contracts and funds: listing, terms and settling (X29, X36, X90), gifts (X45) and the venue's fees (X91). */
+
+import { parseContractList } from "../../../../types/margin/contracts.ts";
+import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
+import { MARKET_STATES } from "../../../../types/markets/markets.ts";
+import { addAccount } from "./account_operations.ts";
+import { positionOf, sum } from "./amounts.ts";
+import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";
+import type { Account, Contract, Input, Model, Pool, Result, Terms } from "./store.ts";
+
+/** Opens the contracts of a plan. Throws if one is refused. */
+export function activate(model: Model): void {
+  const { contracts, ...fees } = model.context.parameters;
+  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of parseContractList(contracts)) {
+    const feed = model.context.oracles.feedOf(symbol);
+    if (isListed(model, { feed, asset })) continue;
+    const [size, step] = [digitsOf(lot), digitsOf(tick)];
+    const shift = (model.context.oracles.feed(feed)?.decimals ?? 0) - step.decimals;
+    const listing = { feed, asset, lot: size.digits, sizeDecimals: size.decimals, tick: scale(step.digits, shift) };
+    const result = list(model, { ...listing, initialPpm, capUnits, ...fees });
+    if (result !== "ok") throw new Error(`${symbol}: ${result}`);
+  }
+}
+
+function digitsOf(text: string): { readonly digits: bigint; readonly decimals: number } {
+  const [whole, fraction = ""] = text.split(".");
+  const significant = fraction.replace(/0+$/, "");
+  return { digits: BigInt(whole + significant), decimals: significant.length };
+}
+
+/** The value times a power of ten, or 0 unless that is a whole number. */
+function scale(value: bigint, exponent: number): bigint {
+  const power = 10n ** BigInt(Math.abs(exponent));
+  return exponent >= 0 ? value * power : value % power === 0n ? value / power : 0n;
+}
+
+const isListed = ({ store }: Model, { feed, asset }: { readonly feed: number; readonly asset: number }): boolean =>
+  store.contracts.some(({ listing }) => listing.feed === feed && listing.asset === asset);
+
+export const openContract = (model: Model, input: Input<"openContract">): Result =>
+  model.context.venue.isApproved() ? list(model, input) : "notApproved";
+
+function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: Input<"openContract">): Result {
+  const { store, context, limits } = model;
+  const [source, quote] = [context.oracles.feed(feed), context.markets.asset(asset)];
+  if (source === undefined) return "feedNotFound";
+  if (quote === undefined || quote.unit === 0 || sizeDecimals > 18) return "badListing";
+  const tickValue = scale(tick * lot, context.bank.open({ asset }).decimals - quote.grainDigits - source.decimals - sizeDecimals);
+  if (tickValue === 0n || tickValue >= 2n ** 40n) return "badListing";
+  if (isListed(model, { feed, asset })) return "contractExists";
+  const pool = store.pools.find((each) => each.asset === asset) ?? addPool(model, quote);
+  const listing = { feed, asset, lot, sizeDecimals, tick };
+  if (!areTermsValid(model, { listing, pool }, terms)) return "badTerms";
+  if (store.contracts.length >= limits.contractsMax) return "noRoom";
+  const market = context.markets.openContract({ quote: asset, lot: Number(lot), tickValue: Number(tickValue) });
+  if (market < 0) return "noRoom";
+  const fund = fundOf(model, feed, pool);
+  const amounts = { mark: 0n, fundingSum: 0n, fundingPpm: 0n, dust: 0n, longs: 0n, forcedLots: 0n, floor: (3n * fund.cash) / 4n };
+  const times = { validMs: 0, graceUntilMs: 0, breakerUntilMs: 0 };
+  const contract: Contract = { market, listing, terms, tickValue, pool, fund, status: "stale", ...amounts, ...times };
+  store.set(store, { contracts: [...store.contracts, contract] });
+  putPosition(model, fund, positionOf(fund, contract));
+  context.emit.contractOpened({ market, ...listing, tickValue, ...terms });
+  return "ok";
+}
+
+function addPool({ store }: Model, quote: { readonly asset: number; readonly unit: number; readonly grainDigits: number }): Pool {
+  const totals = { liquidated: 0n, takenOver: 0n, bankrupt: 0n, fundPaid: 0n, deleveraged: 0n };
+  const sizes = { unit: BigInt(quote.unit), grain: 10n ** BigInt(quote.grainDigits) };
+  const pool = { asset: quote.asset, ...sizes, held: 0n, fees: 0n, allowance: 0n, allowanceMs: 0n, ...totals };
+  store.set(store, { pools: [...store.pools, pool] });
+  return pool;
+}
+
+function fundOf(model: Model, feed: number, pool: Pool): Account {
+  const { store, context } = model;
+  const known = store.funds.find((each) => each.feed === feed && each.account.pool === pool);
+  if (known !== undefined) {
+    model.reach("X45 fund outlives its contract");
+    return known.account;
+  }
+  const id = { owner: context.bank.account, subaccount: store.funds.length + 1 };
+  const account = addAccount(model, { id, slot: context.markets.openOwnSubaccount(id.subaccount), pool, mode: "fund" });
+  store.set(store, { funds: [...store.funds, { feed, account }] });
+  return account;
+}
+
+function areTermsValid({ store, context }: Model, { listing, pool }: Pick<Contract, "listing" | "pool">, terms: Terms): boolean {
+  const { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm } = terms;
+  const others = store.contracts.filter((each) => each.pool === pool && each.listing !== listing);
+  const caps = (BigInt(capUnits) + sum(others, (each) => BigInt(each.terms.capUnits))) * pool.unit;
+  const isRateValid = initialPpm >= Math.max(10_000, context.oracles.feed(listing.feed)?.jumpPpm ?? 0) && initialPpm <= 500_000;
+  const areFeesValid = Math.max(takerPpm, makerPpm) <= 10_000 && rebatePpm <= takerPpm && (makerPpm === 0 || rebatePpm === 0);
+  return isRateValid && areFeesValid && caps <= 2n ** 50n;
+}
+
+function putTerms({ store, context }: Model, contract: Contract, terms: Terms): Result {
+  store.set(contract, { terms });
+  context.emit.termsSet({ market: contract.market, ...terms });
+  return "ok";
+}
+
+export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">): Result {
+  if (!model.context.venue.isApproved()) return "notApproved";
+  const contract = model.store.contractOf(market);
+  if (contract === undefined) return "contractNotFound";
+  return areTermsValid(model, contract, terms) ? putTerms(model, contract, terms) : "badTerms";
+}
+
+export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">): Result {
+  const { venue } = model.context;
+  if (!venue.isApproved() && !venue.isGuardian()) return "notGuardian";
+  const contract = model.store.contractOf(market);
+  if (contract === undefined) return "contractNotFound";
+  return capUnits < contract.terms.capUnits ? putTerms(model, contract, { ...contract.terms, capUnits }) : "badTerms";
+}
+
+export function settleContract({ store, context }: Model, { market }: Input<"settleContract">): Result {
+  if (!context.venue.isApproved()) return "notApproved";
+  const contract = store.contractOf(market);
+  if (contract === undefined) return "contractNotFound";
+  if (contract.status === "settling") return "contractNotActive";
+  if (context.markets.stateOf(market) !== MARKET_STATES.cancelsOnly) return "notHalted";
+  store.set(contract, { status: "settling", fundingPpm: 0n });
+  context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
+  context.emit.statusChanged({ market, status: "settling", mark: Number(contract.mark) });
+  return "ok";
+}
+
+export function giveToFund(model: Model, { market, grains }: Input<"giveToFund">): Result {
+  const { store, context } = model;
+  const contract = store.contractOf(market);
+  if (contract === undefined) return "contractNotFound";
+  const { pool, fund, floor } = contract;
+  if (grains === 0n || pool.held + grains >= HELD_END) return "badAmount";
+  context.bank.take({ asset: pool.asset, amount: grains * pool.grain });
+  addHeld(model, pool, grains);
+  credit(model, fund, grains);
+  store.set(contract, { floor: floor + (3n * grains) / 4n });
+  context.emit.fundGiven({ market, from: context.sender.id, grains });
+  return "ok";
+}
+
+export function collectFees(model: Model, { asset }: Input<"collectFees">): Result {
+  const { store, context } = model;
+  const pool = store.pools.find((each) => each.asset === asset);
+  if (pool === undefined) return "wrongAsset";
+  const grains = pool.fees;
+  if (grains === 0n) return "badAmount";
+  addHeld(model, pool, -grains);
+  store.set(pool, { fees: 0n });
+  context.bank.pay({ to: context.markets.parameters.venue, asset, amount: grains * pool.grain });
+  context.emit.feesCollected({ asset, grains });
+  return "ok";
+}
