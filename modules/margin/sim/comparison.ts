@@ -1,0 +1,152 @@
+/** Runs the same random blocks through the module and its model, with sealed lanes, linked operations, bundles that are taken back, dry runs
+ *  in between, and restores of the module's ledger from a snapshot. */
+
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { operation } from "../../../simulator/workload/traffic.ts";
+import type { ExecutableBlock } from "../../../types/application.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { margin } from "../api.ts";
+import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
+import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
+import { MarginFollower } from "./follower.ts";
+import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
+import { RandomPrices } from "./random_prices.ts";
+
+export interface Comparison {
+  readonly blocks: number;
+  /** Without the oracles' reports. */
+  readonly operations: number;
+  /** How often the model took each of its branches, and gave each result of an operation. */
+  readonly reached: ReadonlyMap<string, number>;
+  /** Describes the first difference or violated invariant. */
+  readonly difference: string | undefined;
+}
+
+/** A long-lived chain reaches no new states, so each seed runs at most this many operations. */
+export const OPERATIONS_OF_SEED = 20_000;
+
+/** So low that random traders reach all of them. */
+const NARROW_LIMITS: MarginLimits = {
+  ...MARGIN_LIMITS,
+  contractsMax: 5,
+  accountsMax: 22,
+  positionsMax: 34,
+  triggersMax: 14,
+  offersMax: 3,
+  accountPositionsMax: 2,
+  accountTriggersMax: 3,
+  reducersMax: 1,
+  firedMax: 1,
+  forcedMax: 1,
+  callsMax: 1,
+  settledMax: 3,
+  backstopsMax: 1,
+  roundsMax: 1,
+  impactLevelsMax: 2,
+};
+
+/** Runs until so many operations have executed, or something differs. Every third seed has narrow limits. On even seeds most trading is in
+ *  an asset whose amounts come near the bounds of X90. */
+export function compareMargin(given: {
+  readonly seed: number;
+  readonly operations: number;
+  readonly onProgress?: ((run: Comparison) => void) | undefined;
+}): Comparison {
+  const run = new ComparedRun(given.seed);
+  while (run.operations < given.operations && run.difference === undefined) {
+    run.step();
+    given.onProgress?.(run);
+  }
+  return run;
+}
+
+function settingOf(seed: number): Required<ChainSetting> {
+  const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
+  return {
+    people: [...TRADERS, AGENT],
+    assets: [
+      { asset: 1, decimals: 6, grainDigits: 3, unit: 1_000 },
+      { asset: 2, decimals: 8, grainDigits: 0, unit: 100_000_000 },
+    ],
+    feeds: "A/USD:2,B/USD:2,C/USD:2,D/USD:2:13%",
+    contracts: [
+      { feed: "A/USD", asset: first, lot: "0.1", tick: "0.01", initialPpm: 50_000, capUnits: 2_000_000 },
+      { feed: "B/USD", asset: first, lot: "0.30", tick: "0.01", initialPpm: 100_000, capUnits: 2_000_000 },
+      { feed: "C/USD", asset: first, lot: "1", tick: "0.05", initialPpm: 70_001, capUnits: 150_000 },
+      { feed: "A/USD", asset: second, lot: "0.1", tick: "0.02", initialPpm: 100_000, capUnits: 1_000_000 },
+    ],
+    fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
+    limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
+  };
+}
+
+function openingOf(): readonly Sending[] {
+  const [builder, served] = [TRADERS[0], TRADERS.at(-1)] as [AccountId, AccountId];
+  const subaccounts = SUBACCOUNTS.map((subaccount) => encodeMarketOperation({ type: "subaccountOpen", subaccount }));
+  const rights = encodeMarketOperation({ type: "agentSet", subaccount: 0, key: AGENT, rights: "trade", market: ALL_MARKETS, tillMs: 0 });
+  return [
+    ...TRADERS.map((sender) => ({ sender, operations: subaccounts })),
+    { sender: builder, operations: [operation("builderRegister", { account: builder, amount: 1_000n })] },
+    { sender: AGENT, operations: [encodeMarketOperation({ type: "agentServe", owner: served, subaccount: 0 })] },
+    { sender: served, operations: [rights] },
+    { sender: VENUE, operations: slotsOf(margin, "deposit", { subaccount: 0, asset: 1, grains: 1n }) },
+  ];
+}
+
+class ComparedRun {
+  readonly #chain: Chain;
+  readonly #follower: MarginFollower;
+  readonly #stream: Stream;
+  readonly #prices: RandomPrices;
+  #gapMs = 1_000;
+  blocks = 0;
+  operations = 0;
+  difference: string | undefined;
+
+  constructor(seed: number) {
+    const setting = settingOf(seed);
+    this.#chain = new Chain(setting);
+    this.#follower = new MarginFollower((model) => this.#chain.openLedger(model), setting.limits);
+    this.#stream = createStream(seed, "margin");
+    this.#prices = new RandomPrices(createStream(seed, "margin prices"));
+  }
+
+  get reached(): ReadonlyMap<string, number> {
+    return this.#follower.reached;
+  }
+
+  step(): void {
+    const [chain, stream, afterMs] = [this.#chain, this.#stream, this.#gapMs];
+    this.#gapMs = this.#prices.gapMs(this.#follower.store);
+    // The reports are dated so that they still count in the block after this one.
+    const reports = chain.reports(this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000)));
+    const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
+    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports] });
+    if (stream.chance(0.05)) this.#dryRun(block);
+    const result = chain.execute(block);
+    const difference = this.#follower.follow(chain.ledger, block, result);
+    const isLost = difference === undefined && stream.chance(0.01) && !chain.restore();
+    this.blocks += 1;
+    if (difference !== undefined || isLost) this.difference = `block ${block.height}: ${difference ?? "the snapshot does not restore"}`;
+  }
+
+  #randomPlan(afterMs: number): BlockPlan {
+    const view = { stream: this.#stream, store: this.#follower.store, timeMs: this.#chain.timeMs + afterMs };
+    const some = (least: number, most: number): Sending[] =>
+      Array.from({ length: view.stream.between(least, most) }, () => {
+        const sending = randomSending(view);
+        this.operations += sending.count;
+        return sending;
+      });
+    return { afterMs, sealed: some(0, 12), groups: view.stream.chance(0.2) ? [some(1, 3), some(1, 1)] : [], open: some(0, 26) };
+  }
+
+  /** L22: it must leave no trace, in the watch list (X41) either. */
+  #dryRun({ height, timeMs, rules, transactions, opened }: ExecutableBlock): void {
+    const groups = [{ transactions: transactions.slice(opened.length), isAllOrNone: false }];
+    this.#chain.ledger.query("dryRun", { height, timeMs, rules, payee: VENUE, groups });
+  }
+}

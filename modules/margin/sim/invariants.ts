@@ -1,0 +1,133 @@
+/** The invariants of margin, computed in BigInt from the module's tables and not from the model.
+ *  MC1 Cash, fees, dust and unsettled funding add up to what the module holds, and its ledger account covers that.
+ *  MC4 The sizes of each contract add up to 0. MC5 No equity is below 0. X45 No fund is below its floor. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { ActiveModule } from "../../../ledger/modules/interface.ts";
+import type { ExecutionResult } from "../../../types/application.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { marketsOf } from "../../markets/state/index.ts";
+import { divideUp, SUM_SCALE } from "./model/amounts.ts";
+import { type Row, readRow, readTable } from "./tables.ts";
+
+export interface Id {
+  readonly owner: AccountId;
+  readonly subaccount: number;
+}
+
+export interface Holder extends Id {
+  readonly slot: number;
+  readonly asset: number;
+  readonly cash: bigint;
+  readonly positions: { readonly market: number; readonly size: bigint; readonly fundingSum: bigint }[];
+}
+
+export type ContractRows = Row<"listings"> & Row<"marks">;
+
+export const nameOf = ({ owner, subaccount }: Id): string => `${owner}/${subaccount}`;
+
+/** What all margin accounts hold. */
+export class Holdings {
+  readonly holders = new Map<string, Holder>();
+  contracts: ReadonlyMap<number, ContractRows> = new Map();
+  pools: readonly Row<"pools">[] = [];
+  #account = "";
+
+  /** Takes the rows of the module's tables, in place of all that it had. */
+  set(module: ActiveModule, rows: { readonly [Name in "accounts" | "positions"]: readonly Row<Name>[] }): this {
+    this.holders.clear();
+    for (const row of rows.accounts) this.#addAccount(row);
+    for (const row of rows.positions) this.#addPosition(row);
+    return this.read(module, []);
+  }
+
+  readAll(module: ActiveModule): this {
+    return this.set(module, { accounts: readTable(module, "accounts"), positions: readTable(module, "positions") });
+  }
+
+  /** Reads the contracts, the pools, and these accounts. */
+  read(module: ActiveModule, ids: Iterable<Id>): this {
+    const marks = readTable(module, "marks");
+    this.#account = module.account;
+    this.contracts = new Map(readTable(module, "listings").map((row, at) => [row.market, Object.assign(row, marks[at])]));
+    this.pools = readTable(module, "pools");
+    for (const { owner, subaccount } of ids) {
+      this.#addAccount(readRow(module, "accounts", { owner, subaccount }) as Row<"accounts">);
+      for (const market of this.contracts.keys()) this.#addPosition(readRow(module, "positions", { owner, subaccount, market }));
+    }
+    return this;
+  }
+
+  fundOf({ fund }: ContractRows): Holder {
+    return this.holders.get(`${this.#account}/${fund}`) as Holder;
+  }
+
+  equityOf({ cash, positions }: Holder): bigint {
+    let equity = cash;
+    for (const { market, size, fundingSum } of positions) {
+      const contract = this.contracts.get(market) as ContractRows;
+      equity += size * BigInt(contract.mark) * contract.tickValue - divideUp(size * fundingSince(contract, fundingSum), SUM_SCALE);
+    }
+    return equity;
+  }
+
+  /** Describes the first violated invariant. */
+  findError(ledger: Ledger): string | undefined {
+    const money = new Map(this.pools.map(({ asset, fees, held }) => [asset, { cash: fees - held, funding: 0n }]));
+    const sizes = new Map([...this.contracts.keys()].map((market) => [market, { net: 0n, longs: 0n }]));
+    for (const holder of this.holders.values()) {
+      const total = money.get(holder.asset) as { cash: bigint; funding: bigint };
+      total.cash += holder.cash;
+      for (const { market, size, fundingSum } of holder.positions) {
+        const [contract, lots] = [this.contracts.get(market), sizes.get(market)];
+        if (contract === undefined || lots === undefined) return `MC4: ${nameOf(holder)} has a position in the closed market ${market}`;
+        total.funding += size * fundingSince(contract, fundingSum);
+        lots.net += size;
+        if (size > 0n) lots.longs += size;
+      }
+      if (this.equityOf(holder) < 0n) return `MC5: ${nameOf(holder)} has an equity of ${this.equityOf(holder)}`;
+    }
+    for (const contract of this.contracts.values()) {
+      const { market, longs, floor, dust, asset } = contract;
+      const lots = sizes.get(market);
+      if (lots?.net !== 0n || lots.longs !== BigInt(longs))
+        return `MC4: the sizes in market ${market} add up to ${lots?.net}, and its ${longs} long lots to ${lots?.longs}`;
+      if (this.equityOf(this.fundOf(contract)) < floor) return `X45: the fund of market ${market} is below its floor of ${floor}`;
+      (money.get(asset) as { funding: bigint }).funding -= BigInt(dust);
+    }
+    for (const [asset, { cash, funding }] of money) {
+      if (cash * SUM_SCALE !== funding) return `MC1: accounts have ${cash * SUM_SCALE - funding} · 2^-32 grains of asset ${asset} too many`;
+    }
+    return this.#findVaultError(ledger);
+  }
+
+  #findVaultError(ledger: Ledger): string | undefined {
+    for (const { asset, held } of this.pools) {
+      const grain = 10n ** BigInt(marketsOf(ledger)?.assets().find((each) => each.asset === asset)?.grainDigits ?? 0);
+      const balance = balanceOf(ledger, { account: this.#account as AccountId, asset });
+      if (balance < held * grain) return `MC1: the module's account has ${balance} of asset ${asset}, and owes ${held * grain}`;
+    }
+    return undefined;
+  }
+
+  #addAccount({ owner, subaccount, slot, asset, cash, debt }: Row<"accounts">): void {
+    this.holders.set(nameOf({ owner, subaccount }), { owner, subaccount, slot, asset, cash: cash - debt, positions: [] });
+  }
+
+  #addPosition(row: Row<"positions"> | undefined): void {
+    if (row === undefined) return;
+    this.holders.get(nameOf(row))?.positions.push({ market: row.market, size: BigInt(row.long - row.short), fundingSum: row.fundingSum });
+  }
+}
+
+/** What a long lot has paid since the sum was `earlier`, in 2^-32 grains. */
+export const fundingSince = ({ fundingSum }: Row<"marks">, earlier: bigint): bigint => BigInt.asIntN(128, fundingSum - earlier);
+
+export const balanceOf = (ledger: Ledger, key: { readonly account: AccountId; readonly asset: number }): bigint =>
+  ledger.query("account", key).record?.available ?? 0n;
+
+/** A handler that threw, or a market that halted (X47). Both are survived, and both show a bug. */
+export function findFailure(ledger: Ledger, { moduleFailures = [] }: ExecutionResult): string | undefined {
+  const [[failure], [halt]] = [moduleFailures.filter(({ module }) => module === "margin"), marketsOf(ledger)?.halts() ?? []];
+  return (failure && `margin.${failure.handler} failed: ${failure.message}`) ?? (halt && `a market halted: ${JSON.stringify(halt)}`);
+}

@@ -1,0 +1,217 @@
+/** Random operations for the comparison. They look at the model's state, so that most succeed and many lie exactly at a bound. Accounts
+ *  borrow as much as they may, and two rich traders make the markets. */
+
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { margin } from "../api.ts";
+import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
+import * as amounts from "./model/amounts.ts";
+import { withdrawableOf } from "./model/rows.ts";
+import type { Account, Contract, Input, Store, Terms } from "./model/store.ts";
+
+export const TRADERS = Array.from({ length: 6 }, (_, index) => personOf(`trader ${index}`));
+export const AGENT = personOf("agent");
+/** Each trader opens these subaccounts. The last holds spot money for top-ups. */
+export const SUBACCOUNTS = [0, 1, 2, 3];
+export const SPOT = 3;
+const MAKERS = TRADERS.slice(0, 2);
+
+/** One draw: who acts, in which contract. */
+interface Draw {
+  readonly stream: Stream;
+  readonly store: Store;
+  readonly timeMs: number;
+  readonly sender: AccountId;
+  readonly subaccount: number;
+  readonly account: Account | undefined;
+  readonly contract: Contract;
+  /** The contract's, or rarely one that does not exist. */
+  readonly market: number;
+}
+
+type Drawer = (draw: Draw) => readonly Operation[];
+
+const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) => slotsOf(margin, name, input as never);
+const onBook = (operation: MarketOperation): readonly Operation[] => [encodeMarketOperation(operation)];
+const unitsOf = ({ stream, contract }: Draw, most: number): bigint =>
+  BigInt(Math.floor(Number(contract.pool.unit) * most ** (0.4 + 0.6 * stream.real())));
+const lotsOf = ({ contract }: Draw, grains: bigint): number => Number(amounts.min(2n ** 31n, grains / (amounts.lotValueOf(contract) || 1n))) || 1;
+/** The bound itself, one beyond it, or a part of it. */
+const around = ({ stream }: Draw, bound: bigint): bigint => amounts.max(0n, stream.pick([bound, bound, bound + 1n, bound / 2n]));
+const priceOff = ({ contract }: Draw, share: number): number => Math.min(2 ** 30 - 1, Math.max(1, Math.round(Number(contract.mark) * (1 + share))));
+const sizeOf = ({ account, contract }: Draw): bigint => (account === undefined ? 0n : amounts.positionOf(account, contract).size);
+const rarely = <Value>({ stream }: Draw, usual: Value, odd: Value): Value => (stream.chance(0.04) ? odd : usual);
+
+function place(draw: Draw): readonly Operation[] {
+  const { stream, account, contract, subaccount, market } = draw;
+  const isReduceOnly = stream.chance(0.15);
+  const isClosing = sizeOf(draw) !== 0n && stream.chance(isReduceOnly ? 0.9 : 0.3);
+  const side = (isClosing ? sizeOf(draw) < 0n : stream.chance(0.5)) ? "buy" : "sell";
+  const free = account === undefined || contract.mark === 0n ? 0n : amounts.freeMarginOf(account);
+  const affordable = free === 0n ? 0n : (free * amounts.MILLION) / amounts.initialRateOf(contract);
+  const closing = amounts.abs(sizeOf(draw)) * amounts.lotValueOf(contract);
+  const value = isClosing ? closing : stream.pick([affordable, (affordable * 9n) / 10n, (affordable * 4n) / 5n, unitsOf(draw, 3_000)]);
+  const size = lotsOf(draw, around(draw, amounts.min(value, 150_000n * contract.pool.unit))) + Number(stream.chance(0.1));
+  const mode = stream.pick(isReduceOnly ? (["limit", "postOnly"] as const) : (["limit", "immediateOrCancel", "immediateOrCancel"] as const));
+  const price = priceOff(draw, (side === "buy" ? 1 : -1) * stream.pick([-0.01, 0.002, 0.006, 0.006, 0.08]) * 2 * stream.real());
+  const tillMs = draw.timeMs + stream.between(1_000, 30_000);
+  return onBook({ type: "place", subaccount, market, side, mode, price, size, tillMs, id: stream.below(24), isReduceOnly });
+}
+
+function quote(draw: Draw): readonly Operation[] {
+  const { stream, subaccount, market } = draw;
+  const [skew, spread] = [stream.pick([0, 0, 0, 0, 0.02, 0.2]) * (stream.real() - 0.5), stream.pick([0.002, 0.004, 0.02])];
+  const [bidSize, askSize] = [0, 1].map(() => lotsOf(draw, unitsOf(draw, 80_000))) as [number, number];
+  const prices = { bid: priceOff(draw, skew - spread), ask: priceOff(draw, skew + spread) + 1 };
+  const tillMs = draw.timeMs + stream.between(2_000, 20_000);
+  return onBook({ type: "quote", subaccount, market, layer: stream.below(3), ...prices, bidSize, askSize, tillMs, number: 0 });
+}
+
+function deposit(draw: Draw): readonly Operation[] {
+  const { stream, account, contract, sender, subaccount } = draw;
+  const isMaker = MAKERS.includes(sender) && subaccount !== 1;
+  const isRich = account !== undefined && amounts.equityOf(account) > (isMaker ? 300_000n : 1_500n) * account.pool.unit;
+  const grains = isRich ? 1n : unitsOf(draw, isMaker ? 400_000 : 4_000);
+  const odd = stream.pick([0n, 2n ** 51n - contract.pool.held, 2n ** 64n - 1n]);
+  return call("deposit", { subaccount, asset: rarely(draw, contract.pool.asset, stream.below(4)), grains: rarely(draw, grains, odd) });
+}
+
+function outflowOf(draw: Draw): bigint {
+  const { stream, account, sender, timeMs } = draw;
+  if (account === undefined || (MAKERS.includes(sender) && stream.chance(0.8))) return unitsOf(draw, 100);
+  return around(draw, stream.chance(0.5) ? amounts.spareOf(account) : withdrawableOf(account, timeMs));
+}
+
+function placeTrigger(draw: Draw): readonly Operation[] {
+  const { stream, subaccount, market } = draw;
+  const isReduceOnly = stream.chance(0.5);
+  const side = (isReduceOnly ? sizeOf(draw) < 0n : stream.chance(0.5)) ? "buy" : "sell";
+  const kind = stream.pick(["stop", "takeProfit"] as const);
+  const away = ((kind === "stop") === (side === "buy") ? 1 : -1) * stream.pick([0, 0.003, 0.003, 0.01, 0.04]);
+  const prices = { triggerPrice: priceOff(draw, away), limit: rarely(draw, priceOff(draw, away + (side === "buy" ? 0.03 : -0.03)), 0) };
+  const size = rarely(draw, lotsOf(draw, unitsOf(draw, 5_000)), stream.below(2));
+  return call("placeTrigger", { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size });
+}
+
+function takeOver(draw: Draw): readonly Operation[] {
+  const { stream, store, subaccount } = draw;
+  const weak = store.accounts.filter(({ isCalled }) => isCalled);
+  const { id, positions } = stream.pick(weak.length > 0 && stream.chance(0.9) ? weak : store.accounts);
+  const least = amounts.divideUp(1_000n * draw.contract.pool.unit * amounts.MILLION, amounts.valueOf(positions) || 1n);
+  const sharePpm = stream.pick([1_000_000, 1_000_000, stream.below(1_000_000), Number(amounts.min(least, 1_000_001n))]);
+  return call("takeOver", { subaccount, owner: id.owner, target: rarely(draw, id.subaccount, 9), sharePpm: rarely(draw, sharePpm, 0) });
+}
+
+function emptyAndClose({ subaccount, account }: Draw): readonly Operation[] {
+  const grains = account === undefined ? 0n : amounts.max(0n, account.cash);
+  return [...call("move", { subaccount, to: subaccount ^ 1, grains }), ...call("closeAccount", { subaccount })];
+}
+
+function appointAgent(draw: Draw): readonly Operation[] {
+  const { stream, subaccount } = draw;
+  const [rights, market] = [stream.pick(["cancel", "trade", "trade"] as const), stream.pick([ALL_MARKETS, draw.market])];
+  return onBook({ type: "agentSet", subaccount, key: AGENT, rights, market, tillMs: 0 });
+}
+
+function termsOf(draw: Draw): Terms {
+  const { stream } = draw;
+  const [makerPpm, rebatePpm] = rarely(draw, stream.pick([[100, 0] as const, [0, 200] as const, [0, 0] as const]), [100, 100] as const);
+  const initialPpm = rarely(draw, stream.pick([50_000, 100_000, 100_000, 133_333, 500_000]), stream.pick([49_999, 500_001]));
+  const capUnits = rarely(draw, stream.pick([60_000, 400_000, 2_000_000]), stream.pick([0, 2 ** 32 - 1]));
+  return { initialPpm, capUnits, takerPpm: rarely(draw, stream.pick([450, 3_001]), stream.pick([100, 10_000, 10_001])), makerPpm, rebatePpm };
+}
+
+function openContract(draw: Draw): readonly Operation[] {
+  const { stream } = draw;
+  const listing = { feed: rarely(draw, stream.between(1, 4), 5), asset: rarely(draw, stream.between(1, 2), 3) };
+  const steps = { lot: rarely(draw, stream.pick([1n, 3n]), 2n ** 40n), sizeDecimals: rarely(draw, 1, 9), tick: stream.pick([1n, 1n, 5n]) };
+  return call("openContract", { ...listing, ...steps, ...termsOf(draw) });
+}
+
+function marketSet({ stream, market }: Draw): readonly Operation[] {
+  const state = stream.chance(0.93) ? "open" : stream.pick(["cancelsOnly", "noTakers"] as const);
+  return onBook({ type: "marketSet", market, state, ...(stream.chance(0.03) ? { batchMs: stream.pick([1, 5_000]) } : {}) });
+}
+
+/** Leaves some contracts, since every draw needs one. */
+const settle = ({ market, store }: Draw) =>
+  call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
+const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([30_000, 300_000, 1_900_000]) });
+const setTerms = (draw: Draw) => call("setTerms", { market: draw.market, ...termsOf(draw) });
+
+function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
+  return table.flatMap(([weight, drawer]) => new Array<Drawer>(weight).fill(drawer));
+}
+
+const OF_TRADERS = weighted([
+  [60, place],
+  [6, quote],
+  [16, deposit],
+  [10, (draw) => call("withdraw", { subaccount: draw.subaccount, grains: outflowOf(draw) })],
+  [4, (draw) => call("move", { subaccount: draw.subaccount, to: draw.stream.below(5), grains: outflowOf(draw) })],
+  [2, ({ stream, subaccount }) => call("setMode", { subaccount, mode: stream.chance(0.2) ? "isolated" : "cross" })],
+  [2, emptyAndClose],
+  [1, (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 900) })],
+  [12, placeTrigger],
+  [3, ({ stream, subaccount }) => call("cancelTrigger", { subaccount, id: stream.below(6) })],
+  [8, takeOver],
+  [3, (draw) => call("takeFromFund", { subaccount: draw.subaccount, market: draw.market, size: rarely(draw, lotsOf(draw, unitsOf(draw, 50_000)), 0) })],
+  [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.4) ? 0n : unitsOf(draw, 60_000) })],
+  [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 3_000), 0n) })],
+  [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
+  [3, ({ stream, subaccount, market }) => onBook({ type: "cancel", subaccount, market, id: stream.below(24), openSize: 0 })],
+  [2, ({ subaccount }) => onBook({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })],
+  [1, (draw) => onBook({ type: "deposit", subaccount: SPOT, asset: draw.contract.pool.asset, grains: Number(unitsOf(draw, 500)) })],
+  [1, (draw) => draw.stream.pick([openContract, setTerms, lowerCap, settle, appointAgent])(draw)],
+]);
+
+const OF_MAKERS = [...OF_TRADERS, ...weighted([[220, quote]])];
+
+const OF_VENUE = weighted([
+  [24, marketSet],
+  [6, setTerms],
+  [5, openContract],
+  [1, lowerCap],
+  [2, settle],
+  [1, (draw) => [...onBook({ type: "marketSet", market: draw.market, state: "cancelsOnly" }), ...settle(draw), ...settle(draw)]],
+]);
+
+/** A transaction of one to three operations, and how many they are. */
+export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">): Sending & { readonly count: number } {
+  const { stream } = given;
+  const role = stream.real();
+  if (role < 0.002) return { ...appointmentOf(stream), count: 1 };
+  const owner = role < 0.02 ? VENUE : role < 0.0205 ? GUARDIAN : stream.pick(TRADERS);
+  const subaccount = stream.chance(0.01) ? stream.pick([SPOT, 9]) : stream.below(SPOT);
+  const isMaker = MAKERS.includes(owner) && subaccount !== 1;
+  const drawers = owner === VENUE ? OF_VENUE : owner === GUARDIAN ? [lowerCap] : isMaker ? OF_MAKERS : OF_TRADERS;
+  const sender = owner === TRADERS.at(-1) && stream.chance(0.2) ? AGENT : owner;
+  const count = owner === VENUE ? 1 : stream.pick([1, 1, 2, 3]);
+  const operations = Array.from({ length: count }, (_, index) => {
+    const draw = drawOf(given, owner, subaccount);
+    const slots = (draw.account === undefined && subaccount < SPOT && drawers.includes(deposit) && stream.chance(0.7) ? deposit : stream.pick(drawers))(draw);
+    return index < count - 1 && stream.chance(0.2) ? slots.map((slot) => ({ ...slot, flags: OPERATION_FLAG_LINKED })) : slots;
+  });
+  return { sender, operations: operations.flat(), count };
+}
+
+function appointmentOf(stream: Stream): Sending {
+  const owner = stream.chance(0.9) ? (TRADERS.at(-1) as AccountId) : (ZERO_HASH as AccountId);
+  return { sender: AGENT, operations: onBook({ type: "agentServe", owner, subaccount: 0 }) };
+}
+
+/** Subaccounts 0 and 1 mostly use the first pool, and 2 the other. */
+function drawOf(given: Pick<Draw, "stream" | "store" | "timeMs">, sender: AccountId, subaccount: number): Draw {
+  const { stream, store, timeMs } = given;
+  const account = store.accounts.find(({ id }) => id.owner === sender && id.subaccount === subaccount);
+  const pool = account?.pool ?? store.pools[subaccount >> 1];
+  const own = store.contracts.filter((each) => each.pool === pool);
+  const held = stream.chance(0.5) ? (account?.positions.map(({ contract }) => contract) ?? []) : [];
+  const isAny = sender === VENUE || own.length === 0 || stream.chance(0.02);
+  const contract = stream.pick(isAny ? store.contracts : held.length > 0 ? held : own);
+  return { stream, store, timeMs, sender, subaccount, account, contract, market: stream.chance(0.01) ? 999 : contract.market };
+}

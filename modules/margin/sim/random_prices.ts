@@ -1,0 +1,60 @@
+/** Random indices and block times for the comparison: calm stretches, slides, jumps, silent feeds, absurd prices and gaps. */
+
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import type { Store } from "./model/store.ts";
+
+/** Where each feed begins, and to which it is drawn back. */
+export const FIRST_PRICES = [10_000, 2_500, 40_000, 700];
+
+interface Path {
+  readonly feed: number;
+  readonly home: number;
+  price: number;
+  /** What the feed does for `left` more blocks. */
+  phase: { readonly drift: number; readonly factor: number; readonly isSilent: boolean };
+  left: number;
+}
+
+const CALM = { drift: 0, factor: 1, isSilent: false };
+
+export class RandomPrices {
+  readonly #stream: Stream;
+  readonly #paths: readonly Path[];
+
+  constructor(stream: Stream) {
+    this.#stream = stream;
+    this.#paths = FIRST_PRICES.map((home, index) => ({ feed: index + 1, home, price: home, phase: CALM, left: 12 }));
+  }
+
+  /** The prices that the next block reports. */
+  next(): readonly FeedPrice[] {
+    return this.#paths.flatMap((path) => {
+      if (--path.left <= 0) this.#turn(path);
+      const { drift, factor, isSilent } = path.phase;
+      path.price *= 1 + drift + (this.#stream.real() - 0.5) * 0.004;
+      return isSilent ? [] : [{ feed: path.feed, price: Math.ceil(path.price * factor) }];
+    });
+  }
+
+  #turn(path: Path): void {
+    const stream = this.#stream;
+    const direction = stream.chance(path.price > path.home ? 0.7 : 0.3) ? -1 : 1;
+    const draw = stream.real();
+    [path.phase, path.left] = [CALM, stream.between(4, 16)];
+    if (draw < 0.35) path.phase = { ...CALM, drift: direction * stream.real() * 0.012 };
+    else if (draw < 0.5) path.price *= 1 + direction * stream.real() * 0.05;
+    else if (draw < 0.6) path.price *= 1 + direction * stream.real() * 0.3;
+    else if (draw < 0.64) path.phase = { ...CALM, isSilent: true };
+    else if (draw < 0.655) path.phase = { ...CALM, factor: stream.pick([60, 60, 1e7]) };
+  }
+
+  /** The time between two blocks. It passes faster while a contract waits for a minute to end. */
+  gapMs({ contracts }: Store): number {
+    const stream = this.#stream;
+    if (stream.chance(0.004)) return stream.pick([29_000, 30_000, 3_600_000, 9 * 3_600_000]);
+    const waiting = contracts.filter(({ graceUntilMs, breakerUntilMs }) => graceUntilMs + breakerUntilMs > 0);
+    if (stream.chance(waiting.length / (contracts.length + 1))) return stream.between(4, 9) * 1_000;
+    return stream.pick([stream.between(1, 400), 1_000, 1_000, stream.between(400, 3_000)]);
+  }
+}
