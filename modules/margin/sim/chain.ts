@@ -100,7 +100,7 @@ export class Chain {
   reports(prices: readonly FeedPrice[], aheadMs: number): readonly Sending[] {
     if (prices.length === 0) return [];
     this.#reportedMs = Math.max(this.#reportedMs + 1, this.timeMs + aheadMs);
-    const operations = slotsOf(oracles, "report", { timeMs: BigInt(this.#reportedMs), prices: encodePrices(prices) });
+    const operations = slotsOf(oracles, "report", { timeMs: this.#reportedMs, prices: encodePrices(prices) });
     return REPORTERS.slice(1).map((sender) => ({ sender, operations }));
   }
 
@@ -132,7 +132,7 @@ export class Chain {
   }
 
   #seal(sending: Sending): ParsedTransaction {
-    const { hash, sender, nonce, operationCount } = this.#sign(sending);
+    const [{ hash, nonce, operationCount }, { sender }] = [this.#sign(sending), sending];
     const bytes = new Uint8Array(0);
     const terms = { chainId: this.ledger.chainId, sender, nonce, gasLimit: operationCount, fee: 0, expiryHeight: LATE };
     const keyId = "5a".repeat(32) as KeyId;

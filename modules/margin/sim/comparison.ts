@@ -92,7 +92,7 @@ function openingOf(): readonly Sending[] {
     { sender: builder, operations: [operation("builderRegister", { account: builder, amount: 1_000n })] },
     { sender: AGENT, operations: [encodeMarketOperation({ type: "agentServe", owner: served, subaccount: 0 })] },
     { sender: served, operations: [rights] },
-    { sender: VENUE, operations: slotsOf(margin, "deposit", { subaccount: 0, asset: 1, grains: 1n }) },
+    { sender: VENUE, operations: slotsOf(margin, "deposit", { subaccount: 0, asset: 1, grains: 1 }) },
   ];
 }
 

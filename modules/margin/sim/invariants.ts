@@ -66,14 +66,14 @@ export class Holdings {
     let equity = cash;
     for (const { market, size, fundingSum } of positions) {
       const contract = this.contracts.get(market) as ContractRows;
-      equity += size * BigInt(contract.mark) * contract.tickValue - divideUp(size * fundingSince(contract, fundingSum), SUM_SCALE);
+      equity += size * BigInt(contract.mark) * BigInt(contract.tickValue) - divideUp(size * fundingSince(contract, fundingSum), SUM_SCALE);
     }
     return equity;
   }
 
   /** Describes the first violated invariant. */
   findError(ledger: Ledger): string | undefined {
-    const money = new Map(this.pools.map(({ asset, fees, held }) => [asset, { cash: fees - held, funding: 0n }]));
+    const money = new Map(this.pools.map(({ asset, fees, held }) => [asset, { cash: BigInt(fees - held), funding: 0n }]));
     const sizes = new Map([...this.contracts.keys()].map((market) => [market, { net: 0n, longs: 0n }]));
     for (const holder of this.holders.values()) {
       const total = money.get(holder.asset) as { cash: bigint; funding: bigint };
@@ -105,13 +105,13 @@ export class Holdings {
     for (const { asset, held } of this.pools) {
       const grain = 10n ** BigInt(marketsOf(ledger)?.assets().find((each) => each.asset === asset)?.grainDigits ?? 0);
       const balance = balanceOf(ledger, { account: this.#account as AccountId, asset });
-      if (balance < held * grain) return `MC1: the module's account has ${balance} of asset ${asset}, and owes ${held * grain}`;
+      if (balance < BigInt(held) * grain) return `MC1: the module's account has ${balance} of asset ${asset}, and owes ${BigInt(held) * grain}`;
     }
     return undefined;
   }
 
   #addAccount({ owner, subaccount, slot, asset, cash, debt }: Row<"accounts">): void {
-    this.holders.set(nameOf({ owner, subaccount }), { owner, subaccount, slot, asset, cash: cash - debt, positions: [] });
+    this.holders.set(nameOf({ owner, subaccount }), { owner, subaccount, slot, asset, cash: BigInt(cash - debt), positions: [] });
   }
 
   #addPosition(row: Row<"positions"> | undefined): void {

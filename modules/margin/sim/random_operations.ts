@@ -10,7 +10,7 @@ import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
-import { withdrawableOf } from "./model/rows.ts";
+import { narrowed, withdrawableOf } from "./model/rows.ts";
 import type { Account, Contract, Input, Store, Terms } from "./model/store.ts";
 
 export const TRADERS = Array.from({ length: 6 }, (_, index) => personOf(`trader ${index}`));
@@ -35,7 +35,7 @@ interface Draw {
 
 type Drawer = (draw: Draw) => readonly Operation[];
 
-const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) => slotsOf(margin, name, input as never);
+const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) => slotsOf(margin, name, narrowed({ ...input }) as never);
 const onBook = (operation: MarketOperation): readonly Operation[] => [encodeMarketOperation(operation)];
 const unitsOf = ({ stream, contract }: Draw, most: number): bigint =>
   BigInt(Math.floor(Number(contract.pool.unit) * most ** (0.4 + 0.6 * stream.real())));
@@ -76,7 +76,7 @@ function deposit(draw: Draw): readonly Operation[] {
   const isMaker = MAKERS.includes(sender) && subaccount !== 1;
   const isRich = account !== undefined && amounts.equityOf(account) > (isMaker ? 300_000n : 1_500n) * account.pool.unit;
   const grains = isRich ? 1n : unitsOf(draw, isMaker ? 400_000 : 4_000);
-  const odd = stream.pick([0n, 2n ** 51n - contract.pool.held, 2n ** 64n - 1n]);
+  const odd = stream.pick([0n, 2n ** 51n - contract.pool.held, 2n ** 53n - 1n]);
   return call("deposit", { subaccount, asset: rarely(draw, contract.pool.asset, stream.below(4)), grains: rarely(draw, grains, odd) });
 }
 
@@ -128,7 +128,7 @@ function termsOf(draw: Draw): Terms {
 function openContract(draw: Draw): readonly Operation[] {
   const { stream } = draw;
   const listing = { feed: rarely(draw, stream.between(1, 4), 5), asset: rarely(draw, stream.between(1, 2), 3) };
-  const steps = { lot: rarely(draw, stream.pick([1n, 3n]), 2n ** 40n), sizeDecimals: rarely(draw, 1, 9), tick: stream.pick([1n, 1n, 5n]) };
+  const steps = { lot: rarely(draw, stream.pick([1, 3]), 2 ** 40), sizeDecimals: rarely(draw, 1, 9), tick: stream.pick([1, 1, 5]) };
   return call("openContract", { ...listing, ...steps, ...termsOf(draw) });
 }
 
@@ -157,7 +157,7 @@ const OF_TRADERS = weighted([
   [2, emptyAndClose],
   [1, (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 900) })],
   [12, placeTrigger],
-  [3, ({ stream, subaccount }) => call("cancelTrigger", { subaccount, id: stream.below(6) })],
+  [3, ({ stream, subaccount, market }) => call("cancelTrigger", { subaccount, market, id: stream.below(6) })],
   [8, takeOver],
   [3, (draw) => call("takeFromFund", { subaccount: draw.subaccount, market: draw.market, size: rarely(draw, lotsOf(draw, unitsOf(draw, 50_000)), 0) })],
   [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.4) ? 0n : unitsOf(draw, 60_000) })],

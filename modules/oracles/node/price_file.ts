@@ -9,32 +9,32 @@ import { type PriceTable, parsePriceTable } from "../prices/price_table.ts";
 const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** It and `series` of its result throw CommandFailure, which names the file. */
-export async function readPriceFile(path: string): Promise<PriceTable> {
-  return decodePriceFile(await readBytes(path, "the price file"), path);
+export async function readPriceFile(path: string, what = "the price file"): Promise<PriceTable> {
+  return decodePriceFile(await readBytes(path, what), `${what} ${path}`);
 }
 
 /** `readPriceFile` for the bytes of the file at `path`. */
 export function decodePriceFile(bytes: Uint8Array, path: string): PriceTable {
   const decoded = decodeText(unpacked(bytes, path));
-  if (!decoded.ok) throw usageFailure(`the price file ${path} ${decoded.message}`);
+  if (!decoded.ok) throw usageFailure(`${what} ${path} ${decoded.message}`);
   const explained = <T>(read: () => T): T => {
     try {
       return read();
     } catch (error) {
-      throw error instanceof InputError ? usageFailure(`the price file ${path}: ${error.message}`) : error;
+      throw error instanceof InputError ? usageFailure(`${what} ${path}: ${error.message}`) : error;
     }
   };
   const table = explained(() => parsePriceTable(decoded.text));
-  return { ...table, series: (column) => explained(() => table.series(column)) };
+  return { ...table, series: (column, options) => explained(() => table.series(column, options)) };
 }
 
-function unpacked(bytes: Uint8Array, path: string): Uint8Array {
+function unpacked(bytes: Uint8Array, name: string): Uint8Array {
   if (bytes[0] === 0x50 && bytes[1] === 0x4b && bytes[2] === 3)
-    throw usageFailure(`the price file ${path} is a workbook or a zip file; save it as CSV`);
+    throw usageFailure(`${name} is a workbook or a zip file; save it as CSV`);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   try {
     return gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX });
   } catch {
-    throw usageFailure(`the price file ${path} is a damaged gzip file, or holds more than ${TEXT_BYTES_MAX / 1024 / 1024} MiB`);
+    throw usageFailure(`${name} is a damaged gzip file, or holds more than ${TEXT_BYTES_MAX / 1024 / 1024} MiB`);
   }
 }

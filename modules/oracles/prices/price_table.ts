@@ -20,7 +20,7 @@ export interface PriceTable {
   /** The time of the earliest row. Without a column of times it is 0, and rows are a second apart. */
   readonly startMs: number;
   /** In order of time, without empty cells, and never empty. Case and punctuation of the name do not matter. Throws InputError. */
-  series(column: string): readonly PricePoint[];
+  series(column: string, options?: { readonly skipsZero: boolean }): readonly PricePoint[];
 }
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
@@ -50,7 +50,7 @@ export function parsePriceTable(text: string): PriceTable {
   if (columns.length === 0) throw new InputError("no column holds prices");
   const preferred = PRICE_NAMES.flatMap((key) => columns.filter((name) => keyOf(name) === key));
 
-  function series(wanted: string): readonly PricePoint[] {
+  function series(wanted: string, { skipsZero } = { skipsZero: false }): readonly PricePoint[] {
     const [name, twin] = columns.filter((each) => keyOf(each) === keyOf(wanted));
     if (name === undefined)
       throw new InputError(`there is no column "${wanted}"${meantHint(wanted, columns)}; there are ${columns.join(", ")}`);
@@ -61,6 +61,7 @@ export function parsePriceTable(text: string): PriceTable {
       const cell = row.cells[column] ?? "";
       if (isMissing(cell)) return [];
       const price = numberOf(cell, mark ?? ".");
+      if (price === 0 && skipsZero) return [];
       if (price === undefined || !(price > 0 && price < Infinity)) throw cellError(row, cell, `in column "${name}" is no price above 0`);
       if (mark === undefined && price !== numberOf(cell, ","))
         throw cellError(row, cell, "may have decimals or thousands; separate the cells by commas, and write decimals after a point");

@@ -83,7 +83,7 @@ export function move(model: Model, from: Account, { subaccount, to: number, grai
   const own = min(grains, from.paidIn);
   moveCash(model, { from, to }, grains);
   model.store.set(from, { paidIn: from.paidIn - own });
-  model.store.set(to, { paidIn: to.paidIn + own });
+  model.store.set(to, { paidIn: min(2n ** 52n, to.paidIn + own) });
   model.context.emit.moved({ ...from.id, to: number, grains });
   return "ok";
 }

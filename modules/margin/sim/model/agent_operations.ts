@@ -4,7 +4,7 @@ import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
 import { equityOf, isActive, lotValueOf, MILLION } from "./amounts.ts";
-import { endTrigger, nextSequence } from "./changes.ts";
+import { endTrigger } from "./changes.ts";
 import { isReached } from "./liquidation.ts";
 import type { Account, Contract, Input, Model, Result } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
@@ -40,22 +40,21 @@ export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result
     if (triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
     if (store.accounts.flatMap((each) => each.triggers).length >= limits.triggersMax) return "noRoom";
     if (equityOf(account) < 10n * pool.unit * BigInt(triggers.length + 1)) return "marginTooLow";
-    const sequence = nextSequence(model);
+    const sequence = store.sequence + 1;
+    store.set(store, { sequence });
     store.set(account, { triggers: [...triggers, { ...terms, sequence }].sort((left, right) => left.id - right.id) });
-    context.emit.triggerPlaced({ ...account.id, ...terms, sequence: BigInt(sequence) });
+    context.emit.triggerPlaced({ ...account.id, ...terms, sequence });
     return "ok";
   });
 }
 
-export function cancelTrigger(model: Model, { subaccount, id }: Input<"cancelTrigger">): Result {
-  for (const account of model.store.accounts) {
-    const trigger = account.triggers.find((each) => each.id === id);
-    if (trigger === undefined || servedBy(model, { subaccount, market: trigger.market }, "cancel") !== account) continue;
-    endTrigger(model, account, trigger, "cancelled");
-    return "ok";
-  }
-  const account = servedBy(model, { subaccount, market: ALL_MARKETS }, "cancel");
-  return typeof account === "string" ? account : "triggerNotFound";
+export function cancelTrigger(model: Model, input: Input<"cancelTrigger">): Result {
+  const account = servedBy(model, input, "cancel");
+  if (typeof account === "string") return account;
+  const trigger = account.triggers.find(({ id, market }) => id === input.id && market === input.market);
+  if (trigger === undefined) return "triggerNotFound";
+  endTrigger(model, account, trigger, "cancelled");
+  return "ok";
 }
 
 const resultOf = (taken: takeovers.Taken): Result => (typeof taken === "string" ? taken : "ok");
@@ -65,7 +64,8 @@ export function takeOver(model: Model, input: Input<"takeOver">): Result {
   if (typeof taker === "string") return taker;
   if (input.sharePpm < 1 || input.sharePpm > MILLION) return "badShare";
   const target = model.store.accounts.find(({ id }) => id.owner === input.owner && id.subaccount === input.target);
-  return target === undefined ? "notOpenToTakeover" : resultOf(takeovers.takeOver(model, { taker, target }, BigInt(input.sharePpm)));
+  if (target === undefined || target.mode === "fund") return "notOpenToTakeover";
+  return resultOf(takeovers.takeOver(model, { taker, target }, BigInt(input.sharePpm)));
 }
 
 export function takeFromFund(model: Model, input: Input<"takeFromFund">): Result {

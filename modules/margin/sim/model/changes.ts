@@ -83,16 +83,11 @@ export function passToFund(model: Model, account: Account, contract: Contract, c
 
 export function endTrigger({ store, context }: Model, account: Account, trigger: Trigger, why: Why<"triggerEnded">): void {
   store.set(account, { triggers: account.triggers.filter((each) => each !== trigger) });
-  context.emit.triggerEnded({ ...account.id, why, id: trigger.id, market: trigger.market, sequence: BigInt(trigger.sequence) });
+  context.emit.triggerEnded({ ...account.id, why, id: trigger.id, market: trigger.market, sequence: trigger.sequence });
 }
 
 export function endOrders({ context }: Model, { slot }: Account): void {
   context.markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
-}
-
-export function nextSequence({ store }: Model): number {
-  store.set(store, { sequence: store.sequence + 1 });
-  return store.sequence;
 }
 
 /** X55: the allowance at this time. */

@@ -2,6 +2,7 @@
  *  has other roots and cannot be restored. */
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
+import type { Values } from "../../../../types/modules/declaration.ts";
 import type { Clearing } from "../../../markets/state/service.ts";
 import { margin } from "../../api.ts";
 import type { MarginLimits } from "../../limits.ts";
@@ -11,7 +12,8 @@ import type { Branch } from "./branches.ts";
 import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
-import { type Context, type Input, type Model, type Result, Store } from "./store.ts";
+import { narrowed } from "./rows.ts";
+import { type Context, type Input, type KernelContext, type Model, type Result, Store } from "./store.ts";
 import * as venue from "./venue_operations.ts";
 
 type Name = keyof typeof margin.operations;
@@ -41,12 +43,14 @@ const UNBOUNDED = 2 ** 30;
 /** `reach` gets each branch that is taken, and "operation: result" of each operation. */
 export function createMarginModel(limits: MarginLimits, reach: (name: string) => void): { state: ModuleState; store: Store } {
   const store = new Store();
-  const state = implement(margin, (context: Context) => {
-    const model: Model = { store, context, limits, reach: (branch: Branch) => reach(branch) };
+  const state = implement(margin, (context: KernelContext) => {
+    const emitters = Object.entries(context.emit).map(([name, emit]) => [name, (event: Values) => emit(narrowed(event) as never)]);
+    const emit = Object.fromEntries(emitters) as Context["emit"];
+    const model: Model = { store, context: { ...context, emit }, limits, reach: (branch: Branch) => reach(branch) };
     store.log = context.undo;
     const handlerOf = <N extends Name>(name: N) =>
       decoded(context, name, (input) => {
-        const result = OPERATIONS[name](model, input);
+        const result = OPERATIONS[name](model, ("grains" in input ? { ...input, grains: BigInt(input.grains as number) } : input) as Input<N>);
         reach(`${name}: ${result}`);
         return result;
       });

@@ -4,7 +4,7 @@ import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/sta
 import * as amounts from "./amounts.ts";
 import { abs, activePositionsOf, descending, divideUp, equityOf, freeMarginOf, isBelowMaintenance, lotValueOf } from "./amounts.ts";
 import { MILLION, max, min, positionOf, sum } from "./amounts.ts";
-import { endTrigger, nextSequence, sideOf } from "./changes.ts";
+import { endTrigger, sideOf } from "./changes.ts";
 import type { Account, Contract, Model, Pool, Trigger } from "./store.ts";
 import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
@@ -42,7 +42,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
         if (trigger.market !== market || !account.triggers.includes(trigger)) continue;
         endTrigger(model, account, trigger, "fired");
         const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-        send(account.slot, flags, trigger.limit, trigger.size, trigger.sequence);
+        send(account.slot, flags, trigger.limit, trigger.size, 2 ** 32 + trigger.sequence);
       }
     },
   };
@@ -132,8 +132,6 @@ function sendForced(model: Model, { account, contract }: Queued, send: SendOrder
   if (affordable < amounts.discountOf(contract)) model.reach("X43 equity narrows the limit");
   if (lots < abs(size)) model.reach("X43 closes a part");
   const limit = Number(size > 0n ? contract.mark - distance : contract.mark + distance);
-  const sequence = nextSequence(model);
-  const order = { side: sideOf(-size), market: contract.market, size: Number(lots), limit, sequence: BigInt(sequence) };
-  model.context.emit.liquidating({ ...account.id, ...order });
-  send(account.slot, ORDER_FLAGS.reduceOnly | (size > 0n ? ORDER_FLAGS.sell : 0), limit, Number(lots), sequence);
+  model.context.emit.liquidating({ ...account.id, side: sideOf(-size), market: contract.market, size: lots, limit });
+  send(account.slot, ORDER_FLAGS.reduceOnly | (size > 0n ? ORDER_FLAGS.sell : 0), limit, Number(lots), contract.market);
 }

@@ -82,8 +82,8 @@ function tripBreaker({ store, context }: Model, contract: Contract, second: numb
   if (breakerUntilMs === 0 && context.markets.batchMsOf(market) !== 0) return;
   if (untilMs <= context.block.timeMs || untilMs <= breakerUntilMs) return;
   store.set(contract, { breakerUntilMs: untilMs });
-  context.markets.setAuction(market, BATCH_MS);
-  context.emit.breakerTripped({ market, untilMs: BigInt(untilMs) });
+  if (breakerUntilMs === 0) context.markets.setAuction(market, BATCH_MS);
+  context.emit.breakerTripped({ market, untilMs });
 }
 
 /** Step 2. */
@@ -91,7 +91,7 @@ function validMarksOf(model: Model, contracts: readonly Contract[]): ReadonlyMap
   const { store, context } = model;
   const marks = new Map<Contract, bigint>();
   for (const contract of contracts) {
-    const { feed, tick } = contract.listing;
+    const [feed, tick] = [contract.listing.feed, BigInt(contract.listing.tick)];
     if (!context.oracles.isValid(feed)) continue;
     const mark = (BigInt(context.oracles.price(feed)) + tick / 2n) / tick;
     if (mark >= 1n && mark < 2n ** 29n && mark * contract.tickValue < 2n ** 40n) marks.set(contract, mark);

@@ -10,20 +10,28 @@ import type { Account, Contract, Position, Store } from "./store.ts";
 /** Each row has the fields of its key and of its value. The order of rows is not that of the tables. */
 export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables, readonly Values[]>> {
   const { accounts, contracts, second, sequence, isWaiting } = store;
-  return {
+  const rows = {
     accounts: accounts.map(({ id, slot, pool, cash, paidIn, topUpLimit, forcedSecond, topUpSource, mode, isCalled }) => {
       const money = { cash: max(0n, cash), debt: max(0n, -cash), paidIn, topUpLimit };
-      return { ...id, slot, asset: pool.asset, ...money, forcedSecond: BigInt(forcedSecond), topUpSource, mode, isCalled };
+      return { ...id, slot, asset: pool.asset, ...money, forcedSecond, topUpSource, mode, isCalled };
     }),
     positions: accounts.flatMap(({ id, positions }) => positions.map((position) => ({ ...id, ...positionRowOf(position) }))),
-    triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each, sequence: BigInt(each.sequence) }))),
+    triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each }))),
     listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({ market, ...listing, tickValue, ...terms, fund: fund.id.subaccount })),
     marks: contracts.map((contract) => markRowOf(contract, accounts)),
     funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
     pools: store.pools.map((pool) => ({ ...pool })),
     offers: accounts.filter(({ offer }) => offer > 0n).map(({ id, offer }) => ({ ...id, grains: offer })),
-    clock: [{ second: BigInt(second), sequence: BigInt(sequence), isWaiting }],
+    clock: [{ second, sequence, isWaiting }],
   };
+  for (const table of Object.values<Values[]>(rows)) for (const row of table) narrowed(row);
+  return rows;
+}
+
+/** Turns the object's BigInts into numbers, as the declaration has all fields but the funding sums. */
+export function narrowed(fields: Record<string, unknown>): Values {
+  for (const name in fields) if (typeof fields[name] === "bigint" && name !== "fundingSum") fields[name] = Number(fields[name]);
+  return fields;
 }
 
 function positionRowOf({ contract, size, cost, buys, sells, reducers, fundingSum, fundingPaid }: Position): Values {
@@ -33,7 +41,7 @@ function positionRowOf({ contract, size, cost, buys, sells, reducers, fundingSum
 }
 
 function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
-  const { market, status, floor, forcedLots } = contract;
+  const { market, status, floor, forcedLots, validMs, graceUntilMs, breakerUntilMs } = contract;
   const lotsOf = (direction: bigint): number => Number(sum(accounts, (each) => max(0n, direction * positionOf(each, contract).size)));
   return {
     market,
@@ -46,9 +54,9 @@ function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
     shorts: lotsOf(-1n),
     floor,
     forcedLots,
-    validMs: BigInt(contract.validMs),
-    graceUntilMs: BigInt(contract.graceUntilMs),
-    breakerUntilMs: BigInt(contract.breakerUntilMs),
+    validMs,
+    graceUntilMs,
+    breakerUntilMs,
   };
 }
 

@@ -10,12 +10,24 @@ import type { margin } from "../../api.ts";
 import type { MarginLimits } from "../../limits.ts";
 import type { Branch } from "./branches.ts";
 
-export type Context = ModuleContext<typeof margin> & {
+export type KernelContext = ModuleContext<typeof margin> & {
   readonly markets: MarketsService;
   readonly venue: VenueService;
   readonly oracles: OracleService;
 };
-export type Input<Name extends keyof typeof margin.operations> = ValuesOf<(typeof margin.operations)[Name]>;
+
+type Events = typeof margin.events;
+type Wide<Fields> = { readonly [Name in keyof Fields]: Fields[Name] extends number ? number | bigint : Fields[Name] };
+/** Its events take BigInts in place of numbers. */
+export type Context = Omit<KernelContext, "emit"> & {
+  readonly emit: { readonly [Name in keyof Events]: (event: Wide<ValuesOf<Events[Name]>>) => void };
+};
+
+type Arguments<Name extends keyof typeof margin.operations> = ValuesOf<(typeof margin.operations)[Name]>;
+/** The arguments of an operation, with its money in BigInt. */
+export type Input<Name extends keyof typeof margin.operations> = {
+  readonly [Field in keyof Arguments<Name>]: Field extends "grains" ? bigint : Arguments<Name>[Field];
+};
 export type Result = "ok" | keyof typeof margin.errors;
 export type Terms = Omit<Input<"setTerms">, "market">;
 

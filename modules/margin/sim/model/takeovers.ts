@@ -15,7 +15,6 @@ interface Part {
 }
 
 export const isOpenToTakeover = (model: Model, account: Account): boolean =>
-  account.mode !== "fund" &&
   3n * equityOf(account) < 2n * maintenanceOf(account) &&
   amounts.activePositionsOf(model, account).length > 0;
 

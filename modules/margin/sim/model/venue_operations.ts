@@ -16,7 +16,7 @@ export function activate(model: Model): void {
     if (isListed(model, { feed, asset })) continue;
     const [size, step] = [digitsOf(lot), digitsOf(tick)];
     const shift = (model.context.oracles.feed(feed)?.decimals ?? 0) - step.decimals;
-    const listing = { feed, asset, lot: size.digits, sizeDecimals: size.decimals, tick: scale(step.digits, shift) };
+    const listing = { feed, asset, lot: Number(size.digits), sizeDecimals: size.decimals, tick: Number(scale(step.digits, shift)) };
     const result = list(model, { ...listing, initialPpm, capUnits, ...fees });
     if (result !== "ok") throw new Error(`${symbol}: ${result}`);
   }
@@ -45,14 +45,14 @@ function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: 
   const [source, quote] = [context.oracles.feed(feed), context.markets.asset(asset)];
   if (source === undefined) return "feedNotFound";
   if (quote === undefined || quote.unit === 0 || sizeDecimals > 18) return "badListing";
-  const tickValue = scale(tick * lot, context.bank.open({ asset }).decimals - quote.grainDigits - source.decimals - sizeDecimals);
+  const tickValue = scale(BigInt(tick) * BigInt(lot), context.bank.open({ asset }).decimals - quote.grainDigits - source.decimals - sizeDecimals);
   if (tickValue === 0n || tickValue >= 2n ** 40n) return "badListing";
   if (isListed(model, { feed, asset })) return "contractExists";
   const pool = store.pools.find((each) => each.asset === asset) ?? addPool(model, quote);
   const listing = { feed, asset, lot, sizeDecimals, tick };
   if (!areTermsValid(model, { listing, pool }, terms)) return "badTerms";
   if (store.contracts.length >= limits.contractsMax) return "noRoom";
-  const market = context.markets.openContract({ quote: asset, lot: Number(lot), tickValue: Number(tickValue) });
+  const market = context.markets.openContract({ quote: asset, lot, tickValue: Number(tickValue) });
   if (market < 0) return "noRoom";
   const fund = fundOf(model, feed, pool);
   const amounts = { mark: 0n, fundingSum: 0n, fundingPpm: 0n, dust: 0n, longs: 0n, forcedLots: 0n, floor: (3n * fund.cash) / 4n };
@@ -121,8 +121,8 @@ export function settleContract({ store, context }: Model, { market }: Input<"set
   if (contract === undefined) return "contractNotFound";
   if (contract.status === "settling") return "contractNotActive";
   if (context.markets.stateOf(market) !== MARKET_STATES.cancelsOnly) return "notHalted";
-  store.set(contract, { status: "settling", fundingPpm: 0n });
   context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
+  store.set(contract, { status: "settling", fundingPpm: 0n });
   context.emit.statusChanged({ market, status: "settling", mark: Number(contract.mark) });
   return "ok";
 }
