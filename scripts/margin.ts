@@ -70,7 +70,11 @@ function compare(values: Values, first: number, output: Output): string | undefi
   for (let seed = first; total.operations < wanted && difference === undefined; seed++) {
     const operations = Math.min(OPERATIONS_OF_SEED, wanted - total.operations);
     const before = total.operations;
-    const run = compareMargin({ seed, operations, onProgress: (now) => output.live(`seed ${seed}, ${before + now.operations} operations`) });
+    const run = compareMargin({
+      seed,
+      operations,
+      onProgress: (now) => output.live(`seed ${seed}, ${before + now.operations} operations`),
+    });
     for (const name of ["blocks", "operations"] as const) total[name] += run[name];
     for (const [name, count] of run.reached) reached[name] = (reached[name] ?? 0) + count;
     if (run.difference !== undefined) difference = `seed ${seed}, ${run.difference}`;

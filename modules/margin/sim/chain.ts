@@ -158,7 +158,9 @@ function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_F
     parameters: { ...FIRST_RULES_PARAMETERS, ...timing, ...costs, sealingSuite: 1 },
     validators: [{ ...keys, ed25519PublicKey: PROPOSER, weight: 1 }],
     assets: assets.map(({ asset, decimals }) => ({ asset, decimals, issuer: personOf("issuer") })),
-    balances: [VENUE, GUARDIAN, ...REPORTERS, ...people].flatMap((account) => assets.map(({ asset }) => ({ account, asset, amount: FORTUNE }))),
+    balances: [VENUE, GUARDIAN, ...REPORTERS, ...people].flatMap((account) =>
+      assets.map(({ asset }) => ({ account, asset, amount: FORTUNE })),
+    ),
     markets: { ...DEFAULT_MARKET_FIGURES, venue: VENUE, subaccountFee: 1n },
     listings: { assets: assets.map(({ asset, grainDigits, unit }) => ({ asset, grainDigits, unit })), markets: [] },
     plan: { name: "genesis", sequence: 0, height: 0, modules },

@@ -51,7 +51,9 @@ export function crashMarketOf(given: Given, stream: Stream): CrashMarket {
   const markets = given.prices.map((_, at) => at + 1);
   const traders = drawTraders(given, stream);
   const lotsOf = (market: number, side: string): number =>
-    traders.flatMap(({ positions }) => positions).reduce((lots, each) => lots + (each.market === market && each.side === side ? each.size : 0), 0);
+    traders
+      .flatMap(({ positions }) => positions)
+      .reduce((lots, each) => lots + (each.market === market && each.side === side ? each.size : 0), 0);
   const interests = markets.map((market) => Math.max(1_000, lotsOf(market, "buy"), lotsOf(market, "sell")));
   const total = interests.reduce((sum, each) => sum + each, 0);
   if (total > 2 * UNITS_MAX || Math.max(...interests) > UNITS_MAX)

@@ -103,9 +103,16 @@ export class Holdings {
 
   #findVaultError(ledger: Ledger): string | undefined {
     for (const { asset, held } of this.pools) {
-      const grain = 10n ** BigInt(marketsOf(ledger)?.assets().find((each) => each.asset === asset)?.grainDigits ?? 0);
+      const grain =
+        10n **
+        BigInt(
+          marketsOf(ledger)
+            ?.assets()
+            .find((each) => each.asset === asset)?.grainDigits ?? 0,
+        );
       const balance = balanceOf(ledger, { account: this.#account as AccountId, asset });
-      if (balance < BigInt(held) * grain) return `MC1: the module's account has ${balance} of asset ${asset}, and owes ${BigInt(held) * grain}`;
+      if (balance < BigInt(held) * grain)
+        return `MC1: the module's account has ${balance} of asset ${asset}, and owes ${BigInt(held) * grain}`;
     }
     return undefined;
   }

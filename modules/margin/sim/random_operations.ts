@@ -2,7 +2,8 @@
  *  borrow as much as they may, and two rich traders make the markets. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
+import { ZERO_ACCOUNT } from "../../../simulator/workload/traffic.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
@@ -35,14 +36,17 @@ interface Draw {
 
 type Drawer = (draw: Draw) => readonly Operation[];
 
-const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) => slotsOf(margin, name, narrowed({ ...input }) as never);
+const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) =>
+  slotsOf(margin, name, narrowed({ ...input }) as never);
 const onBook = (operation: MarketOperation): readonly Operation[] => [encodeMarketOperation(operation)];
 const unitsOf = ({ stream, contract }: Draw, most: number): bigint =>
   BigInt(Math.floor(Number(contract.pool.unit) * most ** (0.4 + 0.6 * stream.real())));
-const lotsOf = ({ contract }: Draw, grains: bigint): number => Number(amounts.min(2n ** 31n, grains / (amounts.lotValueOf(contract) || 1n))) || 1;
+const lotsOf = ({ contract }: Draw, grains: bigint): number =>
+  Number(amounts.min(2n ** 31n, grains / (amounts.lotValueOf(contract) || 1n))) || 1;
 /** The bound itself, one beyond it, or a part of it. */
 const around = ({ stream }: Draw, bound: bigint): bigint => amounts.max(0n, stream.pick([bound, bound, bound + 1n, bound / 2n]));
-const priceOff = ({ contract }: Draw, share: number): number => Math.min(2 ** 30 - 1, Math.max(1, Math.round(Number(contract.mark) * (1 + share))));
+const priceOff = ({ contract }: Draw, share: number): number =>
+  Math.min(2 ** 30 - 1, Math.max(1, Math.round(Number(contract.mark) * (1 + share))));
 const sizeOf = ({ account, contract }: Draw): bigint => (account === undefined ? 0n : amounts.positionOf(account, contract).size);
 const rarely = <Value>({ stream }: Draw, usual: Value, odd: Value): Value => (stream.chance(0.04) ? odd : usual);
 
@@ -56,7 +60,9 @@ function place(draw: Draw): readonly Operation[] {
   const closing = amounts.abs(sizeOf(draw)) * amounts.lotValueOf(contract);
   const value = isClosing ? closing : stream.pick([affordable, (affordable * 9n) / 10n, (affordable * 4n) / 5n, unitsOf(draw, 3_000)]);
   const size = lotsOf(draw, around(draw, amounts.min(value, 150_000n * contract.pool.unit))) + Number(stream.chance(0.1));
-  const mode = stream.pick(isReduceOnly ? (["limit", "postOnly"] as const) : (["limit", "immediateOrCancel", "immediateOrCancel"] as const));
+  const mode = stream.pick(
+    isReduceOnly ? (["limit", "postOnly"] as const) : (["limit", "immediateOrCancel", "immediateOrCancel"] as const),
+  );
   const price = priceOff(draw, (side === "buy" ? 1 : -1) * stream.pick([-0.01, 0.002, 0.006, 0.006, 0.08]) * 2 * stream.real());
   const tillMs = draw.timeMs + stream.between(1_000, 30_000);
   return onBook({ type: "place", subaccount, market, side, mode, price, size, tillMs, id: stream.below(24), isReduceOnly });
@@ -101,7 +107,7 @@ function takeOver(draw: Draw): readonly Operation[] {
   const { stream, store, subaccount } = draw;
   const weak = store.accounts.filter(({ isCalled }) => isCalled);
   const { id, positions } = stream.pick(weak.length > 0 && stream.chance(0.9) ? weak : store.accounts);
-  const least = amounts.divideUp(1_000n * draw.contract.pool.unit * amounts.MILLION, amounts.valueOf(positions) || 1n);
+  const least = amounts.divideUp(1_000n * draw.contract.pool.unit * amounts.MILLION, amounts.notionalOf(positions) || 1n);
   const sharePpm = stream.pick([1_000_000, 1_000_000, stream.below(1_000_000), Number(amounts.min(least, 1_000_001n))]);
   return call("takeOver", { subaccount, owner: id.owner, target: rarely(draw, id.subaccount, 9), sharePpm: rarely(draw, sharePpm, 0) });
 }
@@ -119,10 +125,16 @@ function appointAgent(draw: Draw): readonly Operation[] {
 
 function termsOf(draw: Draw): Terms {
   const { stream } = draw;
-  const [makerPpm, rebatePpm] = rarely(draw, stream.pick([[100, 0] as const, [0, 200] as const, [0, 0] as const]), [100, 100] as const);
+  const [makerPpm, rebatePpm] = rarely<readonly [number, number]>(draw, stream.chance(0.5) ? [100, 0] : [0, 200], [100, 100]);
   const initialPpm = rarely(draw, stream.pick([50_000, 100_000, 100_000, 133_333, 500_000]), stream.pick([49_999, 500_001]));
   const capUnits = rarely(draw, stream.pick([60_000, 400_000, 2_000_000]), stream.pick([0, 2 ** 32 - 1]));
-  return { initialPpm, capUnits, takerPpm: rarely(draw, stream.pick([450, 3_001]), stream.pick([100, 10_000, 10_001])), makerPpm, rebatePpm };
+  return {
+    initialPpm,
+    capUnits,
+    takerPpm: rarely(draw, stream.pick([450, 3_001]), stream.pick([100, 10_000, 10_001])),
+    makerPpm,
+    rebatePpm,
+  };
 }
 
 function openContract(draw: Draw): readonly Operation[] {
@@ -155,11 +167,22 @@ const OF_TRADERS = weighted([
   [4, (draw) => call("move", { subaccount: draw.subaccount, to: draw.stream.below(5), grains: outflowOf(draw) })],
   [2, ({ stream, subaccount }) => call("setMode", { subaccount, mode: stream.chance(0.2) ? "isolated" : "cross" })],
   [2, emptyAndClose],
-  [1, (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 900) })],
+  [
+    1,
+    (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 900) }),
+  ],
   [12, placeTrigger],
   [3, ({ stream, subaccount, market }) => call("cancelTrigger", { subaccount, market, id: stream.below(6) })],
   [8, takeOver],
-  [3, (draw) => call("takeFromFund", { subaccount: draw.subaccount, market: draw.market, size: rarely(draw, lotsOf(draw, unitsOf(draw, 50_000)), 0) })],
+  [
+    3,
+    (draw) =>
+      call("takeFromFund", {
+        subaccount: draw.subaccount,
+        market: draw.market,
+        size: rarely(draw, lotsOf(draw, unitsOf(draw, 50_000)), 0),
+      }),
+  ],
   [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.4) ? 0n : unitsOf(draw, 60_000) })],
   [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 3_000), 0n) })],
   [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
@@ -193,14 +216,16 @@ export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">):
   const count = owner === VENUE ? 1 : stream.pick([1, 1, 2, 3]);
   const operations = Array.from({ length: count }, (_, index) => {
     const draw = drawOf(given, owner, subaccount);
-    const slots = (draw.account === undefined && subaccount < SPOT && drawers.includes(deposit) && stream.chance(0.7) ? deposit : stream.pick(drawers))(draw);
+    const slots = (
+      draw.account === undefined && subaccount < SPOT && drawers.includes(deposit) && stream.chance(0.7) ? deposit : stream.pick(drawers)
+    )(draw);
     return index < count - 1 && stream.chance(0.2) ? slots.map((slot) => ({ ...slot, flags: OPERATION_FLAG_LINKED })) : slots;
   });
   return { sender, operations: operations.flat(), count };
 }
 
 function appointmentOf(stream: Stream): Sending {
-  const owner = stream.chance(0.9) ? (TRADERS.at(-1) as AccountId) : (ZERO_HASH as AccountId);
+  const owner = stream.chance(0.9) ? (TRADERS.at(-1) as AccountId) : ZERO_ACCOUNT;
   return { sender: AGENT, operations: onBook({ type: "agentServe", owner, subaccount: 0 }) };
 }
 

@@ -10,12 +10,12 @@ const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** It and `series` of its result throw CommandFailure, which names the file. */
 export async function readPriceFile(path: string, what = "the price file"): Promise<PriceTable> {
-  return decodePriceFile(await readBytes(path, what), `${what} ${path}`);
+  return decodePriceFile(await readBytes(path, what), path, what);
 }
 
 /** `readPriceFile` for the bytes of the file at `path`. */
-export function decodePriceFile(bytes: Uint8Array, path: string): PriceTable {
-  const decoded = decodeText(unpacked(bytes, path));
+export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file"): PriceTable {
+  const decoded = decodeText(unpacked(bytes, `${what} ${path}`));
   if (!decoded.ok) throw usageFailure(`${what} ${path} ${decoded.message}`);
   const explained = <T>(read: () => T): T => {
     try {
@@ -29,8 +29,7 @@ export function decodePriceFile(bytes: Uint8Array, path: string): PriceTable {
 }
 
 function unpacked(bytes: Uint8Array, name: string): Uint8Array {
-  if (bytes[0] === 0x50 && bytes[1] === 0x4b && bytes[2] === 3)
-    throw usageFailure(`${name} is a workbook or a zip file; save it as CSV`);
+  if (bytes[0] === 0x50 && bytes[1] === 0x4b && bytes[2] === 3) throw usageFailure(`${name} is a workbook or a zip file; save it as CSV`);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   try {
     return gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX });

@@ -8,7 +8,8 @@ export const SUM_SCALE = 2n ** 32n;
 const LOTS_MAX = 2n ** 32n - 1n;
 
 export const abs = (value: bigint): bigint => (value < 0n ? -value : value);
-export const min = (...values: readonly bigint[]): bigint => values.reduce((least, each) => (each < least ? each : least));
+const lesser = (left: bigint, right: bigint): bigint => (left < right ? left : right);
+export const min = (...values: readonly bigint[]): bigint => values.reduce(lesser);
 export const max = (left: bigint, right: bigint): bigint => (left > right ? left : right);
 export const divideUp = (value: bigint, by: bigint): bigint => (value > 0n ? (value + by - 1n) / by : value / by);
 export const descending = (left: bigint, right: bigint): number => Number(right - left);
@@ -67,13 +68,13 @@ export function maintenanceOf({ positions }: Account, pricesOf = PRESENT): bigin
 export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
 export const initialOf = ({ positions }: Account): bigint => sum(positions, (position) => needOf(position.contract, worstOf(position)));
 export const freeMarginOf = (account: Account): bigint => max(0n, equityOf(account) - initialOf(account));
-export const valueOf = (positions: readonly Position[]): bigint => sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
+export const notionalOf = (positions: readonly Position[]): bigint => sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
 export const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
 export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(contract.fund) - contract.floor);
 
 /** X35: what may leave the account by its margin alone. It is negative if the account is short of that. */
 export function spareOf(account: Account): bigint {
-  const kept = max(divideUp(valueOf(account.positions), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
+  const kept = max(divideUp(notionalOf(account.positions), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
   return equityOf(account) - max(initialOf(account), kept);
 }
 

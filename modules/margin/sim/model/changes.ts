@@ -48,7 +48,13 @@ export function change(model: Model, account: Account, contract: Contract, { lot
   if (isFlipped) model.reach("X30 change of sides");
   const reduced = (): bigint => position.cost - (position.cost * abs(lots)) / abs(before);
   const cost = isFlipped ? abs(after) * lotPrice : before * lots < 0n ? reduced() : min(COST_MAX, position.cost + abs(lots) * lotPrice);
-  putPosition(model, account, { ...position, size: after, cost, fundingSum: contract.fundingSum, fundingPaid: position.fundingPaid + owed });
+  putPosition(model, account, {
+    ...position,
+    size: after,
+    cost,
+    fundingSum: contract.fundingSum,
+    fundingPaid: position.fundingPaid + owed,
+  });
   if (before === 0n || before * after > 0n) return;
   for (const trigger of account.triggers) {
     if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(model, account, trigger, "positionClosed");

@@ -50,7 +50,10 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     store.log = context.undo;
     const handlerOf = <N extends Name>(name: N) =>
       decoded(context, name, (input) => {
-        const result = OPERATIONS[name](model, ("grains" in input ? { ...input, grains: BigInt(input.grains as number) } : input) as Input<N>);
+        const result = OPERATIONS[name](
+          model,
+          ("grains" in input ? { ...input, grains: BigInt(input.grains as number) } : input) as Input<N>,
+        );
         reach(`${name}: ${result}`);
         return result;
       });
@@ -66,7 +69,14 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     const unanswered = (): undefined => undefined;
     return {
       operations: Object.fromEntries(names.map((name) => [name, handlerOf(name)])) as Handlers<typeof margin>["operations"],
-      queries: { contracts: unanswered, health: unanswered, atRisk: unanswered, takeovers: unanswered, backstops: unanswered, totals: unanswered },
+      queries: {
+        contracts: unanswered,
+        health: unanswered,
+        atRisk: unanswered,
+        takeovers: unanswered,
+        backstops: unanswered,
+        totals: unanswered,
+      },
       callbacks: { clearing },
       work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
       activate: () => venue.activate(model),

@@ -2,8 +2,21 @@
 
 import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
-import { abs, activePositionsOf, descending, divideUp, equityOf, freeMarginOf, isBelowMaintenance, lotValueOf } from "./amounts.ts";
-import { MILLION, max, min, positionOf, sum } from "./amounts.ts";
+import {
+  abs,
+  activePositionsOf,
+  descending,
+  divideUp,
+  equityOf,
+  freeMarginOf,
+  isBelowMaintenance,
+  lotValueOf,
+  MILLION,
+  max,
+  min,
+  positionOf,
+  sum,
+} from "./amounts.ts";
 import { endTrigger, sideOf } from "./changes.ts";
 import type { Account, Contract, Model, Pool, Trigger } from "./store.ts";
 import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
@@ -58,7 +71,10 @@ function chooseForced(model: Model): readonly Queued[] {
     const { fund, pool } = contract;
     if (fund.forcedSecond === second || activePositionsOf(model, fund).length === 0) continue;
     store.set(fund, { forcedSecond: second });
-    askInTurn(model, lines.get(pool) ?? [], { isNeeded: () => saleableOf(contract) > 0n, ask: (each) => buyFromFund(model, each, contract) });
+    askInTurn(model, lines.get(pool) ?? [], {
+      isNeeded: () => saleableOf(contract) > 0n,
+      ask: (each) => buyFromFund(model, each, contract),
+    });
     queue.push({ account: fund, contract });
   }
   const due = store.traders
@@ -116,7 +132,7 @@ function takeShare(model: Model, parties: { readonly taker: Account; readonly ta
   const { taker, target } = parties;
   const positions = activePositionsOf(model, target);
   const need = sum(positions, ({ contract, size }) => amounts.needOf(contract, size));
-  const share = min(MILLION, (taker.offer * MILLION) / amounts.valueOf(positions), (freeMarginOf(taker) * MILLION) / need);
+  const share = min(MILLION, (taker.offer * MILLION) / amounts.notionalOf(positions), (freeMarginOf(taker) * MILLION) / need);
   const taken = takeOver(model, parties, share);
   if (typeof taken === "bigint") model.reach("X44 backstop takes over");
   return taken;

@@ -2,8 +2,19 @@
  *  settling (X29) and collateral calls (X52). The numbers of steps are those of EXACTLY.md. */
 
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
-import { activePositionsOf, divideUp, equityOf, isBelowMaintenance, MILLION, maintenanceOf, max, min, positionOf } from "./amounts.ts";
-import { SUM_SCALE, sum } from "./amounts.ts";
+import {
+  activePositionsOf,
+  divideUp,
+  equityOf,
+  isBelowMaintenance,
+  MILLION,
+  maintenanceOf,
+  max,
+  min,
+  positionOf,
+  SUM_SCALE,
+  sum,
+} from "./amounts.ts";
 import { endOrders, endTrigger, passToFund } from "./changes.ts";
 import { type Move, moveMarks } from "./losses.ts";
 import type { Contract, Model } from "./store.ts";

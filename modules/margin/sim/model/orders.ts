@@ -169,7 +169,8 @@ function mayFill(model: Model, trade: Trade, parties: readonly [Party, Party]): 
   if (size === 0n) return hasOneTaker ? cancel(inOrder[0] as Party) : CANCEL.both;
   const fill = { size, price: BigInt(trade.price) };
   const fees = feesOf(parties, fill, trade.taker);
-  const longs = contract.longs + sum(parties, ({ position, direction }) => max(0n, position.size + direction * size) - max(0n, position.size));
+  const longs =
+    contract.longs + sum(parties, ({ position, direction }) => max(0n, position.size + direction * size) - max(0n, position.size));
   const failing = inOrder.find((party) => !stands(model, party, fill, { fee: fees[party === buyer ? 0 : 1], longs }));
   return failing === undefined ? Number(size) : cancel(failing);
 }
@@ -188,7 +189,8 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
     if (has(party, "triggered")) model.reach("X70 trigger trades");
     if (has(party, "forced")) model.reach(party.account.mode === "fund" ? "X45 fund trades on the book" : "X43 forced fill");
   }
-  if (trade.taker >= EVENT_TAKERS.both) model.reach(trade.taker === EVENT_TAKERS.both ? "X91 fill in the middle" : "X91 fill in an auction");
+  if (trade.taker >= EVENT_TAKERS.both)
+    model.reach(trade.taker === EVENT_TAKERS.both ? "X91 fill in the middle" : "X91 fill in an auction");
   const forced = parties.filter((party) => has(party, "forced"));
   const ofFund = forced.length > 0 ? buyerFee + sellerFee : (buyerFee + sellerFee) / 5n;
   const { pool } = contract;

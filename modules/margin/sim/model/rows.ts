@@ -3,7 +3,7 @@
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
 import { holdsUnpriced } from "./account_operations.ts";
-import { equityOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum, valueOf } from "./amounts.ts";
+import { equityOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum, notionalOf } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
 
@@ -17,7 +17,13 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     }),
     positions: accounts.flatMap(({ id, positions }) => positions.map((position) => ({ ...id, ...positionRowOf(position) }))),
     triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each }))),
-    listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({ market, ...listing, tickValue, ...terms, fund: fund.id.subaccount })),
+    listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({
+      market,
+      ...listing,
+      tickValue,
+      ...terms,
+      fund: fund.id.subaccount,
+    })),
     marks: contracts.map((contract) => markRowOf(contract, accounts)),
     funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
     pools: store.pools.map((pool) => ({ ...pool })),
@@ -68,7 +74,7 @@ export function withdrawableOf(account: Account, timeMs: number): bigint {
 export function healthOf(account: Account, timeMs: number): Readonly<Record<string, bigint>> {
   const { cash, positions } = account;
   const margins = { initial: initialOf(account), maintenance: maintenanceOf(account) };
-  return { cash, equity: equityOf(account), value: valueOf(positions), ...margins, withdrawable: withdrawableOf(account, timeMs) };
+  return { cash, equity: equityOf(account), value: notionalOf(positions), ...margins, withdrawable: withdrawableOf(account, timeMs) };
 }
 
 /** Whether the account is below maintenance margin if this one mark moves. */

@@ -15,8 +15,7 @@ interface Part {
 }
 
 export const isOpenToTakeover = (model: Model, account: Account): boolean =>
-  3n * equityOf(account) < 2n * maintenanceOf(account) &&
-  amounts.activePositionsOf(model, account).length > 0;
+  3n * equityOf(account) < 2n * maintenanceOf(account) && amounts.activePositionsOf(model, account).length > 0;
 
 export function takeOver(model: Model, { taker, target }: { readonly taker: Account; readonly target: Account }, share: bigint): Taken {
   const { pool } = target;

@@ -45,7 +45,10 @@ function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: 
   const [source, quote] = [context.oracles.feed(feed), context.markets.asset(asset)];
   if (source === undefined) return "feedNotFound";
   if (quote === undefined || quote.unit === 0 || sizeDecimals > 18) return "badListing";
-  const tickValue = scale(BigInt(tick) * BigInt(lot), context.bank.open({ asset }).decimals - quote.grainDigits - source.decimals - sizeDecimals);
+  const tickValue = scale(
+    BigInt(tick) * BigInt(lot),
+    context.bank.open({ asset }).decimals - quote.grainDigits - source.decimals - sizeDecimals,
+  );
   if (tickValue === 0n || tickValue >= 2n ** 40n) return "badListing";
   if (isListed(model, { feed, asset })) return "contractExists";
   const pool = store.pools.find((each) => each.asset === asset) ?? addPool(model, quote);
