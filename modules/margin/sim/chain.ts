@@ -6,6 +6,8 @@ import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
+import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
+import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
@@ -18,6 +20,7 @@ import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envel
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
+import { state as buildersState } from "../../builders/state/index.ts";
 import { state as marketsState } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
@@ -80,19 +83,23 @@ export class Chain {
     this.#genesis = genesisOf(setting);
     this.#state = marginWithLimits(setting.limits ?? MARGIN_LIMITS);
     this.#builder = setting.people[0] as AccountId;
-    this.ledger = this.openLedger(this.#state);
+    this.ledger = this.#open(this.#state, pairHasher);
   }
 
-  /** Another ledger of this chain at genesis, with this implementation of margin. */
-  openLedger(state: ModuleState): Ledger {
+  /** Another ledger of this chain at genesis, with the model in place of margin. Its roots would mean nothing, so it hashes no tree. */
+  openTwin(model: ModuleState): Ledger {
+    return this.#open(model, { name: "none", hashPairs: () => undefined });
+  }
+
+  #open(state: ModuleState, hasher: PairHasher): Ledger {
     const genesis = this.#genesis;
-    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [marketsState, venueState, oraclesState, state] });
+    return createLedger({ genesis, chainId: chainIdOf(genesis), hasher, modules: [marketsState, buildersState, venueState, oraclesState, state] });
   }
 
   /** Continues with a new ledger, restored from a snapshot. Returns false if that fails. */
   restore(): boolean {
     const snapshot = this.ledger.snapshot();
-    this.ledger = this.openLedger(this.#state);
+    this.ledger = this.#open(this.#state, pairHasher);
     return this.ledger.restore(snapshot);
   }
 
@@ -161,7 +168,7 @@ function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_F
     balances: [VENUE, GUARDIAN, ...REPORTERS, ...people].flatMap((account) =>
       assets.map(({ asset }) => ({ account, asset, amount: FORTUNE })),
     ),
-    markets: { ...DEFAULT_MARKET_FIGURES, venue: VENUE, subaccountFee: 1n },
+    markets: { ...DEFAULT_MARKET_FIGURES, feeLevels: DEFAULT_MARKET_FIGURES.feeLevels.slice(0, 1), venue: VENUE, subaccountFee: 1n },
     listings: { assets: assets.map(({ asset, grainDigits, unit }) => ({ asset, grainDigits, unit })), markets: [] },
     plan: { name: "genesis", sequence: 0, height: 0, modules },
   });

@@ -33,7 +33,7 @@ const NARROW_LIMITS: MarginLimits = {
   ...MARGIN_LIMITS,
   contractsMax: 5,
   accountsMax: 22,
-  positionsMax: 34,
+  positionsMax: 28,
   triggersMax: 14,
   offersMax: 3,
   accountPositionsMax: 2,
@@ -109,7 +109,7 @@ class ComparedRun {
   constructor(seed: number) {
     const setting = settingOf(seed);
     this.#chain = new Chain(setting);
-    this.#follower = new MarginFollower((model) => this.#chain.openLedger(model), setting.limits);
+    this.#follower = new MarginFollower((model) => this.#chain.openTwin(model), setting.limits);
     this.#stream = createStream(seed, "margin");
     this.#prices = new RandomPrices(createStream(seed, "margin prices"));
   }
@@ -141,7 +141,7 @@ class ComparedRun {
         this.operations += sending.count;
         return sending;
       });
-    return { afterMs, sealed: some(0, 12), groups: view.stream.chance(0.2) ? [some(1, 3), some(1, 1)] : [], open: some(0, 26) };
+    return { afterMs, sealed: some(0, 14), groups: view.stream.chance(0.2) ? [some(1, 3), some(1, 1)] : [], open: some(0, 24) };
   }
 
   /** L22: it must leave no trace, in the watch list (X41) either. */

@@ -91,7 +91,7 @@ class CrashRun {
   constructor(market: CrashMarket, hasModel: boolean) {
     this.#market = market;
     this.#chain = new Chain(market.setting);
-    this.#follower = hasModel ? new MarginFollower((model) => this.#chain.openLedger(model), MARGIN_LIMITS) : undefined;
+    this.#follower = hasModel ? new MarginFollower((model) => this.#chain.openTwin(model), MARGIN_LIMITS) : undefined;
   }
 
   get #module(): ActiveModule {

@@ -85,27 +85,26 @@ function findHealthError(store: Store, account: Account, given: { readonly healt
 
 function resultDifference(got: ExecutionResult, wanted: ExecutionResult): string | undefined {
   const marketEventsOf = ({ events }: ExecutionResult) => decodeMarketEvents(events?.bytes ?? NOTHING) ?? [];
-  const codesOf = ({ code, operationCodes }: TransactionReceipt) => [code, ...operationCodes];
+  const codesOf = ({ code, operationCodes }: TransactionReceipt) => `${code}: ${operationCodes.join(" ")}`;
   const receiptsOf = ({ receipts, bundle = [] }: ExecutionResult) => [
     ...receipts.map(codesOf),
     ...bundle.flatMap((group) => (group.isIncluded ? group.receipts : [group.failed]).map(codesOf)),
   ];
-  const isEqual = (read: (result: ExecutionResult) => Uint8Array | undefined): boolean =>
-    bytesEqual(read(got) ?? NOTHING, read(wanted) ?? NOTHING);
+  const areBooksEqual = bytesEqual(got.events?.bytes ?? NOTHING, wanted.events?.bytes ?? NOTHING);
   const [own, others] = [got.moduleEvents ?? [], wanted.moduleEvents ?? []];
   const areEventsEqual =
     own.length === others.length &&
     own.every(({ event, payload }, at) => event === others[at]?.event && bytesEqual(payload, others[at].payload));
   return (
-    (isEqual(({ events }) => events?.receiptsRoot) ? undefined : firstDifference("receipt", receiptsOf(got), receiptsOf(wanted))) ??
+    firstDifference("receipt", receiptsOf(got), receiptsOf(wanted)) ??
     (areEventsEqual ? undefined : firstDifference("margin event", eventsOf(got), eventsOf(wanted))) ??
-    (isEqual(({ events }) => events?.bytes) ? undefined : firstDifference("market event", marketEventsOf(got), marketEventsOf(wanted)))
+    (areBooksEqual ? undefined : firstDifference("market event", marketEventsOf(got), marketEventsOf(wanted)))
   );
 }
 
 function firstDifference(what: string, got: readonly unknown[], wanted: readonly unknown[]): string | undefined {
   for (let at = 0; at < Math.max(got.length, wanted.length); at++) {
-    if (show(got[at]) !== show(wanted[at])) return `${what} ${at} is ${show(got[at])}; the model has ${show(wanted[at])}`;
+    if (got[at] !== wanted[at] && show(got[at]) !== show(wanted[at])) return `${what} ${at} is ${show(got[at])}; the model has ${show(wanted[at])}`;
   }
   return undefined;
 }

@@ -59,7 +59,7 @@ function place(draw: Draw): readonly Operation[] {
   const affordable = free === 0n ? 0n : (free * amounts.MILLION) / amounts.initialRateOf(contract);
   const closing = amounts.abs(sizeOf(draw)) * amounts.lotValueOf(contract);
   const value = isClosing ? closing : stream.pick([affordable, (affordable * 9n) / 10n, (affordable * 4n) / 5n, unitsOf(draw, 3_000)]);
-  const size = lotsOf(draw, around(draw, amounts.min(value, 150_000n * contract.pool.unit))) + Number(stream.chance(0.1));
+  const size = lotsOf(draw, around(draw, amounts.min(value, 30_000n * contract.pool.unit))) + Number(stream.chance(0.1));
   const mode = stream.pick(
     isReduceOnly ? (["limit", "postOnly"] as const) : (["limit", "immediateOrCancel", "immediateOrCancel"] as const),
   );
@@ -103,9 +103,14 @@ function placeTrigger(draw: Draw): readonly Operation[] {
   return call("placeTrigger", { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size });
 }
 
+function cancelTrigger({ stream, account, subaccount, market }: Draw): readonly Operation[] {
+  const trigger = stream.pick([...(account?.triggers ?? []), { market, id: stream.below(6) }]);
+  return call("cancelTrigger", { subaccount, market: trigger.market, id: trigger.id });
+}
+
 function takeOver(draw: Draw): readonly Operation[] {
   const { stream, store, subaccount } = draw;
-  const weak = store.accounts.filter(({ isCalled }) => isCalled);
+  const weak = store.accounts.filter((each) => each.pool === draw.contract.pool && amounts.isBelowMaintenance(each));
   const { id, positions } = stream.pick(weak.length > 0 && stream.chance(0.9) ? weak : store.accounts);
   const least = amounts.divideUp(1_000n * draw.contract.pool.unit * amounts.MILLION, amounts.notionalOf(positions) || 1n);
   const sharePpm = stream.pick([1_000_000, 1_000_000, stream.below(1_000_000), Number(amounts.min(least, 1_000_001n))]);
@@ -119,7 +124,7 @@ function emptyAndClose({ subaccount, account }: Draw): readonly Operation[] {
 
 function appointAgent(draw: Draw): readonly Operation[] {
   const { stream, subaccount } = draw;
-  const [rights, market] = [stream.pick(["cancel", "trade", "trade"] as const), stream.pick([ALL_MARKETS, draw.market])];
+  const [rights, market] = [stream.pick(["cancel", "trade", "trade"] as const), stream.pick([ALL_MARKETS, ALL_MARKETS, draw.market])];
   return onBook({ type: "agentSet", subaccount, key: AGENT, rights, market, tillMs: 0 });
 }
 
@@ -127,7 +132,7 @@ function termsOf(draw: Draw): Terms {
   const { stream } = draw;
   const [makerPpm, rebatePpm] = rarely<readonly [number, number]>(draw, stream.chance(0.5) ? [100, 0] : [0, 200], [100, 100]);
   const initialPpm = rarely(draw, stream.pick([50_000, 100_000, 100_000, 133_333, 500_000]), stream.pick([49_999, 500_001]));
-  const capUnits = rarely(draw, stream.pick([60_000, 400_000, 2_000_000]), stream.pick([0, 2 ** 32 - 1]));
+  const capUnits = rarely(draw, stream.pick([200_000, 2_000_000, 2_000_000]), stream.pick([0, 2 ** 32 - 1]));
   return {
     initialPpm,
     capUnits,
@@ -152,7 +157,7 @@ function marketSet({ stream, market }: Draw): readonly Operation[] {
 /** Leaves some contracts, since every draw needs one. */
 const settle = ({ market, store }: Draw) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
-const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([30_000, 300_000, 1_900_000]) });
+const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([100_000, 1_500_000, 1_900_000]) });
 const setTerms = (draw: Draw) => call("setTerms", { market: draw.market, ...termsOf(draw) });
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
@@ -169,10 +174,10 @@ const OF_TRADERS = weighted([
   [2, emptyAndClose],
   [
     1,
-    (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 900) }),
+    (draw) => call("setTopUp", { subaccount: draw.subaccount, source: draw.stream.pick([SPOT, SPOT, 1, 9]), grains: unitsOf(draw, 200) }),
   ],
   [12, placeTrigger],
-  [3, ({ stream, subaccount, market }) => call("cancelTrigger", { subaccount, market, id: stream.below(6) })],
+  [3, cancelTrigger],
   [8, takeOver],
   [
     3,
@@ -183,7 +188,7 @@ const OF_TRADERS = weighted([
         size: rarely(draw, lotsOf(draw, unitsOf(draw, 50_000)), 0),
       }),
   ],
-  [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.4) ? 0n : unitsOf(draw, 60_000) })],
+  [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.7) ? 0n : unitsOf(draw, 20_000) })],
   [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 3_000), 0n) })],
   [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
   [3, ({ stream, subaccount, market }) => onBook({ type: "cancel", subaccount, market, id: stream.below(24), openSize: 0 })],
@@ -203,7 +208,7 @@ const OF_VENUE = weighted([
   [1, (draw) => [...onBook({ type: "marketSet", market: draw.market, state: "cancelsOnly" }), ...settle(draw), ...settle(draw)]],
 ]);
 
-/** A transaction of one to three operations, and how many they are. */
+/** A transaction of one to four operations, and how many they are. */
 export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">): Sending & { readonly count: number } {
   const { stream } = given;
   const role = stream.real();
@@ -211,9 +216,13 @@ export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">):
   const owner = role < 0.02 ? VENUE : role < 0.0205 ? GUARDIAN : stream.pick(TRADERS);
   const subaccount = stream.chance(0.01) ? stream.pick([SPOT, 9]) : stream.below(SPOT);
   const isMaker = MAKERS.includes(owner) && subaccount !== 1;
+  const account = accountOf(given.store, owner, subaccount);
+  // Owners mostly watch while their equity melts, or hardly anybody would be liquidated.
+  const isStretched = account !== undefined && 3n * amounts.maintenanceOf(account) > amounts.equityOf(account);
+  if (isStretched && stream.chance(0.9)) return randomSending(given);
   const drawers = owner === VENUE ? OF_VENUE : owner === GUARDIAN ? [lowerCap] : isMaker ? OF_MAKERS : OF_TRADERS;
   const sender = owner === TRADERS.at(-1) && stream.chance(0.2) ? AGENT : owner;
-  const count = owner === VENUE ? 1 : stream.pick([1, 1, 2, 3]);
+  const count = owner === VENUE ? 1 : stream.pick([1, 2, 3, 4]);
   const operations = Array.from({ length: count }, (_, index) => {
     const draw = drawOf(given, owner, subaccount);
     const slots = (
@@ -224,15 +233,18 @@ export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">):
   return { sender, operations: operations.flat(), count };
 }
 
+const accountOf = ({ accounts }: Store, owner: AccountId, subaccount: number): Account | undefined =>
+  accounts.find(({ id }) => id.owner === owner && id.subaccount === subaccount);
+
 function appointmentOf(stream: Stream): Sending {
-  const owner = stream.chance(0.9) ? (TRADERS.at(-1) as AccountId) : ZERO_ACCOUNT;
+  const owner = stream.chance(0.97) ? (TRADERS.at(-1) as AccountId) : ZERO_ACCOUNT;
   return { sender: AGENT, operations: onBook({ type: "agentServe", owner, subaccount: 0 }) };
 }
 
 /** Subaccounts 0 and 1 mostly use the first pool, and 2 the other. */
 function drawOf(given: Pick<Draw, "stream" | "store" | "timeMs">, sender: AccountId, subaccount: number): Draw {
   const { stream, store, timeMs } = given;
-  const account = store.accounts.find(({ id }) => id.owner === sender && id.subaccount === subaccount);
+  const account = accountOf(store, sender, subaccount);
   const pool = account?.pool ?? store.pools[subaccount >> 1];
   const own = store.contracts.filter((each) => each.pool === pool);
   const held = stream.chance(0.5) ? (account?.positions.map(({ contract }) => contract) ?? []) : [];

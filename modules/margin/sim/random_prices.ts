@@ -41,12 +41,12 @@ export class RandomPrices {
     const stream = this.#stream;
     const direction = stream.chance(path.price > path.home ? 0.7 : 0.3) ? -1 : 1;
     const draw = stream.real();
-    [path.phase, path.left] = [CALM, stream.between(4, 16)];
-    if (draw < 0.35) path.phase = { ...CALM, drift: direction * stream.real() * 0.012 };
-    else if (draw < 0.5) path.price *= 1 + direction * stream.real() * 0.05;
-    else if (draw < 0.6) path.price *= 1 + direction * stream.real() * 0.3;
-    else if (draw < 0.64) path.phase = { ...CALM, isSilent: true };
-    else if (draw < 0.655) path.phase = { ...CALM, factor: stream.pick([60, 60, 1e7]) };
+    [path.phase, path.left] = [CALM, stream.between(3, 12)];
+    if (draw < 0.45) path.phase = { ...CALM, drift: direction * stream.real() * 0.02 };
+    else if (draw < 0.7) path.price *= 1 + direction * stream.real() * 0.05;
+    else if (draw < 0.8) path.price *= 1 + direction * stream.real() * 0.3;
+    else if (draw < 0.83) path.phase = { ...CALM, isSilent: true };
+    else if (draw < 0.84) path.phase = { ...CALM, factor: stream.pick([500, 1e7]) };
   }
 
   /** The time between two blocks. It passes faster while a contract waits for a minute to end. */
