@@ -65,6 +65,7 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: margin,
     state: () => import("./margin/state/index.ts"),
+    sim: () => import("./margin/sim/index.ts"),
     node: () => import("./margin/node/index.ts"),
     testnet: () => import("./margin/sim/testnet/index.ts"),
     commands: () => import("./margin/commands/index.ts"),

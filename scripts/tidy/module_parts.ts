@@ -49,9 +49,11 @@ export function findPartError({ from, to }: { readonly from: string; readonly to
   const [own, other] = [partOf(from), partOf(to)];
   if (own === undefined || other === undefined) return undefined;
   if (!PARTS_ALLOWED[own].includes(other)) return `a module's ${own} part may not import a ${other} part`;
-  if (own === "sim" && other === "state" && /\/sim\/.*model/.test(from)) return "a model is independent: it may not import state/";
   const isOtherModule = from.split("/")[1] !== to.split("/")[1];
-  if (own === "state" && other === "state" && isOtherModule && !to.endsWith("/state/service.ts")) {
+  const isService = isOtherModule && to.endsWith("/state/service.ts");
+  if (own === "sim" && other === "state" && /\/sim\/.*model/.test(from) && !isService)
+    return "a model is independent: it may not import state/";
+  if (own === "state" && other === "state" && isOtherModule && !isService) {
     return "a module's state may import only the service.ts of another module";
   }
   return undefined;

@@ -93,7 +93,12 @@ export class Chain {
 
   #open(state: ModuleState, hasher: PairHasher): Ledger {
     const genesis = this.#genesis;
-    return createLedger({ genesis, chainId: chainIdOf(genesis), hasher, modules: [marketsState, buildersState, venueState, oraclesState, state] });
+    return createLedger({
+      genesis,
+      chainId: chainIdOf(genesis),
+      hasher,
+      modules: [marketsState, buildersState, venueState, oraclesState, state],
+    });
   }
 
   /** Continues with a new ledger, restored from a snapshot. Returns false if that fails. */

@@ -104,7 +104,8 @@ function resultDifference(got: ExecutionResult, wanted: ExecutionResult): string
 
 function firstDifference(what: string, got: readonly unknown[], wanted: readonly unknown[]): string | undefined {
   for (let at = 0; at < Math.max(got.length, wanted.length); at++) {
-    if (got[at] !== wanted[at] && show(got[at]) !== show(wanted[at])) return `${what} ${at} is ${show(got[at])}; the model has ${show(wanted[at])}`;
+    if (got[at] !== wanted[at] && show(got[at]) !== show(wanted[at]))
+      return `${what} ${at} is ${show(got[at])}; the model has ${show(wanted[at])}`;
   }
   return undefined;
 }

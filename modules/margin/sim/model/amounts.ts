@@ -68,7 +68,8 @@ export function maintenanceOf({ positions }: Account, pricesOf = PRESENT): bigin
 export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
 export const initialOf = ({ positions }: Account): bigint => sum(positions, (position) => needOf(position.contract, worstOf(position)));
 export const freeMarginOf = (account: Account): bigint => max(0n, equityOf(account) - initialOf(account));
-export const notionalOf = (positions: readonly Position[]): bigint => sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
+export const notionalOf = (positions: readonly Position[]): bigint =>
+  sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
 export const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
 export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(contract.fund) - contract.floor);
 

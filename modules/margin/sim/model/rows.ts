@@ -3,7 +3,7 @@
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
 import { holdsUnpriced } from "./account_operations.ts";
-import { equityOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum, notionalOf } from "./amounts.ts";
+import { equityOf, initialOf, maintenanceOf, max, min, notionalOf, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
 

@@ -1,0 +1,36 @@
+/** Margin's part of the simulator: traders, the model with its invariants, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import { MARGIN_LIMITS } from "../limits.ts";
+import { compareMargin } from "./comparison.ts";
+import { MarginFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { marginGenesis, PARAMETERS, startMarginTraffic } from "./traffic.ts";
+
+const OPERATIONS_PER_CASE = 6_000;
+
+export const sim: ModuleSim = {
+  parameters: PARAMETERS,
+  genesis: marginGenesis,
+  startTraffic: startMarginTraffic,
+  createFollower({ ledger, openLedger }) {
+    const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
+    return { follow: (block, result) => follower.follow(ledger, block, result) };
+  },
+  directory: import.meta.dirname,
+  mutants: MUTANTS,
+  mutationCase,
+};
+
+function mutationCase(index: number): MutationCase {
+  const seed = index + 1;
+  const replay = ["scripts/margin.ts", "--seed", String(seed), "--operations", String(OPERATIONS_PER_CASE)];
+  return {
+    name: { index, name: `margin seed ${seed}`, replay },
+    run() {
+      const { difference } = compareMargin({ seed, operations: OPERATIONS_PER_CASE });
+      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
+    },
+  };
+}
