@@ -6,7 +6,7 @@ import { formatSize, parseSize } from "../catalog.ts";
 import { placeOrder } from "../market_operations.ts";
 import { previewOrder } from "../market_preview.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../markets/context.ts";
-import { modeOf, type OrderRequest, type OrderResult, outcomeOf } from "../markets/orders.ts";
+import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../markets/orders.ts";
 import { asInput } from "../modules/assets.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
@@ -108,11 +108,11 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
 export async function cancelTrigger(context: MarginContext, request: MarginRequest<{ readonly id: number }>): Promise<Receipt> {
   checkKeys(request, keysOf("id"), "cancelTrigger({ id })");
   const { id, subaccount: given, ...how } = request;
-  const { subaccount } = await context.accountOf({ subaccount: given });
-  return context.send([context.module.operations.cancelTrigger({ subaccount, id: wholeNumberOf(id, "id", 2 ** 32) })], {
-    ...how,
-    urgent: true,
-  });
+  wholeNumberOf(id, "id", 2 ** 32);
+  const account = await context.accountOf({ subaccount: given });
+  const market = (await context.funded(account)).triggers.find((each) => each.id === id)?.market;
+  if (market === undefined) throw notSent("orderNotFound", `The subaccount has no trigger ${id}. It may have fired or ended.`);
+  return context.send([context.module.operations.cancelTrigger({ subaccount: account.subaccount, market, id })], { ...how, urgent: true });
 }
 
 /** FE7: it is sent alone and open, because only then is it urgent. */

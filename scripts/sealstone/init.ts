@@ -1,4 +1,4 @@
-/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators. It replaces no file,
+/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators, or bots. It replaces no file,
  *  and to an existing package.json it only adds the keys that are missing. */
 
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
@@ -11,21 +11,12 @@ import { moduleFile } from "../../node/command/module_file.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { printResult } from "../../node/command/result.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
+import { APPLICATION, BOTS, type Project } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 
 /** In the package, the compiled project lies in `dist/`. */
 const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
-
-/** The files of the project that are copies of examples, which the gate runs. */
-const EXAMPLE_FILES = { "names.ts": "names.ts", "names.test.ts": "names_test.ts", "network.ts": "names_network.ts" } as const;
-
-const SCRIPTS = {
-  test: "node --test",
-  check: "tsc",
-  network: "node network.ts",
-  simulate: "sealstone simulate --application names.ts --seeds 5",
-} as const;
 
 const TSCONFIG = {
   compilerOptions: {
@@ -41,42 +32,28 @@ const TSCONFIG = {
   },
 };
 
-const README = `# A Sealstone application
-
-\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24 or later.
-
-| Command | What it does |
-|---|---|
-| \`npm test\` | runs \`names.test.ts\` on the real ledger, without validators |
-| \`npm run check\` | checks the types |
-| \`npm run network\` | starts four validators, partitions them and proves a value |
-| \`npm run simulate\` | runs random operations under faults, and finds handlers that are not deterministic |
-| \`npx sealstone testnet up --application names.ts\` | keeps a testnet running, with a dashboard, until \`npx sealstone testnet down\` |
-
-Every validator must compute the same result. A handler may use only its input and its context: no
-clock, no random numbers, no network and no variable that outlives the call.
-
-The guide is \`node_modules/sealstone/docs/build/applications.md\`.
-`;
-
 export function addInit(program: Command): void {
   program
     .command("init [directory]")
     .helpGroup(HELP_GROUPS.develop)
     .description("create a project with an application of your own")
-    .action((directory: string | undefined, { json }: { readonly json?: boolean }) => {
-      const result = initProject(directory ?? ".");
+    .option("--bots", "write a market maker and a backstop for perpetuals instead")
+    .action((directory: string | undefined, { json, bots }: { readonly json?: boolean; readonly bots?: true }) => {
+      const result = initProject(directory ?? ".", bots === true ? BOTS : APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text, pipe: "text" });
     });
 }
 
 /** Checks everything before it writes anything. Throws CommandFailure. */
-export function initProject(path: string): { readonly directory: string; readonly files: string[]; readonly next: string[] } {
+export function initProject(
+  path: string,
+  project = APPLICATION,
+): { readonly directory: string; readonly files: string[]; readonly next: string[] } {
   const directory = resolve(path);
   try {
     const has = (name: string): boolean => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined;
-    const taken = Object.keys(EXAMPLE_FILES).filter(has);
+    const taken = Object.keys(project.examples).filter(has);
     if (taken.length > 0) {
       throw new CommandFailure(
         "usage",
@@ -90,18 +67,18 @@ export function initProject(path: string): { readonly directory: string; readonl
       const advice = 'if that is right, run "npm pkg set type=module"; otherwise name another directory';
       throw new CommandFailure("usage", `the project needs "type": "module", which would make ${script} an ES module; ${advice}`);
     }
-    const manifest = completeManifest(given);
+    const manifest = completeManifest(given, project);
     const texts = {
-      ...Object.fromEntries(Object.entries(EXAMPLE_FILES).map(([name, example]) => [name, exampleText(example)])),
+      ...Object.fromEntries(Object.entries(project.examples).map(([name, example]) => [name, exampleText(example)])),
       "tsconfig.json": jsonText(TSCONFIG),
-      "README.md": README,
+      "README.md": project.readme,
       ".gitignore": "node_modules/\n",
     };
     const files = Object.entries(texts).filter(([name]) => !has(name));
     mkdirSync(directory, { recursive: true });
     for (const [name, text] of files) writeFileSync(join(directory, name), text, { flag: "wx" });
     replaceFile(manifestFile, jsonText(manifest));
-    return { directory, files: [...files.map(([name]) => name), "package.json"], next: nextCommands(path, manifest) };
+    return { directory, files: [...files.map(([name]) => name), "package.json"], next: nextCommands(path, manifest, project) };
   } catch (error) {
     if (error instanceof CommandFailure || systemCodeOf(error) === undefined) throw error;
     throw new CommandFailure("environment", `${directory} cannot be used (${messageOf(error)}); name another directory`, { cause: error });
@@ -132,7 +109,7 @@ function replaceFile(path: string, text: string): void {
 function exampleText(name: string): string {
   return readFileSync(join(PROJECT_ROOT, "scripts", "examples", name), "utf8")
     .replace(/"\.\.\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
-    .replace('"../../client/index.ts"', '"sealstone"');
+    .replaceAll('"../../client/index.ts"', '"sealstone"');
 }
 
 function readManifest(file: string): Json {
@@ -148,7 +125,7 @@ function readManifest(file: string): Json {
 }
 
 /** The dependency is the copy that runs, since no registry has this package. The tools are those that it was built with. */
-function completeManifest(manifest: Json): Json {
+function completeManifest(manifest: Json, project: Project): Json {
   const own = JSON.parse(readFileSync(join(PACKAGE_ROOT, "package.json"), "utf8")) as { readonly devDependencies: Json };
   const installed = { ...Object(manifest.dependencies), ...Object(manifest.devDependencies) } as Json;
   const missing = (wanted: Json): Json => Object.fromEntries(Object.entries(wanted).filter(([name]) => !(name in installed)));
@@ -156,19 +133,19 @@ function completeManifest(manifest: Json): Json {
   return {
     ...manifest,
     type: "module",
-    scripts: { ...SCRIPTS, ...Object(manifest.scripts) },
+    scripts: { ...project.scripts, ...Object(manifest.scripts) },
     dependencies: { ...Object(manifest.dependencies), ...missing({ sealstone: `file:${PACKAGE_ROOT}` }) },
     devDependencies: { ...Object(manifest.devDependencies), ...missing(tools) },
   };
 }
 
 /** A script of the user's own keeps its name, so its command is spelled out instead. */
-function nextCommands(path: string, manifest: Json): string[] {
+function nextCommands(path: string, manifest: Json, project: Project): string[] {
   const scripts = manifest.scripts as Json;
-  const command = (name: "test" | "network"): string => (scripts[name] === SCRIPTS[name] ? `npm run ${name}` : SCRIPTS[name]);
+  const command = (name: string): string => (scripts[name] === project.scripts[name] ? `npm run ${name}` : `${project.scripts[name]}`);
   const directory = resolve(path);
   const quoted = /^\w[\w./-]*$/.test(path) ? path : `'${directory.replaceAll("'", "'\\''")}'`;
-  return [...(directory === process.cwd() ? [] : [`cd ${quoted}`]), "npm install", command("test"), command("network")];
+  return [...(directory === process.cwd() ? [] : [`cd ${quoted}`]), "npm install", ...project.first.map(command)];
 }
 
 /** A name that npm accepts. It must differ from this package's, or the project would import itself. */

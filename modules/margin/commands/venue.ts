@@ -74,6 +74,9 @@ function reportGoverned(
   [done, planned]: readonly [string, string],
   what: string,
 ): void {
-  const text = announcement === undefined ? `${done} ${what}` : `announced ${planned} ${what}; see: sealstone venue`;
+  const text =
+    announcement === undefined
+      ? `${done} ${what}`
+      : `announced ${planned} ${what} as number ${announcement.announcement}; see: sealstone venue show`;
   report(options, receipt, text, { announcement });
 }

@@ -66,9 +66,9 @@ export function Account({ node, catalog, id, stored, held, send }: AccountProps)
       const text = `${capitalized(side)} ${sizeText(market, size)} ${market.symbol}`;
       return [text, "limit", priceText(market, price), button("Cancel", text, () => ({ type: "cancel", market: number, id: order }))];
     }),
-    ...health.triggers.map(({ id: trigger, kind, side, size, symbol, triggerPrice, limit }) => {
+    ...health.triggers.map(({ id: trigger, market, kind, side, size, symbol, triggerPrice, limit }) => {
       const type = `${TRIGGER_WORDS[kind]} at ${grouped(triggerPrice)}`;
-      const cancel = button("Cancel", type, () => ({ type: "cancelTrigger", fields: { id: trigger } }));
+      const cancel = button("Cancel", type, () => ({ type: "cancelTrigger", fields: { id: trigger, market } }));
       return [`${capitalized(side)} ${grouped(size)} ${symbol}`, type, grouped(limit), cancel];
     }),
   ];
