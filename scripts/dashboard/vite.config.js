@@ -13,10 +13,11 @@ const withoutTrees = {
     );
     return isTree ? "export {};" : undefined;
   },
-  /** Removes the methods of SSZ's types that work on trees, views or JSON. A bundler never removes a method by itself. */
+  /** Removes the methods of SSZ's types that work on trees, views or JSON. A bundler never removes a method by itself. The Buffer that
+   *  list types keep for Merkle roots goes too: chunks run in another order than the sources, so client/lent_buffer.ts can come too late. */
   transform(code, id) {
     if (!id.includes("@chainsafe/ssz/lib/type/")) return undefined;
-    return code.replace(/^ {4}(tree_\w+|(get|commit|cacheOf)View(DU)?|(from|to)Json)\(.*\{\n( {5}.*\n)* {4}\}\n/gm, "");
+    return code.replace(/^ {4}mixInLengthBuffer = .*\n/m, "").replace(/^ {4}(tree_\w+|(get|commit|cacheOf)View(DU)?|(from|to)Json)\(.*\{\n( {5}.*\n)* {4}\}\n/gm, "");
   },
   /** Whatever else is missing ends the build. */
   onLog(_level, { code, message }) {
