@@ -14,6 +14,14 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   const errors = watchErrors(browser);
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
+  browser.setDefaultTimeout(12000);
+  page.on("console", (m) => m.type() === "error" && !/404/.test(m.text()) && console.log(m.text()));
+  page.on("pageerror", console.log);
+  await using _ = {
+    async [Symbol.asyncDispose]() {
+      await page.screenshot({ path: `${process.env.SHOTS}/last.png`, fullPage: true });
+    },
+  }; // SHOT
   await page.goto(address);
   await page.getByRole("link", { name: "Perpetuals" }).click();
   await page.getByRole("heading", { name: /^BTC-PERP 50,\d00\.0$/ }).waitFor();
