@@ -188,6 +188,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/start_testnet.test.ts",
   "test/testnet/surroundings.test.ts",
   "modules/markets/test/testnet_trading.test.ts",
+  "modules/margin/test/traders.test.ts",
   "test/testnet/transactions.test.ts",
   "test/types/codec.test.ts",
   "test/types/codec_refusals.test.ts",

@@ -1,6 +1,5 @@
 /** The pages of perpetuals as a trader and the venue use them, in a real browser. */
 
-import process from "node:process";
 import type { Page } from "playwright-core";
 import type { Test } from "tap";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
@@ -14,21 +13,11 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   const errors = watchErrors(browser);
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
-  browser.setDefaultTimeout(12000);
-  page.on("console", (m) => m.type() === "error" && !/404/.test(m.text()) && console.log(m.text()));
-  page.on("pageerror", console.log);
-  await using _ = {
-    async [Symbol.asyncDispose]() {
-      await page.screenshot({ path: `${process.env.SHOTS}/last.png`, fullPage: true });
-    },
-  }; // SHOT
   await page.goto(address);
   await page.getByRole("link", { name: "Perpetuals" }).click();
   await page.getByRole("heading", { name: /^BTC-PERP 50,\d00\.0$/ }).waitFor();
   await trade(t, page);
-  await page.screenshot({ path: `${process.env.SHOTS}/perp.png`, fullPage: true }); // SHOT
   await checkLayout(t, page);
-  await page.screenshot({ path: `${process.env.SHOTS}/phone.png`, fullPage: true }); // SHOT
   t.notMatch(await page.locator("main").ariaSnapshot(), /\b(tick|lot|grain)s?\b|asset \d|market \d/i);
 
   await lieAbout(page, /queries\/health/, ['"size":1000,', '"size":9000,']);
@@ -44,7 +33,6 @@ export async function checkPages(t: Test, address: string): Promise<void> {
     /BTC-PERPlive50,\d00\.0[\d,.]+20,000,00010%5,0\d\d\.\d\d3,750\.00/,
   );
   t.match(await page.getByRole("table", { name: "Distance to liquidation" }).textContent(), /being liquidated00\.00.*10% to 20%150,/);
-  await page.screenshot({ path: `${process.env.SHOTS}/risk.png`, fullPage: true }); // SHOT
   await checkLayout(t, page);
 
   await page.getByRole("link", { name: "BTC-PERP" }).click();
@@ -68,9 +56,13 @@ async function trade(t: Test, page: Page): Promise<void> {
   await page.getByLabel("Close BTC-PERP at the mark").fill("60000");
   await button("Set stop").click();
   await page.getByText(/The trigger price of a stop that sells must be below the mark, 50/).waitFor();
+  // A form ignores its buttons until the last action has its result.
+  const accepted = page.locator(".account").getByText(/^Accepted in block/);
   await button("Set take-profit").click();
+  await accepted.waitFor();
   await button("Cancel take-profit at 60,000.0").click();
   await page.getByRole("table", { name: "Orders and triggers" }).waitFor({ state: "detached" });
+  await accepted.waitFor();
   await page.getByLabel("Close BTC-PERP at the mark").fill("45000");
   await button("Set stop").click();
   await button("Cancel stop at 45,000.0").waitFor();

@@ -6,7 +6,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, createClient, margin, markets, oracles, testnetAccount } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
-import { DEFAULT_CONTRACT_FEES } from "../../../types/margin/contracts.ts";
 import { encodeReporters } from "../../../types/oracles/feeds.ts";
 import { oracles as feeds } from "../../../types/oracles/oracles.ts";
 
@@ -16,7 +15,7 @@ const REPORTERS = [60, 61, 62, 63];
 export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 
 export async function serveVenue() {
-  const net = await startTestnet({ validators: 1, module: "margin", parameters: { contracts: "", ...DEFAULT_CONTRACT_FEES } });
+  const net = await startTestnet({ validators: 1, module: "margin" });
   const clientOf = (index: number) =>
     createClient({ url: net.url, account: testnetAccount(index) })
       .use(margin)
