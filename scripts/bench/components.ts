@@ -15,6 +15,7 @@ export interface ComponentBench {
 
 const LEDGER_ACCOUNTS = 100_000;
 const MARKET_ORDERS = 1_000_000;
+const MARGIN_ACCOUNTS = 100_000;
 const SNAPSHOT_ACCOUNTS = 1_000_000;
 
 export const COMPONENT_BENCHES: readonly ComponentBench[] = [
@@ -68,6 +69,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     about: `order books with a thousand and with ${MARKET_ORDERS} resting orders, events and state tree included, without signatures`,
     relativeTo: "hash64Us",
     run: async () => (await import("./markets_bench.ts")).benchMarkets({ orders: MARKET_ORDERS }),
+  },
+  {
+    name: "margin",
+    about: `perpetuals: a fill beside a spot fill; new marks for ${MARGIN_ACCOUNTS} accounts in calm, in a crash, and with deleveraging`,
+    relativeTo: "hash64Us",
+    run: async () => (await import("./margin_bench.ts")).benchMargin({ accounts: MARGIN_ACCOUNTS }),
   },
   {
     name: "sealing",

@@ -5,7 +5,6 @@ import { isSound } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
 import { holdersOf } from "./losses.ts";
 import { advanceSecond } from "./marks.ts";
-import { smallest } from "./numbers.ts";
 import { type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { oldestOf } from "./triggers.ts";
@@ -55,8 +54,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
 function updateCalls(store: Store): void {
   const { watch, limits } = store;
   watch.refresh();
-  if (watch.calls.size === 0) return;
-  for (const account of store.accountsAt(smallest([...watch.calls], limits.callsMax))) {
+  for (const account of store.accountsAt(watch.calls.slots(limits.callsMax))) {
     store.editAccount(account);
     account.isCalled = !account.isCalled;
     if (account.isCalled) emitCalled(store, account, { equity: equityOf(account), maintenance: maintenanceOf(account) });

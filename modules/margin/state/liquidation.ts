@@ -37,7 +37,7 @@ export function chooseForced(store: Store): ForcedQueues {
     choose(fund).relieveFund(contract);
     enqueue(contract, fund);
   }
-  for (const account of lowestOf(store, store.limits.forcedMax, (each) => each.forcedSecond !== second && hasActiveLots(each))) {
+  for (const account of lowestOf(store, store.limits.forcedMax, (slot) => store.watch.forcedSecondAt(slot) !== second).accounts) {
     choose(account).relieveAccount(account);
     const contract = isUnsafe(account) ? largestOf(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
@@ -45,15 +45,19 @@ export function chooseForced(store: Store): ForcedQueues {
   return queues;
 }
 
-/** Of the accounts below maintenance margin that `isMeant` accepts, the first by rank and slot. */
-export function lowestOf(store: Store, count: number, isMeant: (account: Account) => boolean): Account[] {
-  const { watch, accounts } = store;
+/** Of the accounts below maintenance margin that have lots in an active contract and that `isMeant` accepts: how many there are, and the
+ *  first by rank and slot. */
+export function lowestOf(store: Store, count: number, isMeant: (slot: number) => boolean): { total: number; accounts: Account[] } {
+  const { watch } = store;
   watch.refresh();
-  const keys: number[] = [];
-  for (const slot of watch.unsafe) {
-    if (isMeant(accounts[slot] as Account)) keys.push(rankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot);
+  const slots = watch.unsafe.slots();
+  const keys = new Float64Array(slots.length);
+  let total = 0;
+  for (let index = 0; index < slots.length; index++) {
+    const slot = slots[index] as number;
+    if (isMeant(slot) && watch.hasActiveLots(slot)) keys[total++] = rankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot;
   }
-  return store.accountsAt(smallest(keys, count).map((key) => key % SLOTS));
+  return { total, accounts: store.accountsAt(smallest(keys.subarray(0, total), count).map((key) => key % SLOTS)) };
 }
 
 export function sendForced(store: Store, contract: Contract, slot: number, send: SendOrder): void {

@@ -15,10 +15,10 @@ import { equityOf, worthOf } from "./valuation.ts";
 export function absorbLosses(store: Store, contracts: readonly Contract[]): boolean {
   const { watch } = store;
   watch.refresh();
-  for (const account of store.accountsAt(inOrder(watch.topUps))) topUp(store, account);
+  for (const account of store.accountsAt(watch.topUps.slots())) topUp(store, account);
   for (let round = 0; round < store.limits.roundsMax; round++) {
     watch.refresh();
-    for (const account of store.accountsAt(inOrder(watch.negative))) passToFunds(store, account);
+    for (const account of store.accountsAt(watch.negative.slots())) passToFunds(store, account);
     let isStable = true;
     for (const contract of contracts) {
       const fund = store.fundOf(contract);
@@ -32,13 +32,11 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
   return false;
 }
 
-export const inOrder = (slots: Iterable<number>): Uint32Array => Uint32Array.from(slots).sort();
-
 /** The holders of lots in a contract that `isMeant` accepts, by slot. */
 export function holdersOf(contract: Contract, isMeant: (position: Position) => boolean): Uint32Array {
   const slots: number[] = [];
   for (const position of contract.holders) if (position.size !== 0 && isMeant(position)) slots.push(position.account.slot);
-  return inOrder(slots);
+  return Uint32Array.from(slots).sort();
 }
 
 /** X52. */

@@ -6,11 +6,11 @@ import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limi
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { isSound } from "./clearing.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
-import { absorbLosses, endOrders, inOrder } from "./losses.ts";
+import { absorbLosses, endOrders } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, hasActiveLots } from "./valuation.ts";
+import { equityOf } from "./valuation.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -126,13 +126,12 @@ function watchPresentPrices({ contracts, watch }: Store): void {
 
 /** X43. */
 function cancelOrdersOfUnsafe(store: Store): void {
-  const { watch, accounts } = store;
+  const { watch, context } = store;
   store.noteActivity();
   watch.refresh();
-  const slots: number[] = [];
-  for (const slot of watch.unsafe) {
-    const account = accounts[slot] as Account;
-    if (account.positions.some(({ hasOrders }) => hasOrders) && hasActiveLots(account)) slots.push(slot);
+  for (const slot of watch.unsafe.slots()) {
+    if (context.markets.openOrderCount(slot) === 0 || !watch.hasActiveLots(slot)) continue;
+    const account = store.accounts[slot] as Account;
+    if (account.positions.some(({ hasOrders }) => hasOrders)) endOrders(store, account);
   }
-  for (const account of store.accountsAt(inOrder(slots))) endOrders(store, account);
 }

@@ -33,10 +33,10 @@ export function createQueries(store: Store): Queries {
     health: synced((key) => healthOf(store, key)),
     atRisk: synced((input) => atRisk(store, input)),
     takeovers: synced(({ count }) => {
-      let total = 0;
-      const isCounted = (account: Account): boolean => valuation.isOpenToTakeover(account) && ++total > 0;
-      const accounts = lowestOf(store, Math.min(count, LISTED_ACCOUNTS_MAX), isCounted).map((account) => riskView(store, account));
-      return { total, accounts };
+      const { watch } = store;
+      const isOpen = (slot: number): boolean => 3 * watch.equityAt(slot) < 2 * watch.maintenanceAt(slot);
+      const { total, accounts } = lowestOf(store, Math.min(count, LISTED_ACCOUNTS_MAX), isOpen);
+      return { total, accounts: accounts.map((account) => riskView(store, account)) };
     }),
     backstops: synced(() => ({
       backstops: offersOf(store, strengthUnitsOf).map(({ account, grains, strength }) => ({

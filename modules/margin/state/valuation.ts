@@ -4,11 +4,12 @@ import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price } from "./records.ts";
 
-/** X32: the funding that a position has not settled, rounded against its holder. */
-export function owedOf(position: Position, price: Price): number {
-  const { size } = position;
-  return size * (price.whole - position.whole) + fractionCeil(size, price.fraction - position.fraction);
-}
+/** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 grains. */
+export const owedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
+
+/** The funding that a position has not settled. */
+export const owedOf = (position: Position, price: Price): number =>
+  owedFor(position.size, price.whole - position.whole, price.fraction - position.fraction);
 
 export const worthOf = (position: Position, price: Price): number => position.size * price.lotValue - owedOf(position, price);
 

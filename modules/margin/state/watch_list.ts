@@ -1,18 +1,27 @@
 /** X41: the accounts for which something is due, without a scan of all. It is not state. After `refresh` its sets are exactly those that a
- *  full scan at the contracts' `watched` prices would find, in no particular order.
+ *  full scan at the contracts' `watched` prices would find.
  *
  *  An account is valued when it has changed, or when a position's price has left its bound. The bound is the distance, in grains a lot, by
  *  which price and funding together may move before the account can enter or leave a set. Bounds are rounded, but only ever too small, so
- *  rounding costs a valuation and never changes a result. */
+ *  rounding costs a valuation and never changes a result.
+ *
+ *  A crash values tens of thousands of accounts in every second. So the list keeps flat copies of the numbers that this needs, which are read
+ *  in the order of memory. */
 
 import { PPM, WORD } from "./numbers.ts";
-import { type Account, type Contract, MODE, type Position, type Price } from "./records.ts";
-import { keepOf, worthOf } from "./valuation.ts";
+import { type Account, type Contract, MODE, type Price } from "./records.ts";
+import { grown, SlotSet } from "./slot_set.ts";
+import { keepOf, owedFor } from "./valuation.ts";
 
-/** A bound: the lot's value and the funding sum when it was set, the distance, and the entries of contract and subaccount. */
-const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, size: 5 } as const;
-const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8 } as const;
-const IS_DIRTY = 16;
+/** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation. */
+const ACCOUNT = { cash: 0, first: 1, equity: 2, maintenance: 3, forcedSecond: 4, length: 5 } as const;
+const LOTS = { size: 0, whole: 1, fraction: 2, next: 3, length: 4 } as const;
+/** The lot's value and the funding sum when the bound was set, the distance, the contract's entry, and the subaccount's slot. */
+const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, length: 5 } as const;
+/** The sets that an account is in. */
+const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8, all: 15 } as const;
+/** `isDue`: it waits for a valuation. `isChanged`: its copy is out of date. */
+const FLAG = { isDue: 16, isChanged: 32, isCalled: 64, hasTopUp: 128 } as const;
 const CONTRACT_ENTRIES = 512;
 /** More than rounding can add to the equity and margin of one position. */
 const ROUNDING_GRAINS = 4;
@@ -23,166 +32,215 @@ interface Watched {
 }
 
 export class WatchList {
-  /** Slots of the accounts with equity below 0, and below maintenance margin. */
-  readonly negative = new Set<number>();
-  readonly unsafe = new Set<number>();
+  /** The accounts with equity below 0, and below maintenance margin. Funds are in no set. */
+  readonly negative = new SlotSet();
+  readonly unsafe = new SlotSet();
   /** X52: those whose call begins or ends, and those below h = 1.25 with a limit for top-ups. */
-  readonly calls = new Set<number>();
-  readonly topUps = new Set<number>();
-  /** How many accounts it has valued. */
-  valuations = 0;
+  readonly calls = new SlotSet();
+  readonly topUps = new SlotSet();
   readonly #store: Watched;
-  readonly #dirty: number[] = [];
+  readonly #due: number[] = [];
   #isPriceNoted = false;
-  /** By slot: ZONE and IS_DIRTY; and equity and maintenance margin when it was last valued. */
-  #flags = new Uint8Array(1_024);
-  #figures = new Float64Array(2 * 1_024);
+  /** By slot. */
+  #flags = new Uint8Array(0);
+  #accounts = new Float64Array(0);
   /** By the entry of the position. A bound may outlive its position, and then costs one valuation. */
-  #bounds = new Float64Array(BOUND.size * 1_024);
+  #lots = new Float64Array(0);
+  #bounds = new Float64Array(0);
   #boundsEnd = 0;
   /** By the entry of the contract: what the bounds were last compared with. */
   readonly #values = new Float64Array(CONTRACT_ENTRIES);
   readonly #fundings = new Float64Array(CONTRACT_ENTRIES);
-  readonly #seen: ({ readonly price: Price; readonly ppm: number } | undefined)[] = [];
+  readonly #seen: { readonly contract: Contract; readonly price: Price; readonly ppm: number }[] = [];
 
   constructor(store: Watched) {
     this.#store = store;
   }
 
-  /** After `refresh`, of an account in `negative`, `unsafe` or `topUps`. Those are valued at every change of a price. */
+  /** This and the next three hold after `refresh`, for an account in `negative`, `unsafe` or `topUps`. */
   equityAt(slot: number): number {
-    return this.#figures[2 * slot] as number;
+    return this.#accounts[ACCOUNT.length * slot + ACCOUNT.equity] as number;
   }
 
   maintenanceAt(slot: number): number {
-    return this.#figures[2 * slot + 1] as number;
+    return this.#accounts[ACCOUNT.length * slot + ACCOUNT.maintenance] as number;
   }
 
+  forcedSecondAt(slot: number): number {
+    return this.#accounts[ACCOUNT.length * slot + ACCOUNT.forcedSecond] as number;
+  }
+
+  /** Call `Store.noteActivity` first. */
+  hasActiveLots(slot: number): boolean {
+    let entry = this.#accounts[ACCOUNT.length * slot + ACCOUNT.first] as number;
+    while (entry !== 0 && !this.#contractOf(entry).isActive) entry = this.#lots[LOTS.length * entry + LOTS.next] as number;
+    return entry !== 0;
+  }
+
+  /** Call when the account in this slot may have changed, or is gone. */
   noteAccount(slot: number): void {
     if (slot >= this.#flags.length) {
       this.#flags = grown(this.#flags, new Uint8Array(2 * slot));
-      this.#figures = grown(this.#figures, new Float64Array(4 * slot));
+      this.#accounts = grown(this.#accounts, new Float64Array(2 * slot * ACCOUNT.length));
     }
-    const flags = this.#flags[slot] as number;
-    if ((flags & IS_DIRTY) !== 0) return;
-    this.#flags[slot] = flags | IS_DIRTY;
-    this.#dirty.push(slot);
+    this.#enqueue(slot, FLAG.isChanged);
   }
 
-  /** Call when a contract's `watched` price or its rate may have changed. */
+  /** Call when a contract is new, or its `watched` price or its rate may have changed. */
   notePrices(): void {
     this.#isPriceNoted = true;
   }
 
   refresh(): void {
-    if (this.#isPriceNoted) this.#compareBounds();
-    const dirty = this.#dirty;
-    for (let index = 0; index < dirty.length; index++) this.#value(dirty[index] as number);
-    this.valuations += dirty.length;
-    dirty.length = 0;
+    if (this.#isPriceNoted && this.#readPrices()) this.#compareBounds();
+    const due = this.#due;
+    for (let index = 0; index < due.length; index++) {
+      const slot = due[index] as number;
+      if (((this.#flags[slot] as number) & FLAG.isChanged) !== 0) this.#copy(slot);
+      this.#value(slot);
+    }
+    due.length = 0;
+  }
+
+  #enqueue(slot: number, flag: number): void {
+    const flags = this.#flags[slot] as number;
+    if ((flags & FLAG.isDue) === 0) this.#due.push(slot);
+    this.#flags[slot] = flags | flag | FLAG.isDue;
+  }
+
+  /** Returns whether any has changed. */
+  #readPrices(): boolean {
+    this.#isPriceNoted = false;
+    let hasChanged = false;
+    for (const contract of this.#store.contracts) {
+      const { entry, watched: price, maintenancePpm: ppm } = contract;
+      const seen = this.#seen[entry];
+      hasChanged ||= seen?.ppm !== ppm || !isSamePrice(seen.price, price);
+      // Another rate voids all bounds of the contract.
+      this.#values[entry] = seen?.ppm === ppm ? price.lotValue : Number.POSITIVE_INFINITY;
+      this.#fundings[entry] = price.whole + price.fraction / WORD;
+      this.#seen[entry] = { contract, price, ppm };
+    }
+    return hasChanged;
   }
 
   #compareBounds(): void {
-    this.#isPriceNoted = false;
     const values = this.#values;
     const fundings = this.#fundings;
-    let hasMoved = false;
-    for (const { entry, watched: price, maintenancePpm: ppm } of this.#store.contracts) {
-      const seen = this.#seen[entry];
-      hasMoved ||= seen?.ppm !== ppm || !isSamePrice(seen.price, price);
-      // Another rate voids all bounds of the contract.
-      values[entry] = seen?.ppm === ppm ? price.lotValue : Number.POSITIVE_INFINITY;
-      fundings[entry] = fundingOf(price);
-      this.#seen[entry] = { price, ppm };
-    }
-    if (!hasMoved) return;
     const bounds = this.#bounds;
-    for (let at = 0, end = this.#boundsEnd; at < end; at += BOUND.size) {
-      const contract = bounds[at + BOUND.contract] as number;
+    for (let at = 0, end = this.#boundsEnd; at < end; at += BOUND.length) {
+      const contract = (bounds[at + BOUND.contract] as number) | 0;
       const valueMove = Math.abs((values[contract] as number) - (bounds[at + BOUND.value] as number));
       const fundingMove = Math.abs((fundings[contract] as number) - (bounds[at + BOUND.funding] as number));
       if (valueMove + fundingMove <= (bounds[at + BOUND.distance] as number)) continue;
       bounds[at + BOUND.distance] = Number.POSITIVE_INFINITY;
-      this.noteAccount(bounds[at + BOUND.slot] as number);
+      this.#enqueue((bounds[at + BOUND.slot] as number) | 0, 0);
     }
+  }
+
+  /** A fund, or a slot without an account, is copied as an account without money and lots, which is in no set. */
+  #copy(slot: number): void {
+    const found = this.#store.accounts[slot];
+    const account = found?.mode === MODE.fund ? undefined : found;
+    let first = 0;
+    for (const { entry, size, whole, fraction, contract } of account?.positions ?? []) {
+      if (size === 0) continue;
+      if (BOUND.length * entry >= this.#boundsEnd) this.#extendTo(entry);
+      const at = LOTS.length * entry;
+      this.#lots[at + LOTS.size] = size;
+      this.#lots[at + LOTS.whole] = whole;
+      this.#lots[at + LOTS.fraction] = fraction;
+      this.#lots[at + LOTS.next] = first;
+      this.#bounds[BOUND.length * entry + BOUND.contract] = contract.entry;
+      this.#bounds[BOUND.length * entry + BOUND.slot] = slot;
+      first = entry;
+    }
+    const at = ACCOUNT.length * slot;
+    this.#accounts[at + ACCOUNT.cash] = account?.cash ?? 0;
+    this.#accounts[at + ACCOUNT.first] = first;
+    this.#accounts[at + ACCOUNT.forcedSecond] = account?.forcedSecond ?? 0;
+    const terms = (account?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
+    this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms;
   }
 
   #value(slot: number): void {
-    const account = this.#store.accounts[slot];
-    if (account === undefined || account.mode === MODE.fund) return this.#setZones(slot, 0);
-    const { positions, isCalled } = account;
-    let equity = account.cash;
+    const lots = this.#lots;
+    const accounts = this.#accounts;
+    const at = ACCOUNT.length * slot;
+    const first = (accounts[at + ACCOUNT.first] as number) | 0;
+    let equity = accounts[at + ACCOUNT.cash] as number;
     let maintenance = 0;
+    let rounding = 0;
     // What a move of all prices by their whole value could change in equity − 1.5 · maintenance margin.
     let exposure = 0;
-    for (let index = 0; index < positions.length; index++) {
-      const position = positions[index] as Position;
-      const { contract, size } = position;
-      const { watched } = contract;
-      equity += worthOf(position, watched);
-      maintenance += keepOf(contract, size, watched.lotValue);
-      exposure += Math.abs(size) * watched.lotValue * (1 + (1.5 * contract.maintenancePpm) / PPM);
+    for (let entry = first; entry !== 0; entry = (lots[LOTS.length * entry + LOTS.next] as number) | 0) {
+      const contract = this.#contractOf(entry);
+      const { lotValue, whole, fraction } = contract.watched;
+      const own = LOTS.length * entry;
+      const size = lots[own + LOTS.size] as number;
+      equity +=
+        size * lotValue - owedFor(size, whole - (lots[own + LOTS.whole] as number), fraction - (lots[own + LOTS.fraction] as number));
+      maintenance += keepOf(contract, size, lotValue);
+      exposure += Math.abs(size) * lotValue * (1 + contract.maintenancePpm * (1.5 / PPM));
+      rounding += ROUNDING_GRAINS;
     }
-    this.#figures[2 * slot] = equity;
-    this.#figures[2 * slot + 1] = maintenance;
-    const isLow = 4 * equity < 5 * maintenance;
-    let zones = (isCalled ? 2 * equity >= 3 * maintenance : isLow) ? ZONE.call : 0;
-    if (equity < 0) zones |= ZONE.negative;
-    if (equity < maintenance) zones |= ZONE.unsafe;
-    if (isLow && account.topUpLimit > 0) zones |= ZONE.topUp;
-    this.#setZones(slot, zones);
-    const spare = (zones & ~ZONE.call) !== 0 ? 0 : spareOf(account, equity, maintenance);
-    const share = (0.999 * (spare - ROUNDING_GRAINS * positions.length)) / exposure;
-    for (let index = 0; index < positions.length; index++) this.#setBound(positions[index] as Position, share);
+    accounts[at + ACCOUNT.equity] = equity;
+    accounts[at + ACCOUNT.maintenance] = maintenance;
+    const flags = this.#setZones(slot, equity, maintenance);
+    // An account whose figures others read is valued at every change of a price.
+    const spare = (flags & (ZONE.unsafe | ZONE.topUp)) !== 0 ? 0 : spareOf(flags, equity, maintenance);
+    const share = (0.999 * (spare - rounding)) / exposure;
+    for (let entry = first; entry !== 0; entry = (lots[LOTS.length * entry + LOTS.next] as number) | 0) this.#setBound(entry, share);
   }
 
-  #setBound({ entry, size, contract, account }: Position, share: number): void {
-    if (size === 0) return;
-    const at = BOUND.size * entry;
-    if (at >= this.#boundsEnd) this.#extendBounds(at + BOUND.size);
+  #setBound(entry: number, share: number): void {
     const bounds = this.#bounds;
-    const { lotValue } = contract.watched;
-    const funding = fundingOf(contract.watched);
+    const at = BOUND.length * entry;
+    const { lotValue } = this.#contractOf(entry).watched;
+    const funding = this.#fundings[(bounds[at + BOUND.contract] as number) | 0] as number;
     bounds[at + BOUND.value] = lotValue;
     bounds[at + BOUND.funding] = funding;
     // The last term covers what a double loses of the funding sum.
     bounds[at + BOUND.distance] = share * lotValue - Math.abs(funding) * 2 ** -50;
-    bounds[at + BOUND.contract] = contract.entry;
-    bounds[at + BOUND.slot] = account.slot;
   }
 
-  #extendBounds(end: number): void {
-    if (end > this.#bounds.length) this.#bounds = grown(this.#bounds, new Float64Array(2 * end));
-    this.#boundsEnd = end;
+  /** Returns the account's new flags. */
+  #setZones(slot: number, equity: number, maintenance: number): number {
+    const before = this.#flags[slot] as number;
+    const isLow = 4 * equity < 5 * maintenance;
+    let flags = before & (FLAG.isCalled | FLAG.hasTopUp);
+    if (equity < 0) flags |= ZONE.negative;
+    if (equity < maintenance) flags |= ZONE.unsafe;
+    if ((flags & FLAG.isCalled) !== 0 ? 2 * equity >= 3 * maintenance : isLow) flags |= ZONE.call;
+    if (isLow && (flags & FLAG.hasTopUp) !== 0) flags |= ZONE.topUp;
+    this.#flags[slot] = flags;
+    const changed = before ^ flags;
+    if ((changed & ZONE.negative) !== 0) this.negative.toggle(slot);
+    if ((changed & ZONE.unsafe) !== 0) this.unsafe.toggle(slot);
+    if ((changed & ZONE.call) !== 0) this.calls.toggle(slot);
+    if ((changed & ZONE.topUp) !== 0) this.topUps.toggle(slot);
+    return flags;
   }
 
-  #setZones(slot: number, zones: number): void {
-    const changed = ((this.#flags[slot] as number) & ~IS_DIRTY) ^ zones;
-    this.#flags[slot] = zones;
-    if ((changed & ZONE.negative) !== 0) toggle(this.negative, slot);
-    if ((changed & ZONE.unsafe) !== 0) toggle(this.unsafe, slot);
-    if ((changed & ZONE.call) !== 0) toggle(this.calls, slot);
-    if ((changed & ZONE.topUp) !== 0) toggle(this.topUps, slot);
+  #contractOf(entry: number): Contract {
+    return (this.#seen[(this.#bounds[BOUND.length * entry + BOUND.contract] as number) | 0] as { readonly contract: Contract }).contract;
+  }
+
+  #extendTo(entry: number): void {
+    this.#boundsEnd = BOUND.length * (entry + 1);
+    if (this.#boundsEnd <= this.#bounds.length) return;
+    this.#bounds = grown(this.#bounds, new Float64Array(2 * this.#boundsEnd));
+    this.#lots = grown(this.#lots, new Float64Array(2 * LOTS.length * (entry + 1)));
   }
 }
 
 /** The distance of equity from the nearest level of h that matters to an account with h ≥ 1. */
-function spareOf({ isCalled, topUpLimit }: Account, equity: number, maintenance: number): number {
-  const toCall = isCalled && topUpLimit === 0 ? Number.POSITIVE_INFINITY : Math.abs(equity - 1.25 * maintenance);
+function spareOf(flags: number, equity: number, maintenance: number): number {
+  const isCalled = (flags & FLAG.isCalled) !== 0;
+  const toCall = isCalled && (flags & FLAG.hasTopUp) === 0 ? Number.POSITIVE_INFINITY : Math.abs(equity - 1.25 * maintenance);
   const toRelease = isCalled ? Math.abs(equity - 1.5 * maintenance) : Number.POSITIVE_INFINITY;
   return Math.min(equity - maintenance, toCall, toRelease);
 }
 
-const fundingOf = ({ whole, fraction }: Price): number => whole + fraction / WORD;
-
 const isSamePrice = (left: Price, right: Price): boolean =>
   left.lotValue === right.lotValue && left.whole === right.whole && left.fraction === right.fraction;
-
-function toggle(slots: Set<number>, slot: number): void {
-  if (!slots.delete(slot)) slots.add(slot);
-}
-
-function grown<T extends Uint8Array | Float64Array>(items: T, larger: T): T {
-  larger.set(items);
-  return larger;
-}
