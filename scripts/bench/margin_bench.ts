@@ -49,9 +49,9 @@ export async function benchMargin({ accounts }: { readonly accounts: number }): 
 }
 
 function cpuMsOf(work: () => void): number {
-  const start = process.threadCpuUsage();
+  const start = process.cpuUsage();
   work();
-  const { user, system } = process.threadCpuUsage(start);
+  const { user, system } = process.cpuUsage(start);
   return (user + system) / 1_000;
 }
 

@@ -12,7 +12,7 @@ import type { MarginError, Outcome } from "./context.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
-import { planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
+import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
 import { placeTrigger } from "./triggers.ts";
 
 type Name = keyof typeof margin.operations;
@@ -33,30 +33,26 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     const slot = ownSlotOf(store, subaccount);
     return slot === 0 ? "subaccountNotFound" : (store.accounts[slot] ?? "noMarginAccount");
   };
+  const ownSettled = (subaccount: number): Account | MarginError => settled(store, own(subaccount));
   const contractOf = (market: number): Contract | MarginError => store.contract(market) ?? "contractNotFound";
   const approved = (market: number): Contract | MarginError => (venue.isApproved() ? contractOf(market) : "notApproved");
   return {
     deposit: handle("deposit", (input) => deposit(store, input)),
-    withdraw: handle("withdraw", ({ subaccount, grains }) => onto(own(subaccount), (account) => withdraw(store, account, grains))),
-    move: handle("move", (input) => onto(own(input.subaccount), (account) => move(store, account, input))),
-    setMode: handle("setMode", ({ subaccount, mode }) => onto(own(subaccount), (account) => setMode(store, account, mode))),
-    closeAccount: handle("closeAccount", ({ subaccount }) => onto(own(subaccount), (account) => closeAccount(store, account))),
+    withdraw: handle("withdraw", ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => withdraw(store, account, grains))),
+    move: handle("move", (input) => onto(ownSettled(input.subaccount), (account) => move(store, account, input))),
+    setMode: handle("setMode", ({ subaccount, mode }) => onto(ownSettled(subaccount), (account) => setMode(store, account, mode))),
+    closeAccount: handle("closeAccount", ({ subaccount }) => onto(ownSettled(subaccount), (account) => closeAccount(store, account))),
     setTopUp: handle("setTopUp", (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input))),
     placeTrigger: handle("placeTrigger", (input) =>
-      onto(traderOf(store, input), ({ account, contract }) => placeTrigger(store, account, contract, input)),
+      onto(withContract(store, authorized(store, input, AGENT_RIGHTS.trade), input.market), ({ account, contract }) => placeTrigger(store, account, contract, input)),
     ),
     cancelTrigger: handle("cancelTrigger", (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled"))),
-    takeOver: handle("takeOver", (input) => onto(takeoverOf(store, input), (takeover) => takeOver(store, takeover))),
-    takeFromFund: handle("takeFromFund", (input) =>
-      onto(traderOf(store, input), ({ account, contract }) => {
-        store.noteActivity();
-        if (!contract.isActive) return "contractNotActive";
-        return input.size === 0
-          ? "badAmount"
-          : onto(planFundSale(store, account, contract, input.size), (sale) => sellFromFund(store, sale));
-      }),
-    ),
-    setBackstop: handle("setBackstop", ({ subaccount, grains }) => onto(own(subaccount), (account) => setBackstop(store, account, grains))),
+    takeOver: handle("takeOver", (input) => {
+      const taker = settled(store, takerOf(store, input));
+      return onto(takeoverOf(store, taker, input), (takeover) => takeOver(store, takeover));
+    }),
+    takeFromFund: handle("takeFromFund", (input) => onto(fundSaleOf(store, input), (sale) => sellFromFund(store, sale))),
+    setBackstop: handle("setBackstop", ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => setBackstop(store, account, grains))),
     giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
     openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
     setTerms: handle("setTerms", ({ market, ...terms }) => onto(approved(market), (contract) => setTerms(store, contract, terms))),
@@ -79,7 +75,7 @@ export function createUrgency(store: Store): NonNullable<MarginHandlers["urgent"
   return {
     takeOver(words, at) {
       const input = inputOf("takeOver", words, at);
-      const takeover = takeoverOf(store, input);
+      const takeover = takeoverOf(store, takerOf(store, input), input);
       return typeof takeover === "string" ? undefined : { key: `${takeover.account.slot}`, rank: input.sharePpm };
     },
     cancelTrigger(words, at) {
@@ -106,13 +102,19 @@ function authorized(
   return store.accounts[slot] ?? "noMarginAccount";
 }
 
-function traderOf(
+/** X76: ends the orders that a `cancelAll` has only marked, so that they keep no margin. */
+function settled(store: Store, account: Account | MarginError): Account | MarginError {
+  if (typeof account !== "string") store.context.markets.settleCancels(account.slot);
+  return account;
+}
+
+function withContract(
   store: Store,
-  input: { readonly subaccount: number; readonly market: number },
+  account: Account | MarginError,
+  market: number,
 ): { readonly account: Account; readonly contract: Contract } | MarginError {
-  const account = authorized(store, input, AGENT_RIGHTS.trade);
   if (typeof account === "string") return account;
-  const contract = store.contract(input.market);
+  const contract = store.contract(market);
   if (contract === undefined) return "contractNotFound";
   return account.pool === contract.pool ? { account, contract } : "wrongAsset";
 }
@@ -123,8 +125,18 @@ function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigge
   return account.triggers.find((trigger) => trigger.id === id && trigger.market === market) ?? "triggerNotFound";
 }
 
-function takeoverOf(store: Store, { subaccount, owner, target, sharePpm }: Input<"takeOver">): Takeover | MarginError {
-  const taker = authorized(store, { subaccount, market: ALL_MARKETS }, AGENT_RIGHTS.trade);
+function fundSaleOf(store: Store, input: Input<"takeFromFund">): FundSale | MarginError {
+  const found = withContract(store, settled(store, authorized(store, input, AGENT_RIGHTS.trade)), input.market);
+  if (typeof found === "string") return found;
+  store.noteActivity();
+  if (!found.contract.isActive) return "contractNotActive";
+  return input.size === 0 ? "badAmount" : planFundSale(store, found.account, found.contract, input.size);
+}
+
+const takerOf = (store: Store, { subaccount }: Input<"takeOver">): Account | MarginError =>
+  authorized(store, { subaccount, market: ALL_MARKETS }, AGENT_RIGHTS.trade);
+
+function takeoverOf(store: Store, taker: Account | MarginError, { owner, target, sharePpm }: Input<"takeOver">): Takeover | MarginError {
   if (typeof taker === "string") return taker;
   if (sharePpm < 1 || sharePpm > WHOLE_SHARE_PPM) return "badShare";
   const account = store.accounts[store.context.markets.subaccountOf(owner, target)];
