@@ -80,7 +80,6 @@ export class Fills {
     size = Math.min(size, Math.max(0, capLotsOf(contract) - contract.longs) + buyer.reducible + seller.reducible);
     if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
     this.#setFees(contract, size, price, taker);
-    if (buyer.account === seller.account && !paysBothFees(buyer, seller)) return buyer.isForced ? CANCEL.seller : CANCEL.buyer;
     const longs = contract.longs + Math.max(0, size - buyer.reducible) - Math.min(size, seller.reducible);
     if (!stands(first, contract, size, price, longs)) return first.cancel;
     return stands(second, contract, size, price, longs) ? size : second.cancel;
@@ -171,11 +170,6 @@ function feeOf(side: Side, contract: Contract, size: number, price: number, take
     return mulDivFloor(value, takerPpm, PPM);
   if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) return mulDivFloor(value, takerPpm + makerPpm - rebatePpm, 2 * PPM);
   return mulDivFloor(value, makerPpm, PPM) - mulDivFloor(value, rebatePpm, PPM);
-}
-
-/** X71: in an auction an account can trade with itself. Each side alone would count only one of the two fees. */
-function paysBothFees({ account, equity, fee }: Side, other: Side): boolean {
-  return equity - fee - other.fee >= account.positions.reduce((sum, { contract, size }) => sum + needOf(contract, Math.abs(size)), 0);
 }
 
 /** X35: does the fill stand for this side? `longs` is the open interest after it. */

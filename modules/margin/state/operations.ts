@@ -44,7 +44,9 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     closeAccount: handle("closeAccount", ({ subaccount }) => onto(ownSettled(subaccount), (account) => closeAccount(store, account))),
     setTopUp: handle("setTopUp", (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input))),
     placeTrigger: handle("placeTrigger", (input) =>
-      onto(withContract(store, authorized(store, input, AGENT_RIGHTS.trade), input.market), ({ account, contract }) => placeTrigger(store, account, contract, input)),
+      onto(withContract(store, authorized(store, input, AGENT_RIGHTS.trade), input.market), ({ account, contract }) =>
+        placeTrigger(store, account, contract, input),
+      ),
     ),
     cancelTrigger: handle("cancelTrigger", (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled"))),
     takeOver: handle("takeOver", (input) => {
@@ -52,7 +54,9 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
       return onto(takeoverOf(store, taker, input), (takeover) => takeOver(store, takeover));
     }),
     takeFromFund: handle("takeFromFund", (input) => onto(fundSaleOf(store, input), (sale) => sellFromFund(store, sale))),
-    setBackstop: handle("setBackstop", ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => setBackstop(store, account, grains))),
+    setBackstop: handle("setBackstop", ({ subaccount, grains }) =>
+      onto(ownSettled(subaccount), (account) => setBackstop(store, account, grains)),
+    ),
     giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
     openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
     setTerms: handle("setTerms", ({ market, ...terms }) => onto(approved(market), (contract) => setTerms(store, contract, terms))),

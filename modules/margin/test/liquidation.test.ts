@@ -19,7 +19,10 @@ function leveraged(options = {}) {
 }
 
 /** The module with another context or other handlers. */
-const planted = ({ context = (own) => own, handlers = (own) => own }) => ({ api: state.api, create: (own) => handlers(state.create(context(own))) });
+const planted = ({ context = (own) => own, handlers = (own) => own }) => ({
+  api: state.api,
+  create: (own) => handlers(state.create(context(own))),
+});
 
 t.test("X52: a call is told once, and again only after h was 1.5", async (t) => {
   const world = leveraged();
@@ -29,7 +32,10 @@ t.test("X52: a call is told once, and again only after h was 1.5", async (t) => 
 
 t.test("X52: a top-up comes before the account would pass to the fund, within its limit", async (t) => {
   const world = leveraged();
-  const spot = [{ type: "subaccountOpen", subaccount: 1 }, { type: "deposit", subaccount: 1, asset: USD, grains: 5_000 * DOLLAR }] as const;
+  const spot = [
+    { type: "subaccountOpen", subaccount: 1 },
+    { type: "deposit", subaccount: 1, asset: USD, grains: 5_000 * DOLLAR },
+  ] as const;
   world.must(["alice", ...spot, op("setTopUp", { source: 1, grains: 1_500 * DOLLAR })]);
   world.second({ [BTC]: 9_700 });
   t.match(world.second({ [BTC]: 8_800 }).events, { length: 1, 0: { name: "toppedUp" } });
@@ -58,11 +64,19 @@ t.test("X43: a deposit in the same block saves the account, and the limit never 
 t.test("X43: the lowest h goes first, and the others follow in later blocks of the second", async (t) => {
   const world = new MarginWorld({ limits: { forcedMax: 1 } }).open("alice", 1_100).open("dave", 1_000).open("bob", 1_000_000);
   for (const name of ["alice", "dave"]) world.trade(name, "bob", 10_000);
-  const owners = [world.second({ [BTC]: 9_300 }), world.run(), world.run()].map((block) => named(block, "liquidating").map(({ owner }) => owner));
+  const owners = [world.second({ [BTC]: 9_300 }), world.run(), world.run()].map((block) =>
+    named(block, "liquidating").map(({ owner }) => owner),
+  );
   t.same(owners, [[idOf("dave")], [idOf("alice")], []]);
   t.match(world.query("takeovers", { count: 9 }), { total: 1, accounts: [{ owner: idOf("dave"), isOpenToTakeover: true }] });
   const { accounts, bands } = world.query("atRisk", { asset: USD, count: 2, from: 0 });
-  t.same([accounts.map(({ owner }) => owner), bands.map((band) => band.accounts)], [[idOf("dave"), idOf("alice")], [2, 0, 0, 0, 0, 0, 1]]);
+  t.same(
+    [accounts.map(({ owner }) => owner), bands.map((band) => band.accounts)],
+    [
+      [idOf("dave"), idOf("alice")],
+      [2, 0, 0, 0, 0, 0, 1],
+    ],
+  );
 });
 
 t.test("X44, FE7: a takeover moves its share with the equity, and only one that would succeed is urgent", async (t) => {
@@ -91,12 +105,17 @@ t.test("X44: a share that rounds down to few lots brings only their equity", asy
 });
 
 t.test("X44: backstops take in turn up to their caps before the book, and a weak offer displaces none", async (t) => {
-  const world = leveraged({ limits: { offersMax: 2 } }).open("dave", 50_000).open("erin", 1_500);
+  const world = leveraged({ limits: { offersMax: 2 } })
+    .open("dave", 50_000)
+    .open("erin", 1_500);
   const offer = (amount: number) => op("setBackstop", { grains: amount * DOLLAR });
   world.must(["carol", offer(4_650)], ["dave", offer(1_860)]);
   t.same([world.send("erin", offer(999)), world.send("erin", offer(1_000_000))], ["marginTooLow", "noRoom"]);
   const block = world.second({ [BTC]: 9_300 });
-  t.same(["carol", "dave", "alice"].map((name) => world.sizeOf(name)), [5_000, 2_000, 3_000]);
+  t.same(
+    ["carol", "dave", "alice"].map((name) => world.sizeOf(name)),
+    [5_000, 2_000, 3_000],
+  );
   t.match(named(block, "liquidating"), [{ size: 1_076 }]);
   t.same(world.query("backstops", {}).backstops, []);
 });
@@ -131,8 +150,17 @@ t.test("X46: at the floor the other side is cut in proportion, odd lots from the
   world.must(gift(400), gift(400, ETH));
   world.second({ [BTC]: 9_100 });
   const cut = named(world.second({ [BTC]: 8_500 }), "positionClosed").slice(1);
-  t.same(cut.map(({ why, size, price, grains }) => [why, size, price, dollars(grains)]), [["deleveraged", 6_667, 9_100, 133], ["deleveraged", 3_333, 9_100, 67]]);
-  t.same([BTC, ETH].map((market) => dollars(world.contract(market).fund.equity)), [300, 400]);
+  t.same(
+    cut.map(({ why, size, price, grains }) => [why, size, price, dollars(grains)]),
+    [
+      ["deleveraged", 6_667, 9_100, 133],
+      ["deleveraged", 3_333, 9_100, 67],
+    ],
+  );
+  t.same(
+    [BTC, ETH].map((market) => dollars(world.contract(market).fund.equity)),
+    [300, 400],
+  );
   t.same([world.sizeOf("dave"), dollars(world.health("erin").equity), violationsOf(world)], [5_001, 100_000, []]);
 });
 
@@ -154,7 +182,10 @@ t.test("X65: forced closes beyond 5 % bring auctions until the next minute ends,
   const [{ untilMs }] = named(world.second(), "breakerTripped");
   t.equal(untilMs, (Math.floor(world.timeMs / 60_000) + 2) * 60_000);
   world.must(["carol", order("buy", 20_000, 9_100)]);
-  t.same([1, 2, 3, 4, 5].map(() => fillsOf(world.second())), [[], [], [], [], ["9400 at 9100"]]);
+  t.same(
+    [1, 2, 3, 4, 5].map(() => fillsOf(world.second())),
+    [[], [], [], [], ["9400 at 9100"]],
+  );
   while (world.timeMs < untilMs) world.second();
   t.equal(world.contract().breakerUntilMs, 0);
   t.same(fillsOf(world.must(["bob", order("sell", 100, 9_100)])), ["100 at 9100"]);
@@ -165,11 +196,18 @@ t.test("X42: after ten minutes without blocks nothing closes or trades for 60 s,
   world.run([], 600_000);
   t.same([world.contract().status, world.contract(ETH).status], ["grace", "stale"]);
   const seconds = [world.second({ [BTC]: 9_050 })];
-  const waiting = world.run([["alice", order("sell", 100, 9_500)], ["bob", order("buy", 100, 9_500)], ["carol", order("buy", 100, 9_500)]]);
+  const waiting = world.run([
+    ["alice", order("sell", 100, 9_500)],
+    ["bob", order("buy", 100, 9_500)],
+    ["carol", order("buy", 100, 9_500)],
+  ]);
   t.same(waiting.codes, ["ok", "ok", "marketClosed"]);
   world.must(["alice", op("deposit", { asset: USD, grains: 1_000 * DOLLAR })]);
   for (let second = 1; second < 60; second++) seconds.push(world.second());
-  t.same([[waiting, ...seconds].flatMap(fillsOf), seconds.flatMap(({ events }) => events.filter(({ market }) => market === BTC))], [[], []]);
+  t.same(
+    [[waiting, ...seconds].flatMap(fillsOf), seconds.flatMap(({ events }) => events.filter(({ market }) => market === BTC))],
+    [[], []],
+  );
   t.match(world.second().events, [{ name: "breakerTripped" }, { name: "statusChanged", status: "live", mark: 9_050 }]);
   t.equal(world.sizeOf("alice"), 10_000);
 });
@@ -182,7 +220,13 @@ t.test("X92: a failure of X45 leaves one contract stale, and the other moves", a
   world.second({ [BTC]: 9_100 });
   world.addTwin();
   world.second({ [BTC]: 8_900, [ETH]: 9_900 });
-  t.match([world.contract(), world.contract(ETH)], [{ status: "stale", mark: 9_100, fund: { size: 0 } }, { status: "live", mark: 9_900 }]);
+  t.match(
+    [world.contract(), world.contract(ETH)],
+    [
+      { status: "stale", mark: 9_100, fund: { size: 0 } },
+      { status: "live", mark: 9_900 },
+    ],
+  );
   t.same([world.sizeOf("alice"), violationsOf(world)], [10_000, []]);
   world.second({ [BTC]: 9_200 });
   t.match(world.contract(), { status: "live", mark: 9_200 });

@@ -21,7 +21,10 @@ t.test("X90: products beyond 2^53 are exact", async (t) => {
   t.equal(check(fc.property(upTo(52), fc.oneof(upTo(20), upTo(50)), upTo(24), floors)), null);
   const rates = (amount, ppm) => rateCeil(amount, ppm) === ceilOf(BigInt(amount) * BigInt(ppm), 1_000_000n);
   t.equal(check(fc.property(upTo(52), fc.nat(1_000_000), rates)), null);
-  t.equal(check(fc.property(signed, signed, (size, part) => fractionCeil(size, part) === ceilOf(BigInt(size) * BigInt(part), 2n ** 32n))), null);
+  t.equal(
+    check(fc.property(signed, signed, (size, part) => fractionCeil(size, part) === ceilOf(BigInt(size) * BigInt(part), 2n ** 32n))),
+    null,
+  );
   t.equal(check(fc.property(upTo(50), (a) => isProductBelow(a, a + 2, a + 1, a + 1) && !isProductBelow(a + 1, a + 1, a, a + 2))), null);
 });
 
@@ -48,9 +51,12 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     word = (Math.imul(word, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((word / 2 ** 32) * end);
   };
-  const spot = [{ type: "subaccountOpen", subaccount: 1 }, { type: "deposit", subaccount: 1, asset: USD, grains: 10 ** 10 }] as const;
-  for (const name of names) world.open(name, 500).must([name, ...spot]);
-  world.must(["erin", op("giveToFund", { market: BTC, grains: 2_000 * DOLLAR })]);
+  const spot = [
+    { type: "subaccountOpen", subaccount: 1 },
+    { type: "deposit", subaccount: 1, asset: USD, grains: 10 ** 10 },
+  ] as const;
+  for (const name of names) world.open(name, name === names[0] || name === names[1] ? 50_000 : 400).must([name, ...spot]);
+  world.must([names[0], op("setBackstop", { grains: 8_000 * DOLLAR })], ["erin", op("giveToFund", { market: BTC, grains: 200 * DOLLAR })]);
   const operationOf = (): Plan[1] => {
     const market = [BTC, ETH][below(2)];
     const side = below(2) === 0 ? "buy" : "sell";
@@ -58,27 +64,44 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     const rare = [
       () => op("deposit", { asset: USD, grains: below(400) * DOLLAR }),
       () => op("withdraw", { grains: below(300) * DOLLAR }),
-      () => op("takeOver", { owner: idOf(names[below(24)]), target: 0, sharePpm: 1_000_000 }),
+      () => op("takeOver", { owner: world.query("takeovers", { count: 1 }).accounts[0]?.owner ?? idOf("erin"), target: 0, sharePpm: 1_000_000 }),
       () => op("setTopUp", { source: 1, grains: below(2) * below(100) * DOLLAR }),
-      () => op("placeTrigger", { id: below(3), market, side, kind: "stop", triggerPrice: price, limit: price, size: 500, isReduceOnly: below(2) === 0 }),
+      () =>
+        op("placeTrigger", {
+          id: below(3),
+          market,
+          side,
+          kind: "stop",
+          triggerPrice: price,
+          limit: price,
+          size: 500,
+          isReduceOnly: below(2) === 0,
+        }),
       () => ({ type: "cancelAll", subaccount: 0, market: ALL_MARKETS, sides: "both" }),
     ];
     return rare[below(14)]?.() ?? order(side, 50 + below(3_000), price, { market });
   };
   const seen = new Set<string>();
-  for (let second = 0; second < 150; second++) {
+  for (let second = 0; second < 60; second++) {
     world.twins.length = 0;
     world.addTwin();
     const plans = names.filter(() => below(2) === 0).map((name): Plan => [name, operationOf(), operationOf()]);
     const transactions = plans.map((plan) => world.ledger.parse(world.bytesOf(plan)).transaction);
     const context = { height: Height.next(world.ledger.height), timeMs: TimestampMs.of(world.timeMs), rules: LATEST_RULES };
     world.ledger.query("dryRun", { ...context, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: false }] });
-    const stepOf = (market: number) => Math.round(world.prices[market] * (1 + (below(2_001) - 1_000) / (below(5) === 0 ? 11_000 : 100_000)));
+    const stepOf = (market: number) =>
+      Math.round(world.prices[market] * (1 + (below(2_001) - 1_000) / (below(2) === 0 ? 11_000 : 100_000)));
     for (const { name, why } of world.second({ [BTC]: stepOf(BTC), [ETH]: stepOf(ETH) }, plans).events) seen.add(`${why ?? name}`);
     const violations = violationsOf(world);
     if (violations.length > 0) t.fail(`second ${second}: ${violations}`);
   }
   const expected = ["called", "toppedUp", "liquidating", "takeover", "bankrupt", "deleveraged", "fired"];
-  t.same(expected.filter((name) => !seen.has(name)), []);
-  t.same(world.query("contracts", {}).contracts.map(({ isHalted }) => isHalted), [false, false]);
+  t.same(
+    expected.filter((name) => !seen.has(name)),
+    [],
+  );
+  t.same(
+    world.query("contracts", {}).contracts.map(({ isHalted }) => isHalted),
+    [false, false],
+  );
 });

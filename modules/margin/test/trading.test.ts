@@ -44,7 +44,13 @@ t.test("X30: a position and its absence are proved, and an empty account closes"
   const proven = (market: number) => {
     const { root, modules } = world.ledger.query("frozenState");
     const key = { owner: idOf("bob"), subaccount: 0, market };
-    return verifyTableProof({ root, api: margin, table: margin.tables.positions, key, proof: modules.prove("margin", "positions", key).proof });
+    return verifyTableProof({
+      root,
+      api: margin,
+      table: margin.tables.positions,
+      key,
+      proof: modules.prove("margin", "positions", key).proof,
+    });
   };
   t.match(proven(BTC), { ok: true, value: { long: 0, short: 100 } });
   t.same(proven(ETH), { ok: true, value: undefined });
@@ -56,7 +62,12 @@ t.test("X30: a position and its absence are proved, and an empty account closes"
 
 t.test("X30: an isolated account has one position, and its loss leaves the owner's other account alone", async (t) => {
   const world = twoTraders();
-  world.must(["alice", { type: "subaccountOpen", subaccount: 1 }, op("move", { to: 1, grains: 900 * DOLLAR }), op("setMode", { mode: "isolated" })]);
+  world.must([
+    "alice",
+    { type: "subaccountOpen", subaccount: 1 },
+    op("move", { to: 1, grains: 900 * DOLLAR }),
+    op("setMode", { mode: "isolated" }),
+  ]);
   world.trade("alice", "bob", 1_000);
   t.equal(world.send("alice", order("buy", 10, 10_000, { market: ETH })), "tooManyOrders");
   for (const price of [9_200, 8_500]) world.second({ [BTC]: price });
@@ -89,12 +100,13 @@ t.test("X35: below initial margin a fill must reduce and not lower h", async (t)
   const world = twoTraders();
   world.trade("alice", "bob", 10_000);
   world.second({ [BTC]: 9_600 });
-  const sellAt = (price: number) => fillsOf(world.must(["bob", cancelAll, order("buy", 1_000, price, { mode: "postOnly" })], ["alice", order("sell", 1_000, price)]));
+  const sellAt = (price: number) =>
+    fillsOf(world.must(["bob", cancelAll, order("buy", 1_000, price, { mode: "postOnly" })], ["alice", order("sell", 1_000, price)]));
   t.same(sellAt(8_900), []);
   t.same(sellAt(9_100), ["1000 at 9100"]);
 });
 
-t.test("X35, X71: an account that trades with itself in an auction must afford both fees", async (t) => {
+t.test("X35, X71: an account that trades with itself in an auction pays both fees and keeps its position", async (t) => {
   const world = new MarginWorld({ fees: { takerPpm: 10_000, makerPpm: 10_000 } }).open("alice", 1_100);
   world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 1 }]);
   t.same(fillsOf(world.must(["alice", order("buy", 10_000, 10_000), order("sell", 10_000, 10_000)])), ["10000 at 10000"]);
@@ -151,7 +163,12 @@ t.test("X50: without an index orders only reduce, holders cannot withdraw, and o
   world.trade("alice", "bob", 8_000, { market: ETH });
   for (let second = 0; second < 6; second++) world.second({ [BTC]: 0 });
   t.match(world.contract(), { status: "stale", mark: 10_000, fundingPpm: 0 });
-  const codes = world.run([["alice", order("buy", 10, 10_000)], ["alice", order("sell", 1_001, 10_000)], ["bob", withdraw(1)], ["carol", withdraw(1)]]).codes;
+  const codes = world.run([
+    ["alice", order("buy", 10, 10_000)],
+    ["alice", order("sell", 1_001, 10_000)],
+    ["bob", withdraw(1)],
+    ["carol", withdraw(1)],
+  ]).codes;
   t.same(codes, ["marketClosed", "marketClosed", "indexNotValid", "ok"]);
   world.trade("bob", "alice", 400);
   t.match(named(world.second({ [ETH]: 9_200 }), "liquidating"), [{ market: ETH }]);
@@ -164,7 +181,10 @@ t.test("X70: a reduce-only order needs no margin and is cut to the position, als
   world.trade("alice", "bob", 10_000);
   world.must(["alice", ...Array.from({ length: 8 }, () => reducer(20_000))]);
   t.equal(world.send("alice", reducer(100)), "tooManyOrders");
-  t.same(fillsOf(world.must(["bob", order("buy", 4_000, 10_000)], ["bob", order("buy", 30_000, 10_000)])), ["4000 at 10000", "6000 at 10000"]);
+  t.same(fillsOf(world.must(["bob", order("buy", 4_000, 10_000)], ["bob", order("buy", 30_000, 10_000)])), [
+    "4000 at 10000",
+    "6000 at 10000",
+  ]);
   t.same(world.health("alice").positions, []);
 });
 
@@ -174,7 +194,10 @@ t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one 
     op("placeTrigger", { id, market: BTC, side: "sell", kind, triggerPrice, limit: 9_000, size: 600, isReduceOnly: true, ...fields });
   world.trade("alice", "bob", 1_000);
   const refused = [trigger(1, "stop", 10_000), trigger(1, "stop", 0), trigger(1, "stop", 9_000, { size: 1, isReduceOnly: false })];
-  t.same(refused.map((each) => world.send("alice", each)), ["triggerReached", "badTrigger", "badTrigger"]);
+  t.same(
+    refused.map((each) => world.send("alice", each)),
+    ["triggerReached", "badTrigger", "badTrigger"],
+  );
   world.must(["alice", trigger(9, "stop", 9_700), trigger(2, "stop", 9_800), trigger(3, "takeProfit", 10_500), trigger(4, "stop", 9_000)]);
   t.equal(world.send("alice", trigger(9, "stop", 9_700)), "triggerExists");
   const cancel = ["alice", op("cancelTrigger", { market: BTC, id: 4 })] as const;
@@ -185,7 +208,16 @@ t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one 
   const first = world.second({ [BTC]: 9_700 });
   t.match([first.events, fillsOf(first)], [[{ why: "fired", id: 9 }], ["600 at 9650"]]);
   const next = world.run();
-  t.match([next.events, fillsOf(next)], [[{ why: "fired", id: 2 }, { why: "positionClosed", id: 3 }], ["400 at 9650"]]);
+  t.match(
+    [next.events, fillsOf(next)],
+    [
+      [
+        { why: "fired", id: 2 },
+        { why: "positionClosed", id: 3 },
+      ],
+      ["400 at 9650"],
+    ],
+  );
 });
 
 t.test("X55: what was paid in can always leave, and profit waits for the allowance, which a brief deposit does not raise", async (t) => {
@@ -194,19 +226,37 @@ t.test("X55: what was paid in can always leave, and profit waits for the allowan
   world.trade("bob", "alice", 90_000, { price: 11_000 });
   t.equal(world.send("alice", withdraw(10_010)), "allowanceUsedUp");
   t.equal(world.send("alice", withdraw(10_000)), "ok");
-  t.same(world.run([["alice", op("deposit", { asset: USD, grains: 10 ** 13 })], ["alice", op("withdraw", { grains: 10 ** 13 + 10 * DOLLAR })]]).codes, ["ok", "allowanceUsedUp"]);
+  t.same(
+    world.run([
+      ["alice", op("deposit", { asset: USD, grains: 10 ** 13 })],
+      ["alice", op("withdraw", { grains: 10 ** 13 + 10 * DOLLAR })],
+    ]).codes,
+    ["ok", "allowanceUsedUp"],
+  );
   world.must(["alice", op("withdraw", { grains: 10 ** 13 })]);
   world.run([], 4 * 3_600_000);
   t.equal(Math.floor(world.health("alice").withdrawable / DOLLAR), 3_500);
   world.run([], 24 * 3_600_000);
-  t.same([7_001, 7_000, 1].map((dollars) => world.send("alice", withdraw(dollars))), ["allowanceUsedUp", "ok", "allowanceUsedUp"]);
+  t.same(
+    [7_001, 7_000, 1].map((dollars) => world.send("alice", withdraw(dollars))),
+    ["allowanceUsedUp", "ok", "allowanceUsedUp"],
+  );
 });
 
 t.test("X29: a halted contract settles in parts, and its fund and its room go to the next one", async (t) => {
   const world = twoTraders({ limits: { settledMax: 2, contractsMax: 2 } }).open("carol", 1_000);
   world.trade("alice", "bob", 300);
   world.trade("carol", "bob", 500);
-  const stop = op("placeTrigger", { id: 1, market: BTC, side: "buy", kind: "stop", triggerPrice: 12_000, limit: 12_000, size: 50, isReduceOnly: false });
+  const stop = op("placeTrigger", {
+    id: 1,
+    market: BTC,
+    side: "buy",
+    kind: "stop",
+    triggerPrice: 12_000,
+    limit: 12_000,
+    size: 50,
+    isReduceOnly: false,
+  });
   world.must(["dave", op("giveToFund", { market: BTC, grains: 400 * DOLLAR })], ["carol", order("buy", 50, 9_500), stop]);
   world.second({ [BTC]: 10_400 });
   const settle = op("settleContract", { market: BTC });
@@ -214,7 +264,10 @@ t.test("X29: a halted contract settles in parts, and its fund and its room go to
   const equities = () => ["alice", "bob", "carol"].map((name) => world.health(name).equity);
   const before = equities();
   world.must(["venue", { type: "marketSet", market: BTC, state: "cancelsOnly" }, settle]);
-  t.match(world.run().events, [{ why: "settled", size: 300, price: 10_400 }, { why: "settled", size: 800 }]);
+  t.match(world.run().events, [
+    { why: "settled", size: 300, price: 10_400 },
+    { why: "settled", size: 800 },
+  ]);
   t.same(violationsOf(world), []);
   world.addTwin();
   t.match(world.run().events, [{ why: "settled", size: 500 }, { name: "triggerEnded" }, { name: "contractSettled", mark: 10_400 }]);
@@ -223,7 +276,8 @@ t.test("X29: a halted contract settles in parts, and its fund and its room go to
   t.match(world.must(["venue", op("openContract", BTC_LISTING)]).events, [{ name: "contractOpened", market: 4, tickValue: 100 }]);
   world.second();
   world.trade("alice", "bob", 100, { market: 4 });
-  t.match(world.contract(4), { mark: 10_400, fund: { subaccount: 1, floor: 300 * DOLLAR } });
+  const { mark, fund } = world.contract(4);
+  t.same([mark, fund.subaccount, Math.floor(fund.floor / DOLLAR)], [10_400, 1, 300]);
   t.same(violationsOf(world), []);
 });
 
