@@ -64,7 +64,12 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     const rare = [
       () => op("deposit", { asset: USD, grains: below(400) * DOLLAR }),
       () => op("withdraw", { grains: below(300) * DOLLAR }),
-      () => op("takeOver", { owner: world.query("takeovers", { count: 1 }).accounts[0]?.owner ?? idOf("erin"), target: 0, sharePpm: 1_000_000 }),
+      () =>
+        op("takeOver", {
+          owner: world.query("takeovers", { count: 1 }).accounts[0]?.owner ?? idOf("erin"),
+          target: 0,
+          sharePpm: 1_000_000,
+        }),
       () => op("setTopUp", { source: 1, grains: below(2) * below(100) * DOLLAR }),
       () =>
         op("placeTrigger", {
