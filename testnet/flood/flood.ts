@@ -36,8 +36,8 @@ export const FLOOD_FACTOR = 10;
 const REQUESTS_MAX = 16;
 const REQUEST_DEADLINE_MS = 10_000;
 const PAUSE_MS = 10;
-/** A request is sent after this long even beyond the factor, or the flood would end with the first pause of the chain. */
-const PROBE_MS = 500;
+/** One request is sent after this long even beyond the factor, or the flood would end with the first pause of the chain. */
+const PROBE_MS = 100;
 
 export function startFlood({ files: { genesis }, accounts, targets, nowMs }: FloodContext): Flood {
   const lanes = genesis.validators.length;
@@ -47,6 +47,8 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
   const totals = { offered: 0, accepted: 0 };
   const startMs = nowMs();
   let endMs: number | undefined;
+  /** What was offered after each lane's first requests, answered or not, and when last. */
+  let [allowed, allowedAtMs] = [0, startMs];
 
   /** Returns the response, or undefined if no validator gave one for each transaction. */
   async function offer(lane: number, batch: Uint8Array): Promise<string | undefined> {
@@ -59,6 +61,13 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
       if (error instanceof RpcUnreachable) return undefined;
       throw error;
     }
+  }
+
+  function mayOffer(more: number): boolean {
+    if (allowed + more > FLOOD_FACTOR * totals.accepted && nowMs() - allowedAtMs < PROBE_MS) return false;
+    allowed += more;
+    allowedAtMs = nowMs();
+    return true;
   }
 
   /** Offers one batch again and again until nothing in it can be retried, and then the next. */
@@ -76,8 +85,7 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
         accepted += fresh;
         if (!text.includes('"canRetry":true')) [batch, accepted] = [source.batch(lane, count), 0];
       }
-      for (let waitedMs = 0; waitedMs < PROBE_MS && totals.offered > FLOOD_FACTOR * totals.accepted; waitedMs += PAUSE_MS)
-        await sleep(PAUSE_MS);
+      while (endMs === undefined && !mayOffer(count - accepted)) await sleep(PAUSE_MS);
     }
   }
 
