@@ -305,8 +305,8 @@ export const margin = defineModule({
     contractExists: "This feed already has a perpetual in this asset. Use it, or settle it first.",
     badListing: "Use an admitted quote asset, and a lot and a tick whose product is a whole number of its grains, below 2^40.",
     badTerms:
-      "Use an initial rate from 1% to 50% and at least the feed's jump limit, fees up to 1%, and a maker fee or a rebate up to the " +
-      "taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers.",
+      "Use an initial rate from 1% to 50% and at least the feed's jump limit, fees up to 1% and a quarter of that rate, and a " +
+      "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers.",
     notHalted: "Halt the market before it is settled.",
   },
 });

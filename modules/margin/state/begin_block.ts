@@ -1,7 +1,7 @@
 /** What runs before the transactions of every block: the second (X41), settlement (X29), and collateral calls (X52). */
 
 import { changePosition, endTrigger } from "./bookings.ts";
-import { isSound } from "./clearing.ts";
+import { checkStep } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
 import { holdersOf } from "./losses.ts";
 import { advanceSecond } from "./marks.ts";
@@ -19,7 +19,7 @@ export function beginBlock(store: Store): void {
     // X92: a failure here must not take the marks of the other contracts back.
     store.context.attempt(() => {
       budget -= settle(store, contract, budget);
-      return isSound(store, store.contracts);
+      return checkStep(store, "a settlement");
     });
     store.sync();
   }

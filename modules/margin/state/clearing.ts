@@ -54,8 +54,14 @@ export function createClearing(store: Store): Clearing {
   };
 }
 
+/** Ends a step outside the markets' own. It throws, so that a failure reaches the node's log (MK8). */
+export function checkStep(store: Store, step: string): true {
+  if (!isSound(store, store.contracts)) throw new Error(`MC1, MC4, MC5: a check failed after ${step}`);
+  return true;
+}
+
 /** MC1, MC4 and MC5 for what has changed since the last check. Flushes the store. */
-export function isSound(store: Store, contracts: readonly Contract[]): boolean {
+function isSound(store: Store, contracts: readonly Contract[]): boolean {
   store.watch.refresh();
   return store.isBalanced(contracts) && store.watch.negative.size === 0 && contracts.every((each) => equityOf(store.fundOf(each)) >= 0);
 }
@@ -71,7 +77,7 @@ function createSenders(store: Store): Pick<Clearing, "beforeTrading" | "forcedOr
       store.sync();
       store.noteActivity();
       const chosen = chooseForced(store);
-      if (!isSound(store, store.contracts)) throw new Error("MC1, MC4, MC5: the takeovers of backstops failed a check");
+      checkStep(store, "the takeovers of backstops");
       forced = chosen;
       fired = chooseTriggers(store);
     },

@@ -133,7 +133,13 @@ function areTermsValid({ context, contracts }: Store, terms: Terms & Pick<Openin
   const { feed, asset, initialPpm, takerPpm, makerPpm, rebatePpm } = terms;
   const ppmMin = Math.max(bounds.INITIAL_PPM_MIN, context.oracles.feed(feed)?.jumpPpm ?? 0);
   if (initialPpm < ppmMin || initialPpm > bounds.INITIAL_PPM_MAX) return false;
-  if (Math.max(takerPpm, makerPpm) > bounds.FEE_PPM_MAX || rebatePpm > takerPpm || (makerPpm > 0 && rebatePpm > 0)) return false;
+  // An account that trades with itself in an auction pays both fees, and X35 looks at each side alone.
+  if (
+    Math.max(takerPpm, makerPpm) > Math.min(bounds.FEE_PPM_MAX, initialPpm / 4) ||
+    rebatePpm > takerPpm ||
+    (makerPpm > 0 && rebatePpm > 0)
+  )
+    return false;
   const others = contracts.filter(({ listing }) => listing.asset === asset && listing.feed !== feed);
   const capUnits = others.reduce((sum, { listing }) => sum + listing.capUnits, terms.capUnits);
   return capUnits * (context.markets.asset(asset)?.unit ?? 0) <= CAPS_MAX;

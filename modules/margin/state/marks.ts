@@ -4,7 +4,7 @@
 import { CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
 import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
-import { isSound } from "./clearing.ts";
+import { checkStep } from "./clearing.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
 import { absorbLosses, endOrders } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
@@ -112,7 +112,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
       contract.fundingPpm = fundingPpm;
     }
     watchPresentPrices(store);
-    return isSound(store, store.contracts);
+    return checkStep(store, "new marks");
   });
   store.sync();
   watchPresentPrices(store);

@@ -50,6 +50,8 @@ export interface WorldOptions {
   readonly limits?: Partial<MarginLimits>;
   /** Of both perpetuals. */
   readonly terms?: Partial<ListedContract>;
+  /** X87: of both feeds; 10% unless given. */
+  readonly jump?: string;
   /** None unless given. */
   readonly fees?: Partial<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
   /** More names with money in the ledger. */
@@ -241,13 +243,13 @@ export class MarginWorld {
 
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, traders = [] }: WorldOptions): Genesis {
+function genesisOf({ terms, fees, jump = "10%", traders = [] }: WorldOptions): Genesis {
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
     plannedMarketsOf(markets),
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0 }),
-    plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: "BTC/USD:2:10%,ETH/USD:2:10%" }),
+    plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: `BTC/USD:2:${jump},ETH/USD:2:${jump}` }),
     plannedModuleOf(margin, { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
   ];
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };

@@ -87,15 +87,16 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     return rare[below(14)]?.() ?? order(side, 50 + below(3_000), price, { market });
   };
   const seen = new Set<string>();
-  for (let second = 0; second < 60; second++) {
+  for (let second = 0; second < 40; second++) {
     world.twins.length = 0;
     world.addTwin();
     const plans = names.filter(() => below(2) === 0).map((name): Plan => [name, operationOf(), operationOf()]);
     const transactions = plans.map((plan) => world.ledger.parse(world.bytesOf(plan)).transaction);
     const context = { height: Height.next(world.ledger.height), timeMs: TimestampMs.of(world.timeMs), rules: LATEST_RULES };
     world.ledger.query("dryRun", { ...context, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: false }] });
-    const stepOf = (market: number) =>
-      Math.round(world.prices[market] * (1 + (below(2_001) - 1_000) / (below(2) === 0 ? 11_000 : 100_000)));
+    // The last seconds are a crash.
+    const moveOf = () => (second >= 34 ? -0.09 : (below(2_001) - 1_000) / (below(2) === 0 ? 11_000 : 100_000));
+    const stepOf = (market: number) => Math.round(world.prices[market] * (1 + moveOf()));
     for (const { name, why } of world.second({ [BTC]: stepOf(BTC), [ETH]: stepOf(ETH) }, plans).events) seen.add(`${why ?? name}`);
     const violations = violationsOf(world);
     if (violations.length > 0) t.fail(`second ${second}: ${violations}`);

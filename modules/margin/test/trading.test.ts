@@ -298,6 +298,7 @@ t.test("X29, X90: listings, terms and amounts out of range are refused", async (
   );
   for (let second = 0; second < 5; second++) world.second({ [BTC]: 2 ** 29 });
   t.match(world.contract(), { status: "stale", mark: 10_000 });
+  t.throws(() => new MarginWorld({ jump: "1%", terms: { initialPpm: 10_000 }, fees: { takerPpm: 2_501 } }), /badTerms/);
   t.throws(() => new MarginWorld({ terms: { feed: "DOGE/USD" } }), /DOGE\/USD/);
 });
 

@@ -93,7 +93,8 @@ function areTermsValid({ store, context }: Model, { listing, pool }: Pick<Contra
   const others = store.contracts.filter((each) => each.pool === pool && each.listing !== listing);
   const caps = (BigInt(capUnits) + sum(others, (each) => BigInt(each.terms.capUnits))) * pool.unit;
   const isRateValid = initialPpm >= Math.max(10_000, context.oracles.feed(listing.feed)?.jumpPpm ?? 0) && initialPpm <= 500_000;
-  const areFeesValid = Math.max(takerPpm, makerPpm) <= 10_000 && rebatePpm <= takerPpm && (makerPpm === 0 || rebatePpm === 0);
+  const areFeesValid =
+    4 * Math.max(takerPpm, makerPpm) <= Math.min(40_000, initialPpm) && rebatePpm <= takerPpm && (makerPpm === 0 || rebatePpm === 0);
   return isRateValid && areFeesValid && caps <= 2n ** 50n;
 }
 
