@@ -157,4 +157,4 @@ export { createTrader, type TradeFlaw, type TradeResult, type Trader, type Trade
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";
 export { type AnnounceResult, type VenueClient, venue } from "./venue/index.ts";
-export type { AnnouncementView, VenueView } from "./venue/views.ts";
+export type { AnnouncementView, EnactedView, VenueView } from "./venue/views.ts";

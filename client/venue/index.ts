@@ -26,7 +26,7 @@ import { asInput } from "../modules/assets.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
-import { type AnnouncementView, READING, readCatalog, readState, type VenueView, viewOf } from "./views.ts";
+import { type AnnouncementView, type EnactedView, READING, readCatalog, readEnacted, readState, type VenueView, viewOf } from "./views.ts";
 
 type Announceable = ModuleOperation | Operation;
 
@@ -39,6 +39,8 @@ export interface AnnounceResult {
 export interface VenueClient {
   /** The signers and what waits, as one node reports them. */
   status(options?: ReadOptions): Promise<VenueView>;
+  /** The last ten announcements that have run, newest first, with their results. As one node reports them. */
+  enacted(options?: ReadOptions): Promise<readonly EnactedView[]>;
   /** One announcement with a proof, so that no node can make a key approve something else. Symbols are the node's word. */
   announcement(announcement: number, options?: ReadOptions): Promise<AnnouncementView>;
   /** Announces operations such as `setMarketState(…)`, or those of a module's `operations`. It counts as this key's approval. */
@@ -74,6 +76,7 @@ export const venue: ClientExtension<"venue", VenueClient> = {
     const { operations } = client.use(api).venue;
     return {
       status: async (options) => viewOf(client, await readState(client, options)),
+      enacted: (options) => readEnacted(client, options),
       announcement: (number, options) => prove(client, number, options),
       announce: (given, options) => announce(client, [given].flat(), options),
       announceMarket: async (market, options) => announce(client, await listingOf(client, market), options),

@@ -3,8 +3,12 @@
 import { symbols } from "../../types/assets/symbols.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { margin } from "../../types/margin/margin.ts";
+import { markets } from "../../types/markets/declaration.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
+import { localErrorOf } from "../../types/modules/result_codes.ts";
 import { oracles } from "../../types/oracles/oracles.ts";
-import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
+import { createCodeNames } from "../../types/transactions/result_codes.ts";
+import { approversOf, decodeKeys, VENUE_OPERATIONS } from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf, type ChainNames, type Description, describeAnnouncement } from "../../types/venue/description.ts";
 import { venue as api, type VenueState } from "../../types/venue/venue.ts";
 import type { Catalog } from "../catalog.ts";
@@ -18,6 +22,16 @@ export interface AnnouncementView extends Description {
   /** It has reached the threshold, and runs at `dueMs`. Otherwise it expires then. */
   readonly isApproved: boolean;
   readonly dueMs: number;
+}
+
+export interface EnactedView {
+  readonly announcement: number;
+  /** Such as "margin.setTerms". */
+  readonly operation: string;
+  /** "ok", or the name of the error with which the operation failed. */
+  readonly result: string;
+  readonly height: Height;
+  readonly timeMs: number;
 }
 
 export interface VenueView {
@@ -35,11 +49,26 @@ export const READING = { what: "The venue could not be read" } as const;
 
 /** An operation of any other module is shown in hex. */
 const KNOWN = [symbols, api, oracles, margin];
+const ENACTED_COUNT = 10;
 
 export async function readState(client: Client, options?: ReadOptions): Promise<VenueState & { readonly height: Height }> {
   const { value, height } = orThrow(await client.use(api).venue.status({}, options), READING);
   if (value === undefined) throw inputError("The node knows no signers of the venue.");
   return { ...value, height };
+}
+
+export async function readEnacted(client: Client, options?: ReadOptions): Promise<readonly EnactedView[]> {
+  const { events } = orThrow(await client.use(api).venue.events.enacted({ count: ENACTED_COUNT }, options), READING).value;
+  const nameOf = createCodeNames([markets]);
+  return events.map(({ height, timeMs, fields: { announcement, module, operation, code } }) => {
+    const known = [markets, ...KNOWN].find(({ id }) => id === module);
+    const name =
+      known === markets
+        ? VENUE_OPERATIONS.find((each) => MARKET_OPERATION_KINDS[each] === operation)
+        : Object.keys(known?.operations ?? {})[operation];
+    const result = localErrorOf(code, module, KNOWN)?.name ?? nameOf(code);
+    return { announcement, operation: `${known?.name ?? `module ${module}`}.${name ?? operation}`, result, height, timeMs };
+  });
 }
 
 export const readCatalog = (client: Client): Promise<Catalog> => client.read((rpc) => rpc.catalog());

@@ -11,6 +11,7 @@ import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf, type ChainNames, describeAnnouncement } from "../../types/venue/description.ts";
 import { venueRoute } from "../../types/venue/routes.ts";
 import type { VenueState } from "../../types/venue/venue.ts";
+import { contractTermsOf } from "../margin/node/queries.ts";
 import { venue } from "./api.ts";
 
 interface VenueService extends ModuleService {
@@ -67,7 +68,8 @@ function namesOf({ core, service }: ModuleView<VenueService>, { announcements }:
       const market = markets?.market(number);
       if (market === undefined) return undefined;
       if (market.clearing === undefined) return `${asset(market.base)?.symbol}/${asset(market.quote)?.symbol} (${number})`;
-      return undefined;
+      const feed = contractTermsOf(core).get(number)?.feed;
+      return feed && `${feed.split("/")[0]}-PERP (${number})`;
     },
     feed: (feed) => entryOf("oracles", "terms", { feed }),
   };

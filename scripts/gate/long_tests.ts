@@ -59,6 +59,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/markets/test/node.test.ts",
   "modules/markets/test/node_proofs.test.ts",
   "modules/markets/test/upgrade_plan.test.ts",
+  "modules/venue/test/node.test.ts",
   "test/node/network/older_peers.test.ts",
   "test/node/operator/operator_files.test.ts",
   "test/node/operator/validator_process.test.ts",

@@ -59,7 +59,7 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
     "Use up to 38 digits, a lot and a tick value from 1 to 2^52 − 1, and a unit with which the highest fee level stays below 2^52 grains.",
   ),
   sameAsset: describe("Base and quote are one asset.", "Name two assets."),
-  notVenue: describe("Only the venue may do this.", "Let the venue's account sign it."),
+  notVenue: describe("Only the venue may do this.", "Let the venue's account sign it. If the venue has keys, announce it."),
   assetNotRegistered: describe("The ledger has no such asset.", "Register the asset first."),
   assetAdmitted: describe("The asset is admitted already.", "Nothing to do; its grain and unit never change."),
   assetNotAdmitted: describe("The venue has not admitted the asset to its markets.", "Use an admitted one."),

@@ -41,7 +41,12 @@ export function venueAnnouncementOf(operation: VenueOperation): Announced {
 
 /** The reverse of `venueAnnouncementOf`. Undefined for any other announcement. */
 export function venueOperationOf(announced: Announced): VenueOperation | undefined {
-  if (!isVenueSlot(announced)) return undefined;
+  // The last field of a slot is a safe integer, which a key's own bytes need not be.
+  if (
+    !isVenueSlot(announced) ||
+    new DataView(Uint8Array.from(announced.payload).buffer).getBigUint64(OPERATION_BYTES - 8, true) >> 53n !== 0n
+  )
+    return undefined;
   return decodeMarketOperation(operationFromSsz(operationType.deserialize(announced.payload))) as VenueOperation | undefined;
 }
 

@@ -1,6 +1,6 @@
 /** Shows an announcement as the operation that it approves, in symbols and decimals. */
 
-import { formatPercent, formatSteps, formatUnits, stepOfDecimals } from "../assets/units.ts";
+import { formatPercent, formatSteps, formatUnits, type Step, stepOfDecimals, trimZeros } from "../assets/units.ts";
 import { toHex } from "../bytes.ts";
 import { grainOf } from "../markets/listing.ts";
 import type { Admission } from "../markets/markets.ts";
@@ -42,11 +42,6 @@ export function describeAnnouncement(announced: Announced, names: ChainNames): D
   return { operation: `${api?.name}.${layout?.name}`, terms: Object.fromEntries(terms) };
 }
 
-export const descriptionText = ({ operation, terms }: Description): string =>
-  `${operation}: ${Object.entries(terms)
-    .map(([name, text]) => `${name} ${text}`)
-    .join(", ")}`;
-
 /** The admissions among these announcements, which later ones may rely on. */
 export const announcedAdmissionsOf = (announcements: readonly Announced[]): readonly Admission[] =>
   announcements.map(venueOperationOf).flatMap((operation) => (operation?.type === "assetAdmit" ? [operation] : []));
@@ -56,7 +51,7 @@ function termsOnMarkets(operation: VenueOperation, names: ChainNames): Descripti
     const { market, state, batchMs = 0, auctionAtMs = 0 } = operation;
     const auctions = {
       ...(batchMs === 0 ? {} : { auctions: `every ${batchMs} ms` }),
-      ...(auctionAtMs === 0 ? {} : { auctionAt: timeText(auctionAtMs) }),
+      ...(auctionAtMs === 0 ? {} : { auctionAt: `${auctionAtMs} ms since 1970` }),
     };
     return { market: marketText(market, names), state, ...auctions };
   }
@@ -65,8 +60,8 @@ function termsOnMarkets(operation: VenueOperation, names: ChainNames): Descripti
     const grain = grainOf({ decimals, grainDigits: operation.grainDigits });
     return {
       asset: symbol,
-      step: formatSteps(1n, grain),
-      minimum: formatSteps(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain),
+      step: stepsText(1n, grain),
+      minimum: stepsText(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain),
     };
   }
   const [base, quote] = [operation.base, operation.quote].map((asset) => {
@@ -80,8 +75,8 @@ function termsOnMarkets(operation: VenueOperation, names: ChainNames): Descripti
   const tick = { numerator: quote.numerator * base.denominator, denominator: quote.denominator * base.numerator * BigInt(lot) };
   return {
     market: `${base.symbol}/${quote.symbol}`,
-    tick: formatSteps(BigInt(tickValue), tick),
-    lot: formatSteps(BigInt(lot), base),
+    tick: stepsText(BigInt(tickValue), tick),
+    lot: stepsText(BigInt(lot), base),
     ...number,
   };
 }
@@ -100,11 +95,10 @@ function termOf(field: string, values: Values, names: ChainNames): readonly [str
   if (field === "market") return [field, marketText(value, names)];
   if (field === "asset") return [field, names.asset(value)?.symbol ?? `${value}`];
   if (field === "feed" && prices !== undefined) return [field, prices.symbol];
-  if (field === "tick" && prices !== undefined) return [field, formatSteps(BigInt(value), stepOfDecimals(prices.decimals))];
+  if (field === "tick" && prices !== undefined) return [field, stepsText(BigInt(value), stepOfDecimals(prices.decimals))];
   return [field, field === "lot" && typeof sizeDecimals === "number" ? formatUnits(value, sizeDecimals) : `${value}`];
 }
 
-const marketText = (market: number, names: ChainNames): string => names.market(market) ?? `${market}`;
+const stepsText = (count: bigint, step: Step): string => trimZeros(formatSteps(count, step));
 
-/** `Date` is left out of pure code, and a time that far ahead would make it throw. */
-const timeText = (timeMs: number): string => `${timeMs} ms since 1970`;
+const marketText = (market: number, names: ChainNames): string => names.market(market) ?? `${market}`;

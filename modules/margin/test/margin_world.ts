@@ -54,6 +54,8 @@ export interface WorldOptions {
   readonly jump?: string;
   /** None unless given. */
   readonly fees?: Partial<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
+  /** The venue's parameters. By default one key, which needs no announcement. */
+  readonly signers?: Values;
   /** More names with money in the ledger. */
   readonly traders?: readonly string[];
   /** In place of the module's own handlers. */
@@ -243,12 +245,12 @@ export class MarginWorld {
 
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, jump = "10%", traders = [] }: WorldOptions): Genesis {
+function genesisOf({ terms, fees, signers, jump = "10%", traders = [] }: WorldOptions): Genesis {
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
     plannedMarketsOf(markets),
-    plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0 }),
+    plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: `BTC/USD:2:${jump},ETH/USD:2:${jump}` }),
     plannedModuleOf(margin, { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
   ];

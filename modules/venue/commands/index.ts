@@ -49,7 +49,7 @@ function add(program: Command): void {
     .description("for a venue with several keys: show, announce and approve its operations, or act as its guardian")
     .helpGroup(HELP_GROUPS.trading);
   withTrustOptions(parent.command("show", { isDefault: true }))
-    .description("show the keys and all announcements, or one announcement with a proof")
+    .description("show the keys, all announcements and the last results, or one announcement with a proof")
     .argument("[number]", "of an announcement")
     .action((number: string | undefined, options: Options) => orFail(show(number, options)));
   addAnnounce(parent.command("announce").description("announce an operation, which counts as your key's approval"));
@@ -138,7 +138,10 @@ async function show(text: string | undefined, options: Options): Promise<void> {
   const number = text === undefined ? undefined : numberOf(text);
   const client = clientOf(options).use(venue).venue;
   const status = await client.status();
-  if (number === undefined) return print(options, status, statusText(status));
+  if (number === undefined) {
+    const enacted = await client.enacted();
+    return print(options, { ...status, enacted }, statusText(status, enacted));
+  }
   const proven = await client.announcement(number, { minHeight: status.height });
   print(options, proven, announcementText(proven, status));
 }

@@ -1,9 +1,9 @@
 /** The venue's keys and announcements for people. */
 
-import type { AnnouncementView, VenueView } from "../../../client/venue/views.ts";
+import type { AnnouncementView, EnactedView, VenueView } from "../../../client/venue/views.ts";
 import { printable } from "../../../node/cli/client.ts";
 
-export function statusText(status: VenueView): string {
+export function statusText(status: VenueView, enacted: readonly EnactedView[]): string {
   const { keys, threshold, guardian, delayMs, announcements } = status;
   return [
     `An operation needs ${threshold} of these ${keys.length} keys, and then waits ${spanText(delayMs)}:`,
@@ -11,6 +11,8 @@ export function statusText(status: VenueView): string {
     `Guardian: ${guardian}`,
     "",
     ...(announcements.length === 0 ? ["Nothing is announced."] : announcements.map((each) => announcementText(each, status))),
+    ...(enacted.length === 0 ? [] : ["", "Last results:"]),
+    ...enacted.map(({ announcement, operation, result, height }) => `${announcement}. ${operation} in block ${height}: ${result}`),
   ].join("\n");
 }
 
@@ -23,8 +25,8 @@ export function announcementText(each: AnnouncementView, { threshold, timeMs }: 
 
 export const announcedText = (announcements: readonly AnnouncementView[], status: VenueView): string =>
   announcements.length === 0
-    ? "it is no longer waiting; `sealstone module venue events enacted` has its result"
-    : ["announced", ...announcements.map((each) => announcementText(each, status))].join("\n");
+    ? "it has run; `sealstone venue show` has its result"
+    : ["waiting now", ...announcements.map((each) => announcementText(each, status))].join("\n");
 
 const DATE_MS_MAX = 8.64e15;
 

@@ -19,7 +19,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Build",
     pages: inFolder("build", "testnet client transfers events verify trading bundles gateway modules applications http dashboard"),
   },
-  { title: "Run a venue", pages: inFolder("venue", "markets feeds genesis") },
+  { title: "Run a venue", pages: inFolder("venue", "markets feeds genesis keys") },
   { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator") },
   {
     title: "Operate",

@@ -1,0 +1,101 @@
+/** The scenario in which a thief has all keys of a venue with price feeds and perpetuals, and how the announcements read. */
+
+import t from "tap";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { margin } from "../../../types/margin/margin.ts";
+import { encodeReporters } from "../../../types/oracles/feeds.ts";
+import { oracles } from "../../../types/oracles/oracles.ts";
+import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
+import { describeAnnouncement } from "../../../types/venue/description.ts";
+import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
+import { BTC, idOf, MarginWorld, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
+import { venue } from "../api.ts";
+
+const THIEVES = ["alice", "bob", "carol", "dave"].map(idOf);
+const TERMS = { initialPpm: 400_000, capUnits: 1_000_000, takerPpm: 0, makerPpm: 0, rebatePpm: 0 };
+const RATE = [margin, "setTerms", { market: BTC, ...TERMS }];
+const REPORTERS = [oracles, "setFeed", { symbol: "BTC/USD", decimals: 2, jumpPpm: 100_000, reporters: encodeReporters(THIEVES) }];
+const SIGNERS = [venue, "setSigners", { keys: encodeKeys(THIEVES), threshold: 1, guardian: THIEVES[0] }];
+
+/** The thief has tried each operation directly, and then announced and approved it. */
+function robbed(t) {
+  const world = new MarginWorld({ signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
+  const guarded = () => {
+    const [keys, feeds] = [venue, oracles].map((api) => world.ledger.modules.active.find((each) => each.api === api));
+    const reporters = feeds.query("feed", { symbol: "BTC/USD" }).output.reporters.map(({ reporter }) => reporter);
+    return { rate: world.contract().maintenancePpm, reporters: reporters.toSorted(), guardian: keys.query("status", {}).output.guardian };
+  };
+  const before = guarded();
+  const operations = [RATE, REPORTERS, SIGNERS];
+  for (const operation of operations)
+    t.same(
+      ["venue", "guardian"].map((name) => world.send(name, slotsOf(...operation))),
+      ["notApproved", "notApproved"],
+    );
+  t.equal(world.send("venue", { type: "marketSet", market: SPOT, state: "cancelsOnly" }), "notVenue");
+  world.must(
+    ["venue", ...operations.map((operation) => slotsOf(venue, "announce", announcementOf(...operation)))],
+    ["erin", ...[1, 2, 3].map((announcement) => slotsOf(venue, "approve", { announcement }))],
+  );
+  return { world, guarded, before, dueMs: world.timeMs + DELAY_MS };
+}
+
+t.test("X64: the venue's keys are taken: no rate or reporter changes for 48 hours", async (t) => {
+  const { world, guarded, before, dueMs } = robbed(t);
+  t.equal(world.send("guardian", slotsOf(venue, "reopen", { announcement: 1 })), "notReopening", "not even with the guardian's key");
+  world.addTwin();
+  for (let hour = 1; hour < 48; hour++) world.run([], 3_600_000);
+  world.run([], dueMs - 1 - world.timeMs);
+  t.same(guarded(), before);
+  world.run();
+  t.same(guarded(), { rate: 200_000, reporters: THIEVES.toSorted(), guardian: THIEVES[0] }, "if nobody acts, they change then");
+});
+
+t.test("X64: the guardian strikes out what stolen keys have announced, and lowers a cap at once", async (t) => {
+  const { world, guarded, before } = robbed(t);
+  world.run([], DELAY_MS - 10);
+  const lowerCap = slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 });
+  t.same([world.send("venue", lowerCap), world.send("guardian", lowerCap)], ["notGuardian", "ok"]);
+  t.equal(world.send("guardian", slotsOf(venue, "strike", { announcement: 0 })), "ok");
+  world.run([], DELAY_MS);
+  t.same(guarded(), before);
+});
+
+t.test("describeAnnouncement: shows the operation in symbols and decimals, and anything else in hex", async (t) => {
+  const names = {
+    apis: [venue, oracles, margin],
+    admissions: [
+      { asset: USD, grainDigits: 0, unit: 1e6 },
+      { asset: 2, grainDigits: 3, unit: 0 },
+    ],
+    orderUnitsMin: 10,
+    asset: (asset) => [undefined, { symbol: "USD", decimals: 6 }, { symbol: "ETH", decimals: 9 }][asset],
+    market: (market) => (market === BTC ? "BTC-PERP" : undefined),
+    feed: () => ({ symbol: "BTC/USD", decimals: 2 }),
+  };
+  const opening = { type: "marketOpen", market: 0, base: 2, quote: USD, lot: 1_000, tickValue: 10 };
+  const cases = [
+    [announcementOf(...RATE), "margin.setTerms: market BTC-PERP, initial 40%, capUnits 1000000, taker 0%, maker 0%, rebate 0%"],
+    [
+      announcementOf(margin, "openContract", { feed: 1, asset: USD, lot: 5, sizeDecimals: 3, tick: 50, ...TERMS }),
+      /: feed BTC\/USD, asset USD, lot 0.005, tick 0.5, /,
+    ],
+    [announcementOf(...REPORTERS), /^oracles.setFeed: symbol BTC\/USD, decimals 2, jump 10%, reporters( \w{64}){4}$/],
+    [venueAnnouncementOf(opening), "markets.marketOpen: market ETH/USD, tick 0.01, lot 0.001"],
+    [venueAnnouncementOf({ ...opening, base: 9, lot: 0 }), "markets.marketOpen: market 9/1, lot 0 grains, tickValue 10 grains"],
+    [venueAnnouncementOf({ type: "assetAdmit", asset: USD, grainDigits: 2, unit: 10_000 }), /asset USD, step 0.0001, minimum 10$/],
+    [venueAnnouncementOf({ type: "marketSet", market: 9, state: "open", batchMs: 500 }), "market 9, state open, auctions every 500 ms"],
+    [venueAnnouncementOf({ ...opening, lot: 3_000 }), /tick 0.00333/],
+    [{ module: 1, operation: 45, payload: new Uint8Array(64).fill(255, 2).fill(45, 0, 1) }, "module 1, operation 45: payload 2d00ffff"],
+    [{ module: 200, operation: 1, payload: Uint8Array.of(1, 2) }, "module 200, operation 1: payload 0102"],
+  ];
+  for (const [announced, text] of cases) {
+    const { operation, terms } = describeAnnouncement(announced, names);
+    t.match(
+      `${operation}: ${Object.entries(terms)
+        .map((term) => term.join(" "))
+        .join(", ")}`,
+      text,
+    );
+  }
+});
