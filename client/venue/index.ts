@@ -91,10 +91,10 @@ export const venue: ClientExtension<"venue", VenueClient> = {
         const numbers = given === "all" ? [ALL_ANNOUNCEMENTS] : numbersOf(given);
         return client.send(
           numbers.map((announcement) => operations.strike({ announcement })),
-          options,
+          { urgent: true, ...options },
         );
       },
-      halt: async (name, options) => client.send([operations.halt({ market: await marketOf(client, name) })], options),
+      halt: async (name, options) => client.send([operations.halt({ market: await marketOf(client, name) })], { urgent: true, ...options }),
       reopen: async (given, options) =>
         client.send(
           numbersOf(given).map((announcement) => operations.reopen({ announcement })),

@@ -15,10 +15,11 @@ import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
-import { Callee, type DeclaredModules } from "./callbacks.ts";
+import type { Callee, DeclaredModules } from "./callbacks.ts";
 import type { BlockInfo, EncodedOperation } from "./context.ts";
 import { EventLog, rootOfEvents } from "./event_log.ts";
 import { type Callable, Frame } from "./frame.ts";
+import { FramedCallee } from "./framed_callee.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
@@ -92,7 +93,7 @@ export class ModuleRuntime implements DeclaredModules {
       Object.keys(instance.callbacks).map((name) => ({
         id: instance.stored.api.id,
         name,
-        callee: new Callee(instance, name, this.frame, this.#state.undo),
+        callee: new FramedCallee(instance, name, this.frame, this.#state.undo),
       })),
     );
   }

@@ -56,7 +56,21 @@ t.test("X64: the guardian strikes out what stolen keys have announced, and lower
   world.run([], DELAY_MS - 10);
   const lowerCap = slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 });
   t.same([world.send("venue", lowerCap), world.send("guardian", lowerCap)], ["notGuardian", "ok"]);
-  t.equal(world.send("guardian", slotsOf(venue, "strike", { announcement: 0 })), "ok");
+  const [strike, halt] = [slotsOf(venue, "strike", { announcement: 0 }), slotsOf(venue, "halt", { market: BTC })];
+  const urgent = (name) =>
+    [strike, halt]
+      .map((slots) => world.bytesOf([name, slots]))
+      .map((bytes) => world.ledger.plain.urgentClaims(bytes, 0, bytes.length) !== undefined);
+  t.same(
+    [urgent("guardian"), urgent("venue")],
+    [
+      [true, true],
+      [false, false],
+    ],
+    "MK20",
+  );
+  t.equal(world.send("guardian", strike, halt), "ok");
+  t.same(urgent("guardian"), [false, false]);
   world.run([], DELAY_MS);
   t.same(guarded(), before);
 });
@@ -98,4 +112,14 @@ t.test("describeAnnouncement: shows the operation in symbols and decimals, and a
       text,
     );
   }
+  // A thief must not be able to blind the guardian with bytes that cannot be shown.
+  const stream = createStream(64, "announcements");
+  t.doesNotThrow(() => {
+    for (let count = 0; count < 3_000; count++) {
+      const [announced] = stream.pick(cases);
+      const payload = announced.payload.slice();
+      for (let changes = 0; changes < 3; changes++) payload[stream.below(payload.length)] = stream.pick([0, 1, 255, stream.below(256)]);
+      describeAnnouncement({ ...announced, payload }, names);
+    }
+  });
 });
