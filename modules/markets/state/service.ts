@@ -1,4 +1,4 @@
-/** What the markets offer to later modules, and what they ask of the module that clears a contract market (../SERVICE.md, X83 to X85).
+/** What the markets offer to later modules, and what they ask of the module that clears a contract market (SPEC.md, X83 to X85).
  *  A subaccount is named by its slot. Prices are ticks, sizes lots, and money grains. Flags are those of `ORDER_FLAGS`. */
 
 import type { AccountId } from "../../../types/ids.ts";
