@@ -77,6 +77,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./margin_bench.ts")).benchMargin({ accounts: MARGIN_ACCOUNTS }),
   },
   {
+    name: "auctions",
+    about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./markets_2_bench.ts")).benchMarkets2(),
+  },
+  {
     name: "sealing",
     about: "threshold sealing: seal, check, share, combine, open, prove, deal",
     relativeTo: "ed25519VerifyUs",

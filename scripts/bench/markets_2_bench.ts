@@ -49,11 +49,15 @@ function measureAuction(hasher: Hasher) {
   });
   const fills = medianOf(auctions.map((auction) => auction.fills));
   if (fills < 0.95 * MARKET_LIMITS.auctionTradesMax) throw new Error(`the auction of the bench is not full: ${fills} trades`);
-  return { fills, ms: medianOf(auctions.map(({ us }) => us / 1_000)) };
+  return { fills, blockMs: medianOf(auctions.map(({ us }) => us / 1_000)) };
+}
+
+export async function benchMarkets2() {
+  const hasher = await loadHasher();
+  return { ...compareVersions(hasher), auction: measureAuction(hasher) };
 }
 
 if (import.meta.main) {
-  const hasher = await loadHasher();
-  const report = { ...compareVersions(hasher), auction: measureAuction(hasher) };
+  const report = await benchMarkets2();
   process.stdout.write(`${JSON.stringify(report, (_, value) => (typeof value === "number" ? Number(value.toPrecision(3)) : value), 2)}\n`);
 }

@@ -8,7 +8,7 @@ export const MARKET_EVENT_BYTES = 64;
 export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as const;
 
 /** Why an order was removed without being filled. time: it expired. silence: the height of `cancelAfter` had passed. unfilled: it took
- *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was too far from the first. room: the block had no
+ *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was outside the band. room: the block had no
  *  capacity left. money: insufficient funds or margin, or what was left is worth less than the least order. */
 export const GONE_REASONS = {
   cancelled: 1,

@@ -19,7 +19,7 @@ const WHY_GONE: Readonly<Record<GoneReason, string>> = {
   silence: "the height of cancelAfter passed",
   unfilled: "the book had no more at its price",
   wouldTake: "it was post-only and would have traded",
-  band: "the next price was too far from the first",
+  band: "the next price was outside the market's price band",
   room: "the block or the book had no capacity left",
   sameOwner: "it met an order of the same owner",
   money: "the subaccount had too little money or margin, or the rest was below the minimum order",

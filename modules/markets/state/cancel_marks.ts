@@ -1,12 +1,14 @@
 /** X76: `cancelAll` in version 2. Beyond the block's budget it only marks the subaccount. A marked subaccount gets no new order before it
  *  is settled, so a mark needs no list of the orders that it means. */
 
+import type { RecordStore } from "../../../ledger/tables/record_store.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import type { MarketLimits } from "../limits.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
-import type { MarketsState } from "./markets_state.ts";
+import type { OrderStore } from "./order_store.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
 const PENALTY_MS = 60_000;
@@ -21,8 +23,14 @@ export const WHOLE: CancelScope = { market: ALL_MARKETS, sides: CANCEL_SIDES.bot
 
 export const isWhole = ({ market, sides }: CancelScope): boolean => market === WHOLE.market && sides === WHOLE.sides;
 
+interface Parts {
+  readonly subaccounts: RecordStore;
+  readonly orders: OrderStore;
+  readonly limits: MarketLimits;
+}
+
 export class CancelMarks implements Undoable {
-  readonly #state: MarketsState;
+  readonly #state: Parts;
   readonly #undo: UndoLog;
   /** Subaccounts that earlier blocks left marked. The record counts. */
   readonly #waiting = new Set<number>();
@@ -32,7 +40,7 @@ export class CancelMarks implements Undoable {
   #left = 0;
   #nowMs = 0;
 
-  constructor(state: MarketsState, undo: UndoLog) {
+  constructor(state: Parts, undo: UndoLog) {
     this.#state = state;
     this.#undo = undo;
   }

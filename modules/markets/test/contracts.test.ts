@@ -7,12 +7,14 @@ import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { encodeMarketOperation, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { t as field } from "../../../types/schema/index.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
 import { markets } from "../api.ts";
 import { MARKET_LIMITS } from "../limits.ts";
 import { marketsOf, marketsWithLimits } from "../state/index.ts";
 import { CANCEL, ORDER_FLAGS } from "../state/service.ts";
-import { cancelAll, order, rests, takes } from "./market_world.ts";
+import { cancelAll, linked, order, rests, takes } from "./market_world.ts";
 
 const api = defineModule({
   id: 200,
@@ -20,7 +22,8 @@ const api = defineModule({
   version: 1,
   needs: [markets],
   tables: { traded: { key: { market: field.u32 }, value: { lots: field.u32 } } },
-  operations: { list: {}, claim: { slot: field.u32 }, endOrders: { slot: field.u32 } },
+  operations: { list: {}, leave: { slot: field.u32 }, claim: { slot: field.u32 }, endOrders: { slot: field.u32 } },
+  errors: { hasOrders: "Cancel them." },
 });
 const SLOTS = { alice: 2, bob: 3 };
 const FORCED_SALE = ORDER_OPTIONS.sell | ORDER_FLAGS.reduceOnly;
@@ -52,6 +55,7 @@ function open(limits = {}) {
     },
     operations: {
       list: decoded(context, "list", () => context.markets.openContract({ quote: 1, lot: 1, tickValue: 1 }) && "ok"),
+      leave: decoded(context, "leave", ({ slot }) => (context.markets.unclaim(slot) ? "ok" : "hasOrders")),
       claim: decoded(context, "claim", ({ slot }) => context.markets.claim(slot) && "ok"),
       endOrders: decoded(context, "endOrders", ({ slot }) => context.markets.endOrders(slot, 1, GONE_REASONS.money) ?? "ok"),
     },
@@ -147,6 +151,14 @@ t.test("X47: a clearing's failed check or bad answer takes its own tables back t
     );
     t.strictSame([reader.market(1).state, ordersOf("alice"), ordersOf("bob")], ["cancelsOnly", ["6 at 100", "4 at 100"], []]);
   }
+});
+
+t.test("X76: a cancel that only marks does not fail with a linked operation of the clearing's module", async (t) => {
+  const { send, chain, ordersOf } = open({ undoableCancelsMax: 0 });
+  send("alice", rests(1, "buy", 100, 5));
+  const leave = encodeLongOperation(announcementOf(api, "leave", { slot: SLOTS.alice }));
+  t.strictSame([chain.send("alice", leave), chain.send("alice", [linked(cancelAll()), ...leave])], ["hasOrders", "ok"]);
+  t.strictSame(ordersOf("alice"), []);
 });
 
 t.test("X81: balanced contract orders are evicted from a crowded chain, the worst prices first", async (t) => {
