@@ -98,3 +98,27 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "A failed check has halted {{ $value }} markets. The log names the check; the venue reopens them."
+      - alert: ContractNotLive
+        expr: max by (job, market, feed) (sealstone_margin_live) == 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "The perpetual on {{ $labels.feed }} is stale or halted, so its positions are not liquidated on the book."
+          action: See its status with "sealstone margin contracts", and its reporters with "sealstone feeds".
+      - alert: FundNearFloor
+        expr: max by (job, market, feed) (sealstone_margin_fund_equity_grains) < 1.15 * max by (job, market, feed) (sealstone_margin_fund_floor_grains)
+        labels: { severity: page }
+        annotations:
+          summary: "The fund of {{ $labels.feed }} has lost over half of what it may lose in this hour. At its floor, winners are deleveraged."
+          action: Add to it with "sealstone contract fund", or bring in backstops.
+      - alert: OpenInterestNearCap
+        expr: max by (job, market, feed) (sealstone_margin_open_interest_lots / sealstone_margin_open_interest_max_lots) > 0.5
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Open interest on {{ $labels.feed }} is at {{ $value | humanizePercentage }} of its cap, so the initial rate has risen."
+      - alert: Deleveraging
+        expr: max by (job, asset) (increase(sealstone_margin_deleveraged_total[10m])) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "A fund in asset {{ $labels.asset }} has reached its floor, and winning positions were closed."

@@ -5,7 +5,7 @@ import { orFail } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { LISTED_ACCOUNTS_MAX } from "../../../types/margin/contracts.ts";
+import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../../../types/margin/contracts.ts";
 import { print } from "../../markets/commands/options.ts";
 import { addMoney, addPositions, addSettings, addStatus } from "./account.ts";
 import { addLiquidation } from "./liquidation.ts";
@@ -22,6 +22,7 @@ export const commands: ModuleCommands = {
     addLiquidation(program);
     addVenue(program);
   },
+  planDraft: async () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
   examples: {
     margin: ["margin contracts", "margin deposit 1000 --from 1", "margin buy 0.05 BTC-PERP --from 1", "margin status --from 1"],
     "margin contracts": ["margin contracts"],

@@ -52,11 +52,11 @@ export function Page({ feed, node, route: { page, name } }: PageProps) {
         {chosen === undefined ? <h1>Risk</h1> : <Head view={chosen.view} />}
         <nav class="market-list" aria-label="Perpetuals">
           {listed.map((each) => (
-            <a key={each.view.market} href={`#/perpetuals/${each.view.market}`} aria-current={each === chosen && "page"}>
+            <a key={each.view.market} href={`#/perpetuals/${each.view.market}`} aria-current={each === chosen ? "page" : undefined}>
               {each.view.symbol}
             </a>
           ))}
-          <a href="#/risk" aria-current={chosen === undefined && "page"}>
+          <a href="#/risk" aria-current={chosen === undefined ? "page" : undefined}>
             Risk
           </a>
         </nav>

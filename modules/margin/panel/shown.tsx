@@ -30,7 +30,7 @@ export function moneyIn({ decimals, grainDigits, unit }: TradedAsset, amount: st
 /** Names with their values, side by side. */
 export function Figures({ figures }: { readonly figures: readonly (readonly [name: string, value: ComponentChildren])[] }) {
   return (
-    <dl class="figures">
+    <dl class="stats">
       {figures.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>

@@ -10,7 +10,8 @@ import { encodeReporters } from "../../../types/oracles/feeds.ts";
 import { oracles as feeds } from "../../../types/oracles/oracles.ts";
 
 export const FAST = { prove: false } as const;
-const REPORTERS = [60, 61, 62, 63];
+/** The dashboard lends the last accounts. */
+const REPORTERS = [30, 31, 32, 33];
 
 export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 

@@ -11,6 +11,7 @@ const PROCESS = `The \`process_\` and \`nodejs_\` metrics are the defaults of [p
 
 /** A metric belongs to the first section whose pattern fits its name. */
 const SECTIONS: readonly (readonly [title: string, pattern: RegExp])[] = [
+  ["Perpetuals", /margin_/],
   ["Ledger and markets", /ledger_|markets/],
   ["Storage", /store_|disk_|snapshot|oldest_|history_/],
   ["Builders", /paid|blocks_by_|bids?_/],

@@ -17,9 +17,12 @@ export const CHAPTERS: readonly Chapter[] = [
   { title: "Concepts", pages: inFolder("concepts", "finality ledger encrypted-mempool builders trust glossary") },
   {
     title: "Build",
-    pages: inFolder("build", "testnet client transfers events verify trading bundles gateway modules applications http dashboard"),
+    pages: inFolder(
+      "build",
+      "testnet client transfers events verify trading perpetuals bundles gateway modules applications http dashboard",
+    ),
   },
-  { title: "Run a venue", pages: inFolder("venue", "markets feeds genesis keys") },
+  { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals genesis keys") },
   { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator") },
   {
     title: "Operate",

@@ -169,3 +169,26 @@ tests:
           - { labels: '{alertname="ExecutionAtItsLimit",instance="ill"}', value: 1 }
           - { labels: '{alertname="LedgerTableFillsUp",table="orders"}', value: 1 }
           - { labels: '{alertname="MarketHalted"}', value: 1 }
+  - name: of two perpetuals, only the troubled one has alerts
+    interval: 1m
+    input_series:
+      - { series: 'sealstone_margin_live{market="1"}', values: 1x30 }
+      - { series: 'sealstone_margin_live{market="2"}', values: 1x10 0x20 }
+      - { series: 'sealstone_margin_fund_equity_grains{market="1"}', values: 900x30 }
+      - { series: 'sealstone_margin_fund_equity_grains{market="2"}', values: 800x30 }
+      - { series: 'sealstone_margin_fund_floor_grains{market="1"}', values: 750x30 }
+      - { series: 'sealstone_margin_fund_floor_grains{market="2"}', values: 750x30 }
+      - { series: 'sealstone_margin_open_interest_lots{market="1"}', values: 50x30 }
+      - { series: 'sealstone_margin_open_interest_lots{market="2"}', values: 60x30 }
+      - { series: 'sealstone_margin_open_interest_max_lots{market="1"}', values: 100x30 }
+      - { series: 'sealstone_margin_open_interest_max_lots{market="2"}', values: 100x30 }
+      - { series: 'sealstone_margin_deleveraged_total{asset="1"}', values: 7x30 }
+      - { series: 'sealstone_margin_deleveraged_total{asset="2"}', values: 0x20 7x10 }
+    promql_expr_test:
+      - expr: count by (alertname, market, asset) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="ContractNotLive",market="2"}', value: 1 }
+          - { labels: '{alertname="FundNearFloor",market="2"}', value: 1 }
+          - { labels: '{alertname="OpenInterestNearCap",market="2"}', value: 1 }
+          - { labels: '{alertname="Deleveraging",asset="2"}', value: 1 }
