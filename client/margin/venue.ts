@@ -27,7 +27,7 @@ export interface ContractTerms {
   readonly initialRate?: string | undefined;
   /** On the value of open interest, in the quote asset. Default: ten million dollars' worth. */
   readonly cap?: string | undefined;
-  /** At most 1%; default: "0.045%". */
+  /** At most 1%, and a quarter of the initial rate; default: "0.045%". */
   readonly takerFee?: string | undefined;
   /** A negative one, such as "-0.002%", is a rebate of at most the taker's fee. Default: "0.01%". */
   readonly makerFee?: string | undefined;
@@ -181,8 +181,9 @@ export function termsOf({ initialRate, cap, takerFee, makerFee }: ContractTerms,
   const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(makerFee ?? formatPercent(before.makerPpm - before.rebatePpm)) ?? [];
   const ppm = parsePercent(digits, "the maker fee");
   const [makerPpm, rebatePpm] = sign === "-" ? [0, ppm] : [ppm, 0];
-  if (Math.max(takerPpm, makerPpm) > FEE_PPM_MAX)
-    throw new InputError(`the ${takerPpm > FEE_PPM_MAX ? "taker" : "maker"} fee must be at most ${formatPercent(FEE_PPM_MAX)}`);
+  const feeMax = Math.min(FEE_PPM_MAX, Math.floor(initialPpm / 4));
+  if (Math.max(takerPpm, makerPpm) > feeMax)
+    throw new InputError(`the ${takerPpm > feeMax ? "taker" : "maker"} fee must be at most ${formatPercent(feeMax)} at this initial rate`);
   if (rebatePpm > takerPpm) throw new InputError(`the maker's rebate must be at most the taker fee, ${formatPercent(takerPpm)}`);
   const capUnits = cap === undefined ? before.capUnits : capOf(quote, cap);
   const left = others.reduce((units, each) => units - (each.asset === quote.asset ? each.capUnits : 0), Math.floor(CAPS_MAX / quote.unit));

@@ -7,6 +7,9 @@ import type { NodeLightClient } from "../light_client.ts";
 import { type Failure, fail, withAdvice } from "./failures.ts";
 import type { ProofResult } from "./interface.ts";
 
+/** For the dashboard, which has its own words for failures. */
+export { verifyTableProof };
+
 export interface ShownEntry {
   /** Null: the node says that the key is missing, and cannot prove it. */
   readonly proof: Uint8Array | null;

@@ -82,6 +82,7 @@ export function Account({ node, catalog, id, stored, held, send }: AccountProps)
           ["Available", money(health.available)],
           ["Withdrawable", money(health.withdrawable)],
           ["Leverage", orDash(health.leverage)],
+          ["Health", orDash(health.health)],
           [
             `${capitalized(health.mode)} margin`,
             <b key="status" class={health.status === "healthy" ? "good" : "failed"}>

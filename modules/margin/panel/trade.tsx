@@ -168,7 +168,7 @@ function Forms({ contract, health, subaccount, choose, send }: FormsProps) {
       {position !== 0 && (
         <form class="fields" onSubmit={protect}>
           <label>
-            Close {market.symbol} at the mark <input name="price" required inputMode="decimal" autocomplete="off" />
+            Trigger price of {market.symbol} <input name="price" required inputMode="decimal" autocomplete="off" />
           </label>
           <button type="submit">Set stop</button>
           <button type="submit" name="kind" value="takeProfit">

@@ -32,7 +32,10 @@ export async function checkPages(t: Test, address: string): Promise<void> {
     await page.getByRole("table", { name: "Contracts" }).textContent(),
     /BTC-PERPlive50,\d00\.0[\d,.]+20,000,00010%5,0\d\d\.\d\d3,750\.00/,
   );
-  t.match(await page.getByRole("table", { name: "Distance to liquidation" }).textContent(), /being liquidated00\.00.*10% to 20%150,/);
+  t.match(
+    await page.getByRole("table", { name: "Distance to liquidation" }).textContent(),
+    /being liquidated00\.00.*10% to 20%255,110\.00over 20%260,120/,
+  );
   await checkLayout(t, page);
 
   await page.getByRole("link", { name: "BTC-PERP" }).click();
@@ -53,7 +56,7 @@ async function trade(t: Test, page: Page): Promise<void> {
   await page.getByText(/Filled 1\.000 BTC at 50,[\d.]+ USD\./).waitFor();
   await page.locator(".account .seal.proven").waitFor();
   t.match(await page.getByRole("table", { name: "Positions" }).textContent(), /Long 1\.000 BTC-PERP50,[\d.]+42,[\d.]+-\d/);
-  await page.getByLabel("Close BTC-PERP at the mark").fill("60000");
+  await page.getByLabel("Trigger price of BTC-PERP").fill("60000");
   await button("Set stop").click();
   await page.getByText(/The trigger price of a stop that sells must be below the mark, 50/).waitFor();
   // A form ignores its buttons until the last action has its result.
@@ -63,7 +66,7 @@ async function trade(t: Test, page: Page): Promise<void> {
   await button("Cancel take-profit at 60,000.0").click();
   await page.getByRole("table", { name: "Orders and triggers" }).waitFor({ state: "detached" });
   await accepted.waitFor();
-  await page.getByLabel("Close BTC-PERP at the mark").fill("45000");
+  await page.getByLabel("Trigger price of BTC-PERP").fill("45000");
   await button("Set stop").click();
   await button("Cancel stop at 45,000.0").waitFor();
 }

@@ -2,7 +2,7 @@
  *  it decides who is liquidated. */
 
 import t, { type Test } from "tap";
-import { createClient, margin, testnetAccount } from "../../../client/index.ts";
+import { createClient, margin, testnetAccount, venue as venueKeys } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { checkPages } from "./page_journey.ts";
@@ -29,6 +29,7 @@ t.test("use(margin): a perpetual is listed, traded, proven and liquidated", asyn
   await Promise.all([FAILING, TOPPED_UP].map((index) => openLong(venue, index)));
   t.match(await maker.stop(), /BTC-PERP 50000\.0: bid 49950\.0, ask 50050\.0, no position\n[\s\S]*, short [\s\S]*cancelled the quotes\n$/);
   await t.test("X44, X52: a fall with an empty book", (t) => checkFall(t, venue));
+  await t.test("X64: two keys settle it", (t) => checkSettlement(t, venue));
 });
 
 async function checkListing(t: Test, { clientOf, setMark }: ServedVenue): Promise<void> {
@@ -154,4 +155,19 @@ async function checkFall(t: Test, { clientOf, setMark, sealstone, start, net }: 
   const metrics = await (await fetch(`${net.urls[0]}/metrics`)).text();
   t.match(metrics, /^sealstone_margin_taken_over_total\{asset="1"\} 2$/m);
   t.match(metrics, /^sealstone_margin_fund_floor_grains\{market="1",feed="BTC\/USD"\} 37\d{8}$/m);
+}
+
+async function checkSettlement(t: Test, { clientOf }: ServedVenue): Promise<void> {
+  const [first, second] = [clientOf(0).use(venueKeys), clientOf(TRADER).use(venueKeys)];
+  await first.venue.halt(market, FAST);
+  t.match(await first.margin.contract(market), { status: "halted" });
+  await first.venue.announceSigners({ keys: [first.account, second.account], threshold: 2, guardian: first.account }, FAST);
+  await until(async () => (await first.venue.status()).threshold === 2);
+  const { announcement } = await first.margin.settleContract({ market, ...FAST });
+  t.match(announcement, { operation: "margin.settleContract", terms: { market }, isApproved: false });
+  await second.venue.approve(announcement.announcement, FAST);
+  await until(async () => (await second.margin.contracts()).length === 0);
+  await t.rejects(second.margin.contract(market), refused(/BTC-PERP has been settled/));
+  const settled = await until(async () => (await second.margin.notices()).find(({ type }) => type === "settled"));
+  t.match(settled, { side: "sell" }, "the history of a contract can be read after it has left the list");
 }
