@@ -5,7 +5,7 @@ import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
-import type { ModuleChoice, ModulesPlan, Scenario } from "../scenario/manifest.ts";
+import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
 import { createDrawValues } from "./random_values.ts";
@@ -19,6 +19,8 @@ export interface DeclaredHooks {
   readonly parameters?: Values | undefined;
   /** In place of `parameters`, where they name accounts of the workload. */
   parametersOf?(keys: WorkloadKeys): Values;
+  /** UP11, of a legacy module: the entry of its newest version, if the scenario begins with an older one. */
+  upgradeOf?(keys: WorkloadKeys): PlannedModule | undefined;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
@@ -61,6 +63,15 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
     if (error !== undefined) return `modules: the parameters of ${what}: ${error}`;
   }
   return undefined;
+}
+
+/** The entries of a step's plan. The first step with a module that needs a legacy one also upgrades that, if it is old. */
+export function plannedStepOf(step: UpgradeStep, keys: WorkloadKeys, modules: readonly DeclaredHooks[]): PlannedModule[] {
+  const needs = (each: UpgradeStep, { id }: PlannedModule): boolean =>
+    each.modules.some((choice) => findChosen(modules, choice)?.state.api.needs.some((api) => api.id === id));
+  const upgrades = modules.flatMap((each) => each.upgradeOf?.(keys) ?? []);
+  const due = upgrades.filter((planned) => keys.scenario.modules?.upgrades.find((each) => needs(each, planned)) === step);
+  return [...due, ...plannedModulesOf(step.modules, keys, modules)];
 }
 
 /** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */

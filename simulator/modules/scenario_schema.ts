@@ -7,6 +7,7 @@ import { duration } from "../scenario/quantities.ts";
 
 const PHASE_MS_MAX = 3_600_000;
 const LIST_MAX = 32;
+const PRICE_RATIO_MAX = 50;
 
 const named = { name: text(64), version: integer(1, 65_535).exactOptional() };
 const choices = listOf(strict({ ...named, parameters: z.record(z.string(), z.json()).exactOptional() }), {
@@ -37,4 +38,14 @@ export const modulesSchema: z.ZodType<ModulesPlan> = strict({
   genesis: choices.default([]).describe("The modules that are active from genesis. Parameters that are left out are drawn from the seed."),
   upgrades: listOf(upgrade, { what: "upgrade plans", max: LIST_MAX }).default([]),
   lacking: listOf(strict({ validator: validatorIndex, ...named }), { what: "validators that lack a module", max: LIST_MAX }).default([]),
+  prices: listOf(z.number({ error: "must be a number" }).positive({ error: "must be above 0" }), {
+    what: "prices",
+    min: 1,
+    max: PHASE_MS_MAX / 1_000,
+  })
+    .refine((prices) => Math.max(...prices) <= PRICE_RATIO_MAX * Math.min(...prices), {
+      error: `must lie within a factor of ${PRICE_RATIO_MAX}`,
+    })
+    .exactOptional()
+    .describe("With the module margin: the price in each second of trading. Only the ratios matter, and the last price stays."),
 });

@@ -8,7 +8,7 @@ import { type Actor, actorOf, type Ed25519Keys, feeOf, type ModuleGenesis } from
 import type { ModuleTraffic, TrafficContext } from "../workload/module_traffic.ts";
 import { sealOperations } from "../workload/sealed_traffic.ts";
 import { compose, transferTo } from "../workload/traffic.ts";
-import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf } from "./declared.ts";
+import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
 import { startPlanTraffic } from "./plan_traffic.ts";
 import { createOperationDrawer } from "./random_operations.ts";
 
@@ -42,7 +42,7 @@ export function startDeclaredTraffic(context: TrafficContext, modules: readonly 
   let timeMs = 0;
   const now = () => ({ height: simulatedClient.finalHeight, timeMs });
   const drawer = createOperationDrawer({ stream, accounts: senders.map(({ account }) => account), now });
-  const plannedOf = (step: UpgradeStep) => plannedModulesOf(step.modules, context, modules);
+  const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
   const plans = startPlanTraffic(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
   const named = apisOf(choicesOf(plan), modules);
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));

@@ -130,6 +130,8 @@ export interface ModulesPlan {
   readonly upgrades: readonly UpgradeStep[];
   /** UP7: these validators do not have these versions, and stop before a plan's height. */
   readonly lacking: readonly (ModuleChoice & { readonly validator: number })[];
+  /** For clients that report prices: one for each second of trading, of which only the ratios matter. The last one stays. */
+  readonly prices?: readonly number[];
 }
 
 export interface ModuleChoice {

@@ -7,7 +7,7 @@ import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
 import { MarketsModuleModel } from "./module_model.ts";
 import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
-import { startMarketTraffic, tradersGenesis } from "./traffic.ts";
+import { startMarketTraffic, tradersGenesis, upgradeOf } from "./traffic.ts";
 
 const OPERATIONS_PER_CASE = 2_000;
 
@@ -15,6 +15,7 @@ export const sim: ModuleSim = {
   genesis: (keys) => (keys.scenario.markets?.flood === true ? floodGenesis : tradersGenesis)(keys),
   createModel: (context) => context.genesis.markets && new MarketsModuleModel(context.genesis.markets, context),
   createReceiptRules,
+  upgradeOf,
   startTraffic: (context) => (context.scenario.markets?.flood === true ? startFloodTraffic : startMarketTraffic)(context),
   directory: import.meta.dirname,
   mutants: MUTANTS,

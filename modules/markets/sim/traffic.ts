@@ -83,6 +83,10 @@ function participantsOf({ seed, markets }: Scenario, ed25519: Ed25519Keys) {
   return { venue, traders, operators, casts: castStrategies({ ...venueSetting, count: markets?.strategies ?? 0, stream, actor }) };
 }
 
+/** UP11: for a plan whose modules need version 2. */
+export const upgradeOf = ({ scenario, ed25519 }: Pick<TrafficContext, "scenario" | "ed25519">) =>
+  scenario.markets?.version === 1 ? plannedMarketsOf(marketFiguresOf(participantsOf(scenario, ed25519).venue.account)) : undefined;
+
 /** UP11 */
 function startUpgrade(context: TrafficContext, { venue, operator }: { readonly venue: Actor; readonly operator: Actor }) {
   const step = { atMs: context.scenario.markets?.upgradeAtMs ?? 0, heightsAhead: PLAN_HEIGHTS_AHEAD, modules: [], isAwaited: true };

@@ -1,0 +1,18 @@
+# Perpetuals go through a crash while a validator is killed: every grain is conserved, and no equity falls below zero.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: margin_crash
+seed: 1010
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, proposeDelayMs: 60 }
+markets: { perSecond: 0 }
+modules:
+  perSecond: 0
+  genesis: [{ name: venue }, { name: oracles }, { name: margin }]
+  # The prices are made up, in the shape of 10 October 2025: a slide, a fall to half, and a partial rebound. For recorded ones, run
+  # sealstone testnet --perps 2 --prices FILE --kill-one --duration 40
+  prices: [100, 100, 99, 96, 93, 90, 86, 75, 62, 52, 52, 54, 60, 68, 75]
+workload: { clients: 1, perSecond: 1 }
+faults:
+  - { type: kill, validator: 1, at: 6s, for: 5s }
+phases: { faultsMs: 17s, settleMsMax: 1m }
+expect: pass
