@@ -25,7 +25,7 @@ const FEEDS = [1, 2];
 const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);
 /** A lot begins at 100 units. */
 const FIRST_MARK = 10_000;
-/** The first contract's price in each second of trading, again and again. The second has the inverse. */
+/** The first contract's price in each second of trading, again and again, unless the scenario has `prices`. The second has the inverse. */
 const PATH = [1, 1, 0.965, 0.935, 0.92, 0.92, 0.78, 0.78, 0.78, 0.78, 0.81, 0.84, 0.86, 1, 1, 1];
 const [MAKERS, TRADERS] = [2, 4];
 /** Above the numbers of all other clients. */
@@ -71,7 +71,9 @@ export function startMarginTraffic(context: TrafficContext): ModuleTraffic | und
   let markets: readonly number[] = [];
 
   function markAt(feed: number, atUs: number): number {
-    const factor = PATH[Math.floor(Math.max(0, atUs - (beganUs ?? atUs)) / 1_000_000) % PATH.length] as number;
+    const second = Math.floor(Math.max(0, atUs - (beganUs ?? atUs)) / 1_000_000);
+    const path = scenario.modules?.prices ?? PATH;
+    const factor = (path[path === PATH ? second % PATH.length : Math.min(second, path.length - 1)] as number) / (path[0] as number);
     return Math.round(FIRST_MARK * (feed === 1 ? factor : 1 / factor));
   }
 

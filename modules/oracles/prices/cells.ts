@@ -93,6 +93,14 @@ function dayMsOf(text: string, order: DateOrder): number | undefined {
       ? [third, first, second]
       : [third, second, first];
   const monthIndex = /^\d/.test(month) ? Number(month) - 1 : MONTHS.indexOf(month.slice(0, 3).toLowerCase());
-  const date = new Date(Date.UTC(Number(year) + (year.length <= 2 ? 2_000 : 0), monthIndex, Number(day)));
-  return date.getUTCMonth() === monthIndex && year.length !== 3 ? date.getTime() : undefined;
+  return year.length === 3 ? undefined : civilMsOf({ year: Number(year) + (year.length <= 2 ? 2_000 : 0), monthIndex, day: Number(day) });
+}
+
+/** Midnight UTC of a day in the Gregorian calendar; undefined if there is no such day. */
+function civilMsOf({ year, monthIndex, day }: Readonly<Record<"year" | "monthIndex" | "day", number>>): number | undefined {
+  const leapYearsUpTo = (last: number): number => Math.floor(last / 4) - Math.floor(last / 100) + Math.floor(last / 400);
+  const lengths = [31, 28 + leapYearsUpTo(year) - leapYearsUpTo(year - 1), 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+  if (day < 1 || day > (lengths[monthIndex] ?? 0)) return undefined;
+  const beforeYear = 365 * (year - 1_970) + leapYearsUpTo(year - 1) - leapYearsUpTo(1_969);
+  return 86_400_000 * lengths.slice(0, monthIndex).reduce((sum, length) => sum + length, beforeYear + day - 1);
 }

@@ -30,6 +30,8 @@ t.test("decodePriceFile: every ordinary spelling gives the same prices", async (
     const table = decodePriceFile(Buffer.from(bytes), name);
     t.same(table.defaultColumns.map(table.series), [POINTS], name);
   }
+  for (const date of ["1969-12-31", "2000-02-29", "2024-03-01", "2100-03-01"])
+    t.equal(parsePriceTable(`date,price\n${date},1`).startMs, Date.parse(date), date);
   t.same(parsePriceTable("5\n6\n").series("price").at(-1), { atMs: 1_000, price: 6 }, "without times, rows are a second apart");
 });
 

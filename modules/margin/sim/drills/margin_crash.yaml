@@ -3,7 +3,8 @@
 version: 1
 name: margin_crash
 seed: 1010
-protocol: { deltaMsMin: 100, deltaMsMax: 1000, proposeDelayMs: 60 }
+protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
+topology: { type: uniform, delayMs: 20ms..30ms }
 markets: { perSecond: 0 }
 modules:
   perSecond: 0
