@@ -70,6 +70,7 @@ export type Route = (pair: { readonly from: number; readonly to: number }, port:
 export interface GivenChain {
   readonly parameters: ChainParameters;
   readonly markets?: MarketParameters | undefined;
+  readonly listings?: Genesis["listings"];
   /** By validator. */
   readonly weights: readonly number[];
   readonly assets: readonly GenesisAsset[];
@@ -335,6 +336,7 @@ function genesisOf(
     balances,
     ...(firstPlan === undefined ? {} : { plan: firstPlan }),
     ...(markets === undefined ? {} : { markets }),
+    ...(plan.chain?.listings === undefined ? {} : { listings: plan.chain.listings }),
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
   // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.

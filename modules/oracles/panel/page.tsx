@@ -19,36 +19,30 @@ export function Page({ node, route }: PageProps) {
   const read = useQuery(node, "oracles/queries/feeds", output.read);
   const { feeds = [], timeMs = 0 } = read ?? {};
   const chosen = feeds.find((each) => `${each.feed}` === route.name) ?? feeds[0];
+  const lack = read === undefined ? "Loading…" : read === null ? "The node does not respond." : "The chain has no feeds.";
   return (
-    <section class="panel">
-      <h1>Price feeds</h1>
-      {chosen === undefined ? (
-        <p role="status">{read === undefined ? "Loading…" : read === null ? "The node does not respond." : "The chain has no feeds."}</p>
-      ) : (
-        <>
+    <>
+      <section class="panel">
+        <h1>Price feeds</h1>
+        {chosen === undefined ? (
+          <p role="status">{lack}</p>
+        ) : (
           <Table
             heads={["Feed", "Index", "Status", "Age", "Reporters", "Jump limit"]}
-            rows={feeds.map((each) => ({
-              name: each.symbol,
-              link: `feeds/${each.feed}`,
-              isBad: each.status !== "valid",
-              cells: [
-                priceText(each.price, each),
-                each.status === "jumping" ? `jumping to ${priceText(each.median, each)}` : each.status,
-                ageText(each.validMs, timeMs),
-                `${each.counted} of ${each.reporters.length}`,
-                `${each.jumpPpm / 1e4} %`,
-              ],
-            }))}
+            rows={feeds.map((each) => feedRowOf(each, timeMs))}
           />
+        )}
+      </section>
+      {chosen && (
+        <section class="panel">
           <h2>Reporters of {chosen.symbol}</h2>
           <Table
             heads={["Reporter", "Price", "From the median", "Age"]}
-            rows={chosen.reporters.map((each) => rowOf(each, chosen, timeMs))}
+            rows={chosen.reporters.map((each) => reporterRowOf(each, chosen, timeMs))}
           />
-        </>
+        </section>
       )}
-    </section>
+    </>
   );
 }
 
@@ -59,7 +53,19 @@ interface Row {
   readonly cells: readonly string[];
 }
 
-function rowOf({ reporter: id, price, timeMs: atMs }: Infer<typeof reporter>, of: Feed, timeMs: number): Row {
+function feedRowOf(of: Feed, timeMs: number): Row {
+  const status = of.status === "jumping" ? `jumping to ${priceText(of.median, of)}` : of.status;
+  const cells = [
+    priceText(of.price, of),
+    status,
+    ageText(of.validMs, timeMs),
+    `${of.counted} of ${of.reporters.length}`,
+    `${of.jumpPpm / 1e4} %`,
+  ];
+  return { name: of.symbol, link: `feeds/${of.feed}`, isBad: of.status !== "valid", cells };
+}
+
+function reporterRowOf({ reporter: id, price, timeMs: atMs }: Infer<typeof reporter>, of: Feed, timeMs: number): Row {
   const percent = price === 0 || of.median === 0 ? undefined : 100 * (price / of.median - 1);
   const cells = [priceText(price, of), percent === undefined ? "–" : `${percent.toFixed(2)} %`, ageText(atMs, timeMs)];
   return { name: shortHash(id), link: `account/${id}`, isBad: Math.abs(percent ?? 0) > 5 || timeMs - atMs > 5_000, cells };

@@ -4,7 +4,7 @@ version: 1
 name: margin_crash
 seed: 1010
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
-topology: { type: uniform, delayMs: 20ms..30ms }
+topology: { type: uniform, delayMs: 35ms..45ms }
 markets: { perSecond: 0 }
 modules:
   perSecond: 0

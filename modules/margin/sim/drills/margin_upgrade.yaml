@@ -4,7 +4,7 @@ version: 1
 name: margin_upgrade
 seed: 2902
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
-topology: { type: uniform, delayMs: 20ms..30ms }
+topology: { type: uniform, delayMs: 35ms..45ms }
 markets: { perSecond: 5, version: 1 }
 modules:
   perSecond: 2
@@ -12,5 +12,5 @@ modules:
 workload: { clients: 1, perSecond: 1 }
 faults:
   - { type: kill, validator: 2, at: 1.2s, for: 3s }
-phases: { faultsMs: 12s, settleMsMax: 1m }
+phases: { faultsMs: 16s, settleMsMax: 1m }
 expect: pass

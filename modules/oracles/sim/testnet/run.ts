@@ -1,7 +1,8 @@
 /** Opens the feeds of a testnet, runs their reporters, and reads from the chain's events how often the indices were valid. */
 
+import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { encodePrices, encodeReporters, JUMP_PPM_DEFAULT, PRICE_LIMIT } from "../../../../types/oracles/feeds.ts";
 import { oracles } from "../../api.ts";
@@ -14,6 +15,8 @@ import { createSenders, eventsSince, quantileOf, readValue, type Senders } from 
 export interface OraclesSummary {
   /** The share of all feeds and seconds with a valid index. A second without a block has none. */
   readonly validShare: number;
+  /** The share in which a jump waited for its confirmation (X87). Where reports are late, two moves can add up to one. */
+  readonly jumpingShare: number;
   /** From the report that gave a valid index to the block that computed it. */
   readonly ageP99Ms: number | null;
   /** Reports that were more than 5 % off, counted in each second. */
@@ -32,8 +35,8 @@ export interface FeedsRun extends ModuleRun {
   release(): void;
 }
 
-/** A testnet that stays up is mostly calm, so that its users can trade. */
-const CALM_SECONDS = { measured: 3, live: 120 } as const;
+/** Only a measured run with perpetuals needs frequent jumps. On a testnet that stays up, they would keep users from trading. */
+const CALM_SECONDS = { liquidating: 3, other: 120 } as const;
 const FIRST_INDEX_MS_MAX = 30_000;
 const POLL_MS = 200;
 
@@ -84,28 +87,37 @@ export async function startFeeds(settings: FeedSettings, context: ModuleContext)
       measured.until = Math.min(measured.until, Math.max(measured.from + 1, secondNow()));
       return senders.stop();
     },
-    async conclude() {
-      const isMeasured = ({ timeMs }: { readonly timeMs: number }): boolean => timeMs < 1_000 * measured.until;
-      const indexed = (await eventsSince(venue.oracles.events.indexed, 1_000 * measured.from)).filter(isMeasured);
-      const outliers = (await eventsSince(venue.oracles.events.outlier, 1_000 * measured.from)).filter(isMeasured).length;
-      const valid = indexed.filter(({ fields }) => fields.status === "valid" && feeds.some(({ feed }) => feed === fields.feed));
-      const validShare = Math.floor((1e4 * valid.length) / (feeds.length * (measured.until - measured.from))) / 1e4;
-      const ageP99Ms = quantileOf(
-        valid.map(({ timeMs, fields }) => timeMs - fields.reportedMs),
-        0.99,
-      );
-      const summary: OraclesSummary = { validShare, ageP99Ms, outliers };
-      return {
-        summary,
-        text: `indices valid ${(100 * validShare).toFixed(1)} % of the time, p99 of their age ${ageP99Ms ?? "-"} ms, ${outliers} outliers`,
-      };
-    },
+    conclude: () => summarize(venue.oracles.events, { feeds, measured }),
   };
 }
 
-async function pathsOf({ feeds, replay }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
+/** `measured` is in seconds, without `until`. */
+async function summarize(
+  events: ModuleClient<typeof oracles>["events"],
+  { feeds, measured }: { readonly feeds: readonly RunningFeed[]; readonly measured: Readonly<Record<"from" | "until", number>> },
+): Promise<ModuleReport> {
+  const isMeasured = ({ timeMs }: { readonly timeMs: number }): boolean => timeMs < 1_000 * measured.until;
+  const indexed = (await eventsSince(events.indexed, 1_000 * measured.from)).filter(isMeasured);
+  const outliers = (await eventsSince(events.outlier, 1_000 * measured.from)).filter(isMeasured).length;
+  const [valid = [], jumping = []] = ["valid", "jumping"].map((status) =>
+    indexed.filter(({ fields }) => fields.status === status && feeds.some(({ feed }) => feed === fields.feed)),
+  );
+  const shareOf = (count: number): number => Math.floor((1e4 * count) / (feeds.length * (measured.until - measured.from))) / 1e4;
+  const [validShare, jumpingShare] = [shareOf(valid.length), shareOf(jumping.length)];
+  const ageP99Ms = quantileOf(
+    valid.map(({ timeMs, fields }) => timeMs - fields.reportedMs),
+    0.99,
+  );
+  const summary: OraclesSummary = { validShare, jumpingShare, ageP99Ms, outliers };
+  return {
+    summary,
+    text: `indices valid ${(100 * validShare).toFixed(1)} % of the time and jumping ${(100 * jumpingShare).toFixed(1)} %, p99 of their age ${ageP99Ms ?? "-"} ms, ${outliers} outliers`,
+  };
+}
+
+async function pathsOf({ feeds, replay, isHeld }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
   if (replay !== undefined) return replayedFeeds(await readPriceFile(replay.file), replay, feeds);
-  return walkingFeeds({ feeds, calmSeconds: isMeasured ? CALM_SECONDS.measured : CALM_SECONDS.live, random: Math.random });
+  return walkingFeeds({ feeds, calmSeconds: isMeasured && isHeld ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
 }
 
 /** The liars agree on a side, which changes every ten seconds. */
