@@ -87,7 +87,7 @@ const SPREAD_PART = 0.25;
 /** W6: the least throughput of sealed transactions that is assumed until one is refused. */
 const SEALED_BURST_PER_MS = 0.2;
 /** W8: the part of the backlog bound that a flood gets beside urgent work. */
-const RESERVING_BOUND_PART = 0.25;
+const RESERVING_BOUND_PART = 0.1;
 /** About the least work in a request that is refused unread. */
 const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
