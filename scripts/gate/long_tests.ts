@@ -189,6 +189,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/settle.test.ts",
   "test/testnet/start_testnet.test.ts",
   "test/testnet/surroundings.test.ts",
+  "modules/markets/test/testnet_incidents.test.ts",
   "modules/markets/test/testnet_trading.test.ts",
   "modules/margin/test/traders.test.ts",
   "test/testnet/transactions.test.ts",
