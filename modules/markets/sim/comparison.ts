@@ -3,6 +3,7 @@
 
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import {
   ASSETS,
   beginningOfTrade,
@@ -19,7 +20,7 @@ import {
 import type { BlockPlan } from "./local_chain.ts";
 import { isInAuction } from "./model_prices.ts";
 import { describeCode, ModelledChain } from "./modelled_chain.ts";
-import { type RandomTraders, randomOperations } from "./random_operations.ts";
+import { type RandomTraders, randomOperations, randomTaker } from "./random_operations.ts";
 
 /** The version of the markets, or an upgrade from 1 to 2 after a quarter of the operations. */
 export type Versions = 1 | 2 | "upgrade";
@@ -67,6 +68,8 @@ const DRY_RUN_CHANCE = 0.1;
 const RESTORE_CHANCE = 0.05;
 const PLAN_HEIGHTS_AHEAD = 4;
 const GAP_MS_MAX = 100_000;
+const CROWD_CHANCE = 0.15;
+const CROWD = 12;
 const MONTH_MS = 30 * 86_400_000;
 
 /** Quote numbers of version 2 lie among the holdings (X75), and nobody trades once those are full. So only some seeds get that far. */
@@ -129,7 +132,10 @@ class ComparedRun {
     if (this.operations < this.#upgradeAfter) return undefined;
     this.#upgradeAfter = Number.POSITIVE_INFINITY;
     const { ledger, chainId } = this.#both.chain;
-    return [upgradeAt(ledger.height + PLAN_HEIGHTS_AHEAD, chainId)];
+    // X72: the upgrade has to lower this number.
+    const empty = { type: "quote", subaccount: 0, market: 1, layer: 0, bid: 0, bidSize: 0, ask: 0, askSize: 0, tillMs: 0 } as const;
+    const operations = [encodeMarketOperation({ ...empty, number: Number.MAX_SAFE_INTEGER })];
+    return [upgradeAt(ledger.height + PLAN_HEIGHTS_AHEAD, chainId), { sender: ISSUER, operations }];
   }
 
   /** X27 and X54 need gaps of months and of minutes. */
@@ -145,10 +151,18 @@ class ComparedRun {
     const sending = (): Sending => this.#randomSending();
     return {
       afterMs: this.#randomGapMs(),
-      sealed: many(5, sending),
+      sealed: stream.chance(CROWD_CHANCE) ? this.#randomTakers() : many(5, sending),
       groups: stream.chance(0.2) ? [[sending(), ...many(2, sending)], ...many(1, () => [sending()])] : [],
       open: many(8, sending),
     };
+  }
+
+  #randomTakers(): readonly Sending[] {
+    const market = this.#stream.between(1, 2);
+    return Array.from({ length: CROWD }, () => {
+      const sender = this.#stream.pick(TRADERS);
+      return { sender, operations: [randomTaker(this.#traders, { sender, market })] };
+    });
   }
 
   #randomSending(): Sending {

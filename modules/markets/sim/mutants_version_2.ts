@@ -13,6 +13,7 @@ const STATE = "modules/markets/state/markets_state.ts";
 const STEP = "modules/markets/state/market_step.ts";
 const TERMS = "modules/markets/state/order_terms.ts";
 const TRADING = "modules/markets/state/trading.ts";
+const STRATEGIES_TEST = "modules/markets/test/strategies.test.ts";
 /** The model never halts a market, so only this test can find the bugs of X47. */
 const AUCTIONS_TEST = "modules/markets/test/auctions.test.ts";
 
@@ -120,6 +121,7 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     find: "    if (step.isDust(order, beside)) return step.drop(order, GONE_REASONS.money);\n",
     replace: "",
     what: "A quote that passed by a huge price slides, and stays as dust.",
+    test: STRATEGIES_TEST,
   },
   {
     name: "immediate-orders-need-room",
@@ -288,7 +290,7 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     find: "if (price !== 0 && !this.#tradeAt(price)) return;",
     replace: "if (price !== 0) this.#tradeAt(price);",
     what: "Orders of one lot use up an auction's trades, and the others end unfilled.",
-    test: "modules/markets/test/strategies.test.ts",
+    test: STRATEGIES_TEST,
   },
   {
     name: "step-not-checked",

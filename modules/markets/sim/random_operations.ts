@@ -56,6 +56,8 @@ const SUBACCOUNTS = 2;
 /** Prices and sizes are drawn around these values. */
 const PRICE = 1_000;
 const SIZE = 40;
+/** X54: in the first two markets, a sale that sweeps the book is worth more than this at the bid, and less at its cut limit. */
+const SWEEP_UNITS = [3_800, 7_600];
 const IDS = 24;
 const MARKETS_MAX = 4;
 const UNKNOWN_ASSET = 99;
@@ -72,7 +74,7 @@ const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
   [22, quote],
   [10, cancel],
   [2, cancelAll],
-  [0.3, orderLimitSet],
+  [0.6, orderLimitSet],
   [1, cancelAfter],
   [3, moveMoney],
   [1, agentSet],
@@ -107,6 +109,7 @@ function chosen(traders: RandomTraders, sender: AccountId): MarketOperation {
 /** Draws one or a few operations, some of them linked. */
 export function randomOperations(traders: RandomTraders, sender: AccountId): Operation[] {
   const { stream } = traders;
+  if (stream.chance(0.02)) return repeatedCancels(traders, sender);
   const count = stream.chance(0.5) ? 1 : stream.between(2, 5);
   const isLinked = stream.chance(0.4);
   return Array.from({ length: count }, (_, index) => {
@@ -114,6 +117,23 @@ export function randomOperations(traders: RandomTraders, sender: AccountId): Ope
     const isOpen = index === count - 1 && !stream.chance(0.01);
     return isLinked && !isOpen ? { ...operation, flags: operation.flags | OPERATION_FLAG_LINKED } : operation;
   });
+}
+
+/** X76: each finds the mark of the one before. */
+function repeatedCancels(traders: RandomTraders, sender: AccountId): Operation[] {
+  const scope = inMarket(traders, sender);
+  const sides = traders.stream.shuffled(["buy", "sell"] as const);
+  return sides.map((side) => encodeMarketOperation({ type: "cancelAll", ...scope, sides: side }));
+}
+
+/** One of many takers that meet in the middle of a market (X80). Some are small enough for the book's better prices. */
+export function randomTaker(traders: RandomTraders, { sender, market }: { readonly sender: AccountId; readonly market: number }): Operation {
+  const { stream } = traders;
+  const side = stream.pick(["buy", "sell"] as const);
+  const price = PRICE + (side === "buy" ? 1 : -1) * stream.between(0, 9);
+  const size = stream.chance(0.4) ? stream.between(1, 3) : someSize(stream);
+  const terms = { side, mode: "immediateOrCancel", price, size, tillMs: 0, id: IDS + stream.below(IDS) } as const;
+  return encodeMarketOperation({ type: "place", subaccount: someSubaccount(traders, sender), market, ...terms });
 }
 
 /** Picks a subaccount that the sender trades for. */
@@ -142,7 +162,12 @@ function limitOf(stream: Stream, { side, mode }: { readonly side: Side; readonly
   return PRICE + (side === "buy" ? -1 : 1) * (stream.chance(0.15) ? stream.between(90, 450) : stream.between(2, 9));
 }
 
-const someSize = (stream: Stream): number => (stream.chance(0.01) ? stream.pick([0, 2 ** 32 - 1]) : stream.between(1, SIZE));
+/** Round sizes let orders fill each other exactly, which the price of an auction depends on (X71). */
+function someSize(stream: Stream): number {
+  if (stream.chance(0.01)) return stream.pick([0, 2 ** 32 - 1]);
+  return stream.chance(0.6) ? SIZE / stream.pick([1, 2, 2, 4]) : stream.between(1, SIZE);
+}
+
 /** A few sweep the book, or are larger than any order may be. */
 function termsOf(
   stream: Stream,
@@ -195,7 +220,7 @@ function someNumber({ stream, model }: RandomTraders): number {
 const usesVersion2 = ({ stream, model }: RandomTraders, chance: number): boolean => stream.chance(model.version > 1 ? chance : chance / 10);
 
 function orderLimitSet({ stream }: RandomTraders): MarketOperation {
-  return { type: "orderLimitSet", subaccount: stream.below(SUBACCOUNTS + 1), units: stream.chance(0.6) ? 0 : stream.between(100, 500) };
+  return { type: "orderLimitSet", subaccount: stream.below(SUBACCOUNTS + 1), units: stream.pick([0, 0, stream.between(100, 500), ...SWEEP_UNITS]) };
 }
 
 /** Mostly cancels an order that exists. */

@@ -67,6 +67,7 @@ const QUOTE_INTERVAL_MS = 250;
 const TAKE_INTERVAL_MS = 1_000;
 const PAY_INTERVAL_MS = 2_000;
 const DUST_INTERVAL_MS = 2_000;
+const DUST_VICTIMS = 4;
 /** LN8: a higher fee class runs first. */
 const DUST_FEE_FACTOR = 4;
 const LATE_MS_MAX = 1_000;
@@ -173,15 +174,27 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     return made.ok ? made.transaction : undefined;
   }
 
-  /** Its transactions count neither as orders nor as shut out. */
-  function startDuster(who: FundedAccount): Promise<void> {
+  async function take(trader: Trader, market: number): Promise<void> {
+    const id = trader.nonce++;
+    const side = Math.random() < 0.5 ? "buy" : "sell";
+    const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
+    const size = 1 + SIZES.order + Math.floor(Math.random() * SIZES.order);
+    const operations = [placeOrder({ market, side, price, size, id, mode: "immediateOrCancel" })];
+    const made = sealed(trader, { nonce: id, operations, feeFactor: 1 });
+    if (made !== undefined) await submit(trader, { ...made, sent: { type: "order", owner: trader.account.id, id }, orders: 1 });
+  }
+
+  /** Its transactions count neither as orders nor as shut out. The victims send an order with each burst, so that they share its block. */
+  function startDuster(who: FundedAccount, victims: readonly Trader[]): Promise<void> {
     const trader = traderOf(who, 0);
     const bursts = prices.map((_, at) => dustFor(at + 1));
     let round = 0;
     return repeat(DUST_INTERVAL_MS, async () => {
-      const burst = bursts[round++ % markets] ?? [];
+      const market = 1 + (round++ % markets);
+      const burst = bursts[market - 1] ?? [];
       const made = burst.flatMap((operations) => sealed(trader, { nonce: trader.nonce++, operations, feeFactor: DUST_FEE_FACTOR }) ?? []);
-      await Promise.all(made.map((transaction) => submit(trader, { ...transaction, sent: undefined, orders: 0 })));
+      const dust = made.map((transaction) => submit(trader, { ...transaction, sent: undefined, orders: 0 }));
+      await Promise.all([...dust, ...victims.map((victim) => take(victim, market))]);
     });
   }
 
@@ -199,24 +212,13 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   }
 
   /** A taker also sends transfers now and then, so that the latency of a fill can be compared with that of a transfer. */
-  function startTaker(who: FundedAccount, index: number): readonly Promise<void>[] {
-    const trader = traderOf(who, index);
+  function startTaker(trader: Trader): readonly Promise<void>[] {
     const { account } = trader;
-    const take = async (): Promise<void> => {
-      const id = trader.nonce++;
-      const market = 1 + Math.floor(Math.random() * markets);
-      const side = Math.random() < 0.5 ? "buy" : "sell";
-      const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
-      const size = 1 + SIZES.order + Math.floor(Math.random() * SIZES.order);
-      const operations = [placeOrder({ market, side, price, size, id, mode: "immediateOrCancel" })];
-      const made = sealed(trader, { nonce: id, operations, feeFactor: 1 });
-      if (made !== undefined) await submit(trader, { ...made, sent: { type: "order", owner: account.id, id }, orders: 1 });
-    };
     const pay = (): Promise<void> => {
       const { bytes, hash } = signed(account, trader.nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
       return submit(trader, { bytes, hash, sent: { type: "transfer", hash }, orders: 0 });
     };
-    return [repeat(TAKE_INTERVAL_MS, take), repeat(PAY_INTERVAL_MS, pay)];
+    return [repeat(TAKE_INTERVAL_MS, () => take(trader, 1 + Math.floor(Math.random() * markets))), repeat(PAY_INTERVAL_MS, pay)];
   }
 
   async function listen(baseUrl: string, from: Height): Promise<void> {
@@ -235,8 +237,9 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
         for (const [at, next] of walks.entries()) prices[at] = next();
       }, QUOTE_INTERVAL_MS);
       ending.signal.addEventListener("abort", () => clearInterval(walk), { once: true });
-      running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
-      if (options.duster !== undefined) running.push(startDuster(options.duster));
+      const taking = takers.map(traderOf);
+      running.push(...makers.map(startMaker), ...taking.flatMap(startTaker));
+      if (options.duster !== undefined) running.push(startDuster(options.duster, taking.slice(0, DUST_VICTIMS)));
     },
     count() {
       const [witness] = targets();
