@@ -127,7 +127,10 @@ function repeatedCancels(traders: RandomTraders, sender: AccountId): Operation[]
 }
 
 /** One of many takers that meet in the middle of a market (X80). Some are small enough for the book's better prices. */
-export function randomTaker(traders: RandomTraders, { sender, market }: { readonly sender: AccountId; readonly market: number }): Operation {
+export function randomTaker(
+  traders: RandomTraders,
+  { sender, market }: { readonly sender: AccountId; readonly market: number },
+): Operation {
   const { stream } = traders;
   const side = stream.pick(["buy", "sell"] as const);
   const price = PRICE + (side === "buy" ? 1 : -1) * stream.between(0, 9);
@@ -220,7 +223,11 @@ function someNumber({ stream, model }: RandomTraders): number {
 const usesVersion2 = ({ stream, model }: RandomTraders, chance: number): boolean => stream.chance(model.version > 1 ? chance : chance / 10);
 
 function orderLimitSet({ stream }: RandomTraders): MarketOperation {
-  return { type: "orderLimitSet", subaccount: stream.below(SUBACCOUNTS + 1), units: stream.pick([0, 0, stream.between(100, 500), ...SWEEP_UNITS]) };
+  return {
+    type: "orderLimitSet",
+    subaccount: stream.below(SUBACCOUNTS + 1),
+    units: stream.pick([0, 0, stream.between(100, 500), ...SWEEP_UNITS]),
+  };
 }
 
 /** Mostly cancels an order that exists. */

@@ -7,8 +7,9 @@ import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { TICK_VALUE, UNIT } from "./parameters.ts";
 
 const HUGE_PRICE = (DEFAULT_MARKET_FIGURES.orderUnitsMin * UNIT) / TICK_VALUE;
-/** Together more orders than a market has trades in a block (X26). One sealed transaction holds those of one subaccount. */
-const SUBACCOUNTS = Array.from({ length: 9 }, (_, index) => index);
+/** Together three times the trades that a market has in a block (X26), because a burst spreads over several blocks. One sealed
+ *  transaction holds the orders of one subaccount. */
+const SUBACCOUNTS = Array.from({ length: 27 }, (_, index) => index);
 const ORDERS_OF_SUBACCOUNT = 1_000;
 const GRAINS = 4 * ORDERS_OF_SUBACCOUNT * HUGE_PRICE;
 

@@ -35,7 +35,7 @@ export const MARKET_OPTIONS = {
     about: "two-sided quotes per second of all makers (16 for each maker and market); needs --markets",
   },
   takers: { type: "string", value: "N", about: "traders that send a sealed order each second (20); needs --markets" },
-  dust: { type: "boolean", about: "one more trader tries to shut the others out with 9,000 orders of one lot at a time; needs --markets" },
+  dust: { type: "boolean", about: "one more trader tries to shut the others out with 27,000 orders of one lot at a time; needs --markets" },
   "auction-ms": {
     type: "string",
     value: "N",

@@ -66,7 +66,7 @@ const REQUEST_DEADLINE_MS = 5_000;
 const QUOTE_INTERVAL_MS = 250;
 const TAKE_INTERVAL_MS = 1_000;
 const PAY_INTERVAL_MS = 2_000;
-const DUST_INTERVAL_MS = 2_000;
+const DUST_INTERVAL_MS = 4_000;
 const DUST_VICTIMS = 4;
 /** LN8: a higher fee class runs first. */
 const DUST_FEE_FACTOR = 4;
