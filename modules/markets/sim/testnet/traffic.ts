@@ -67,6 +67,7 @@ const QUOTE_INTERVAL_MS = 250;
 const TAKE_INTERVAL_MS = 1_000;
 const PAY_INTERVAL_MS = 2_000;
 const DUST_INTERVAL_MS = 4_000;
+const DUST_DELAY_MS = 1_000;
 const DUST_VICTIMS = 4;
 /** LN8: a higher fee class runs first. */
 const DUST_FEE_FACTOR = 4;
@@ -189,13 +190,17 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     const trader = traderOf(who, 0);
     const bursts = prices.map((_, at) => dustFor(at + 1));
     let round = 0;
-    return repeat(DUST_INTERVAL_MS, async () => {
+    const sendBurst = async (): Promise<void> => {
       const market = 1 + (round++ % markets);
+      // X77: a market without an ask and without a trade has no band, and dust would set its price.
+      const book = targets().length === 0 ? undefined : await rpcOf(targets, 0).book({ market });
+      if (book?.ok !== true || book.value.asks.length === 0) return;
       const burst = bursts[market - 1] ?? [];
       const made = burst.flatMap((operations) => sealed(trader, { nonce: trader.nonce++, operations, feeFactor: DUST_FEE_FACTOR }) ?? []);
       const dust = made.map((transaction) => submit(trader, { ...transaction, sent: undefined, orders: 0 }));
       await Promise.all([...dust, ...victims.map((victim) => take(victim, market))]);
-    });
+    };
+    return pause(DUST_DELAY_MS, ending.signal).then(() => repeat(DUST_INTERVAL_MS, sendBurst));
   }
 
   function startMaker(who: FundedAccount, maker: number): Promise<void> {
