@@ -7,7 +7,11 @@ import { venueRoute } from "../../../types/venue/routes.ts";
 
 const EVERY_MS = 2_000;
 
-const Account = ({ id }: { readonly id: string }) => <a href={`#/account/${id}`}>{shortHash(id)} </a>;
+const Account = ({ id }: { readonly id: string }) => (
+  <>
+    <a href={`#/account/${id}`}>{shortHash(id)}</a>{" "}
+  </>
+);
 
 export function Page({ node }: PageProps) {
   const venue = useAnswer(`${node}${venueRoute.path}`, venueRoute.response.read, EVERY_MS);

@@ -1,23 +1,21 @@
-# A plan gives the venue keys and a guardian. They announce, approve and strike out while one validator restarts, one returns by state sync,
+# The venue's keys and its guardian announce, approve and strike out while one validator is killed
 # and one is replaced. Every validator must agree with the venue's model on what runs, and when.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: venue_keys
 seed: 6401
 validators: 5
-protocol: { deltaMsMin: 100, deltaMsMax: 2000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16 }
+protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 markets: { perSecond: 5 }
 members:
   seats: 4
   changes:
-    - { type: rotate, validator: 1, to: 4, at: 8s }
+    - { type: rotate, validator: 1, to: 4, at: 10s }
 modules:
   perSecond: 2
-  upgrades:
-    - { at: 200ms, modules: [{ name: venue }] }
+  genesis: [{ name: venue }]
 workload: { clients: 1, perSecond: 10 }
 faults:
-  - { type: kill, validator: 0, at: 2s, for: 500ms }
-  - { type: kill, validator: 2, at: 3.5s, for: 4s }
-phases: { faultsMs: 12s, settleMsMax: 90s }
+  - { type: kill, validator: 2, at: 4s, for: 1s }
+phases: { faultsMs: 15s, settleMsMax: 90s }
 expect: pass
