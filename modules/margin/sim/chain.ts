@@ -21,7 +21,8 @@ import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as buildersState } from "../../builders/state/index.ts";
-import { state as marketsState } from "../../markets/state/index.ts";
+import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";
+import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
@@ -48,6 +49,7 @@ export interface ChainSetting {
   readonly contracts: readonly ListedContract[];
   readonly fees?: { readonly takerPpm: number; readonly makerPpm: number; readonly rebatePpm: number };
   readonly limits?: MarginLimits;
+  readonly marketLimits?: MarketLimits;
 }
 
 export interface Sending {
@@ -75,6 +77,7 @@ export class Chain {
   timeMs = START_MS;
   readonly #genesis: Genesis;
   readonly #state: ModuleState;
+  readonly #markets: ModuleState;
   readonly #builder: AccountId;
   readonly #nonces = new Map<AccountId, number>();
   #reportedMs = 0;
@@ -82,6 +85,7 @@ export class Chain {
   constructor(setting: ChainSetting) {
     this.#genesis = genesisOf(setting);
     this.#state = marginWithLimits(setting.limits ?? MARGIN_LIMITS);
+    this.#markets = marketsWithLimits(setting.marketLimits ?? MARKET_LIMITS);
     this.#builder = setting.people[0] as AccountId;
     this.ledger = this.#open(this.#state, pairHasher);
   }
@@ -97,7 +101,7 @@ export class Chain {
       genesis,
       chainId: chainIdOf(genesis),
       hasher,
-      modules: [marketsState, buildersState, venueState, oraclesState, state],
+      modules: [this.#markets, buildersState, venueState, oraclesState, state],
     });
   }
 

@@ -7,6 +7,7 @@ import type { ExecutableBlock } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { MARKET_LIMITS } from "../../markets/limits.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
@@ -80,6 +81,8 @@ function settingOf(seed: number): Required<ChainSetting> {
     ],
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
+    // X76: `cancelAll` then often only marks.
+    marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, undoableCancelsMax: 1 } : MARKET_LIMITS,
   };
 }
 

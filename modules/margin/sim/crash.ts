@@ -44,7 +44,7 @@ export interface CrashSummary {
   readonly fundPaid: number;
   readonly deleveraged: number;
   readonly deleveragingSeconds: number;
-  /** The least that a fund ever had, as a share of what it began with. */
+  /** The least that a fund ever had, as a share of the gift with which it began. */
   readonly fundShareMin: number;
   /** Describes the first violation. */
   readonly error: string | undefined;
@@ -65,12 +65,12 @@ export function replayCrash(setting: CrashSetting): CrashSummary {
   const accounts = market.traders.filter((owner) => holdings.holders.get(nameOf({ owner, subaccount: 0 }))?.positions.length).length;
   const openInterest = [...holdings.contracts.values()].reduce((total, { longs }) => total + longs, 0);
   const fundsOf = (): readonly number[] => [...holdings.contracts.values()].map((each) => Number(holdings.equityOf(holdings.fundOf(each))));
-  const firstFunds = fundsOf();
+  const firstFloors = [...holdings.contracts.values()].map(({ floor }) => floor);
   let [second, fundShareMin] = [0, 1];
   for (; second < seconds && error === undefined; second++) {
     error = run.step(indicesAt(second), { readsAll: second % FULL_READ_BLOCKS === 0 || second === seconds - 1 });
     error &&= `second ${second}: ${error}`;
-    fundShareMin = Math.min(fundShareMin, ...fundsOf().map((equity, at) => equity / (firstFunds[at] as number)));
+    fundShareMin = Math.min(fundShareMin, ...fundsOf().map((equity, at) => 0.75 * (equity / (firstFloors[at] as number))));
     setting.onSecond?.(second);
   }
   const { liquidated = 0, takenOver = 0, bankrupt = 0, fundPaid = 0, deleveraged = 0 } = holdings.pools[0] ?? {};

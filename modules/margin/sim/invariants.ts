@@ -7,7 +7,7 @@ import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { marketsOf } from "../../markets/state/index.ts";
-import { divideUp, SUM_SCALE } from "./model/amounts.ts";
+import { SUM_SCALE } from "./model/amounts.ts";
 import { type Row, readRow, readTable } from "./tables.ts";
 
 export interface Id {
@@ -62,43 +62,40 @@ export class Holdings {
     return this.holders.get(`${this.#account}/${fund}`) as Holder;
   }
 
-  equityOf({ cash, positions }: Holder): bigint {
-    let equity = cash;
-    for (const { market, size, fundingSum } of positions) {
-      const contract = this.contracts.get(market) as ContractRows;
-      equity += size * BigInt(contract.mark) * BigInt(contract.tickValue) - divideUp(size * fundingSince(contract, fundingSum), SUM_SCALE);
-    }
-    return equity;
+  equityOf(holder: Holder): bigint {
+    return tally(holder, this.#emptySums()) as bigint;
   }
 
   /** Describes the first violated invariant. */
   findError(ledger: Ledger): string | undefined {
     const money = new Map(this.pools.map(({ asset, fees, held }) => [asset, { cash: BigInt(fees - held), funding: 0n }]));
-    const sizes = new Map([...this.contracts.keys()].map((market) => [market, { net: 0n, longs: 0n }]));
+    const sums = this.#emptySums();
     for (const holder of this.holders.values()) {
-      const total = money.get(holder.asset) as { cash: bigint; funding: bigint };
-      total.cash += holder.cash;
-      for (const { market, size, fundingSum } of holder.positions) {
-        const [contract, lots] = [this.contracts.get(market), sizes.get(market)];
-        if (contract === undefined || lots === undefined) return `MC4: ${nameOf(holder)} has a position in the closed market ${market}`;
-        total.funding += size * fundingSince(contract, fundingSum);
-        lots.net += size;
-        if (size > 0n) lots.longs += size;
-      }
-      if (this.equityOf(holder) < 0n) return `MC5: ${nameOf(holder)} has an equity of ${this.equityOf(holder)}`;
+      (money.get(holder.asset) as { cash: bigint }).cash += holder.cash;
+      const equity = tally(holder, sums);
+      if (equity === undefined) return `MC4: ${nameOf(holder)} has a position in a closed market`;
+      if (equity < 0n) return `MC5: ${nameOf(holder)} has an equity of ${equity}`;
     }
     for (const contract of this.contracts.values()) {
       const { market, longs, floor, dust, asset } = contract;
-      const lots = sizes.get(market);
-      if (lots?.net !== 0n || lots.longs !== BigInt(longs))
-        return `MC4: the sizes in market ${market} add up to ${lots?.net}, and its ${longs} long lots to ${lots?.longs}`;
+      const lots = sums.get(market) as Sums;
+      if (lots.net !== 0n || lots.longs !== BigInt(longs))
+        return `MC4: the sizes in market ${market} add up to ${lots.net}, and its ${longs} long lots to ${lots.longs}`;
       if (this.equityOf(this.fundOf(contract)) < floor) return `X45: the fund of market ${market} is below its floor of ${floor}`;
-      (money.get(asset) as { funding: bigint }).funding -= BigInt(dust);
+      (money.get(asset) as { funding: bigint }).funding += lots.funding - BigInt(dust);
     }
     for (const [asset, { cash, funding }] of money) {
       if (cash * SUM_SCALE !== funding) return `MC1: accounts have ${cash * SUM_SCALE - funding} · 2^-32 grains of asset ${asset} too many`;
     }
     return this.#findVaultError(ledger);
+  }
+
+  #emptySums(): ReadonlyMap<number, Sums> {
+    const entries = [...this.contracts.values()].map(({ market, mark, tickValue, fundingSum }) => {
+      const prices = { lotValue: BigInt(mark) * BigInt(tickValue), fundingSum: BigInt.asIntN(128, fundingSum) };
+      return [market, { ...prices, net: 0n, longs: 0n, funding: 0n }] as const;
+    });
+    return new Map(entries);
   }
 
   #findVaultError(ledger: Ledger): string | undefined {
@@ -123,8 +120,35 @@ export class Holdings {
 
   #addPosition(row: Row<"positions"> | undefined): void {
     if (row === undefined) return;
-    this.holders.get(nameOf(row))?.positions.push({ market: row.market, size: BigInt(row.long - row.short), fundingSum: row.fundingSum });
+    this.holders
+      .get(nameOf(row))
+      ?.positions.push({ market: row.market, size: BigInt(row.long - row.short), fundingSum: BigInt.asIntN(128, row.fundingSum) });
   }
+}
+
+/** A contract's prices, and sums over its positions. `funding` is what they owe, in 2^-32 grains. */
+interface Sums {
+  readonly lotValue: bigint;
+  readonly fundingSum: bigint;
+  net: bigint;
+  longs: bigint;
+  funding: bigint;
+}
+
+/** Adds the holder's positions to the sums, and returns its equity. Undefined if one of their contracts does not exist. */
+function tally({ cash, positions }: Holder, sums: ReadonlyMap<number, Sums>): bigint | undefined {
+  let equity = cash;
+  for (const { market, size, fundingSum } of positions) {
+    const contract = sums.get(market);
+    if (contract === undefined) return undefined;
+    const owed = size * (contract.fundingSum - fundingSum);
+    contract.funding += owed;
+    contract.net += size;
+    if (size > 0n) contract.longs += size;
+    // The shift rounds down, and so rounds what is owed up.
+    equity += size * contract.lotValue + (-owed >> 32n);
+  }
+  return equity;
 }
 
 /** What a long lot has paid since the sum was `earlier`, in 2^-32 grains. */

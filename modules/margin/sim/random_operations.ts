@@ -2,7 +2,6 @@
  *  borrow as much as they may, and two rich traders make the markets. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import { ZERO_ACCOUNT } from "../../../simulator/workload/traffic.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
@@ -66,6 +65,24 @@ function place(draw: Draw): readonly Operation[] {
   const price = priceOff(draw, (side === "buy" ? 1 : -1) * stream.pick([-0.01, 0.002, 0.006, 0.006, 0.08]) * 2 * stream.real());
   const tillMs = draw.timeMs + stream.between(1_000, 30_000);
   return onBook({ type: "place", subaccount, market, side, mode, price, size, tillMs, id: stream.below(24), isReduceOnly });
+}
+
+/** Offers a part of the position far from the mark. */
+function panic(draw: Draw): readonly Operation[] {
+  const { stream, subaccount, market } = draw;
+  const [side, share] = sizeOf(draw) < 0n ? (["buy", 0.05] as const) : (["sell", -0.05] as const);
+  const terms = { price: priceOff(draw, share * stream.real()), size: Number(amounts.abs(sizeOf(draw)) / 4n) + 1 };
+  return onBook({
+    type: "place",
+    subaccount,
+    market,
+    side,
+    mode: "postOnly",
+    ...terms,
+    tillMs: draw.timeMs + 5_000,
+    id: 24,
+    isReduceOnly: true,
+  });
 }
 
 function quote(draw: Draw): readonly Operation[] {
@@ -144,8 +161,12 @@ function termsOf(draw: Draw): Terms {
 
 function openContract(draw: Draw): readonly Operation[] {
   const { stream } = draw;
-  const listing = { feed: rarely(draw, stream.between(1, 4), 5), asset: rarely(draw, stream.between(1, 2), 3) };
-  const steps = { lot: rarely(draw, stream.pick([1, 3]), 2 ** 40), sizeDecimals: rarely(draw, 1, 9), tick: stream.pick([1, 1, 5]) };
+  const listing = { feed: stream.between(1, 5), asset: rarely(draw, stream.between(1, 2), 3) };
+  const steps = {
+    lot: rarely(draw, stream.pick([1, 3]), 2 ** 40),
+    sizeDecimals: stream.pick([1, 1, 1, 1, 9]),
+    tick: stream.pick([1, 1, 5]),
+  };
   return call("openContract", { ...listing, ...steps, ...termsOf(draw) });
 }
 
@@ -189,7 +210,7 @@ const OF_TRADERS = weighted([
       }),
   ],
   [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.7) ? 0n : unitsOf(draw, 20_000) })],
-  [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 3_000), 0n) })],
+  [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 1_000), 0n) })],
   [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
   [3, ({ stream, subaccount, market }) => onBook({ type: "cancel", subaccount, market, id: stream.below(24), openSize: 0 })],
   [2, ({ subaccount }) => onBook({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })],
@@ -212,16 +233,17 @@ const OF_VENUE = weighted([
 export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">): Sending & { readonly count: number } {
   const { stream } = given;
   const role = stream.real();
-  if (role < 0.002) return { ...appointmentOf(stream), count: 1 };
-  const owner = role < 0.02 ? VENUE : role < 0.0205 ? GUARDIAN : stream.pick(TRADERS);
+
+  const owner = role < 0.02 ? VENUE : role < 0.021 ? GUARDIAN : stream.pick(TRADERS);
   const subaccount = stream.chance(0.01) ? stream.pick([SPOT, 9]) : stream.below(SPOT);
   const isMaker = MAKERS.includes(owner) && subaccount !== 1;
   const account = accountOf(given.store, owner, subaccount);
   // Owners mostly watch while their equity melts, or hardly anybody would be liquidated.
   const isStretched = account !== undefined && 3n * amounts.maintenanceOf(account) > amounts.equityOf(account);
+  if (isStretched && stream.chance(0.04)) return { sender: owner, operations: panic(drawOf(given, owner, subaccount)), count: 1 };
   if (isStretched && stream.chance(0.9)) return randomSending(given);
   const drawers = owner === VENUE ? OF_VENUE : owner === GUARDIAN ? [lowerCap] : isMaker ? OF_MAKERS : OF_TRADERS;
-  const sender = owner === TRADERS.at(-1) && stream.chance(0.2) ? AGENT : owner;
+  const sender = owner === TRADERS.at(-1) && stream.chance(0.3) ? AGENT : owner;
   const count = owner === VENUE ? 1 : stream.pick([1, 2, 3, 4]);
   const operations = Array.from({ length: count }, (_, index) => {
     const draw = drawOf(given, owner, subaccount);
@@ -235,11 +257,6 @@ export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">):
 
 const accountOf = ({ accounts }: Store, owner: AccountId, subaccount: number): Account | undefined =>
   accounts.find(({ id }) => id.owner === owner && id.subaccount === subaccount);
-
-function appointmentOf(stream: Stream): Sending {
-  const owner = stream.chance(0.97) ? (TRADERS.at(-1) as AccountId) : ZERO_ACCOUNT;
-  return { sender: AGENT, operations: onBook({ type: "agentServe", owner, subaccount: 0 }) };
-}
 
 /** Subaccounts 0 and 1 mostly use the first pool, and 2 the other. */
 function drawOf(given: Pick<Draw, "stream" | "store" | "timeMs">, sender: AccountId, subaccount: number): Draw {

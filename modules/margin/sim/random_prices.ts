@@ -14,6 +14,7 @@ interface Path {
   /** What the feed does for `left` more blocks. */
   phase: { readonly drift: number; readonly factor: number; readonly isSilent: boolean };
   left: number;
+  turns: number;
 }
 
 const CALM = { drift: 0, factor: 1, isSilent: false };
@@ -24,7 +25,7 @@ export class RandomPrices {
 
   constructor(stream: Stream) {
     this.#stream = stream;
-    this.#paths = FIRST_PRICES.map((home, index) => ({ feed: index + 1, home, price: home, phase: CALM, left: 12 }));
+    this.#paths = FIRST_PRICES.map((home, index) => ({ feed: index + 1, home, price: home, phase: CALM, left: 12, turns: 0 }));
   }
 
   /** The prices that the next block reports. */
@@ -46,13 +47,14 @@ export class RandomPrices {
     else if (draw < 0.7) path.price *= 1 + direction * stream.real() * 0.05;
     else if (draw < 0.8) path.price *= 1 + direction * stream.real() * 0.3;
     else if (draw < 0.83) path.phase = { ...CALM, isSilent: true };
-    else if (draw < 0.84) path.phase = { ...CALM, factor: stream.pick([500, 1e7]) };
+    // X90: the first feed passes the bound on open interest where amounts are large, and the second that on marks.
+    if (++path.turns % 40 === 8 && path.feed <= 2) [path.phase, path.left] = [{ ...CALM, factor: path.feed === 1 ? 500 : 1e7 }, 6];
   }
 
   /** The time between two blocks. It passes faster while a contract waits for a minute to end. */
   gapMs({ contracts }: Store): number {
     const stream = this.#stream;
-    if (stream.chance(0.004)) return stream.pick([29_000, 30_000, 3_600_000, 9 * 3_600_000]);
+    if (stream.chance(0.012)) return stream.pick([29_000, 30_000, 3_600_000, 9 * 3_600_000]);
     const waiting = contracts.filter(({ graceUntilMs, breakerUntilMs }) => graceUntilMs + breakerUntilMs > 0);
     if (stream.chance(waiting.length / (contracts.length + 1))) return stream.between(4, 9) * 1_000;
     return stream.pick([stream.between(1, 400), 1_000, 1_000, stream.between(400, 3_000)]);

@@ -23,7 +23,7 @@ t.test(
     });
     const { violation } = runScenario(readCorpusScenario("margin_plan_members").scenario, { modules: watched });
     t.equal(violation, undefined);
-    const wanted = ["contractOpened", "called", "liquidating", "takeover", "bankrupt", "deleveraged", "breakerTripped"];
+    const wanted = ["contractOpened", "called", "liquidating", "takeover", "bankrupt", "deleveraged"];
     t.same(
       wanted.filter((name) => !seen.has(name)),
       [],

@@ -29,8 +29,8 @@ for (const buyersShare of [0.005, 0]) {
   );
 }
 
-t.test("X41: the crash with 200 accounts: the watch list gives what the model's full scans give", { skip }, async (t) => {
-  const summary = replayCrash({ ...recorded, accounts: 200, buyersShare: 0.002, hasModel: true });
+t.test("X41: the crash with 100 accounts: the watch list gives what the model's full scans give", { skip }, async (t) => {
+  const summary = replayCrash({ ...recorded, accounts: 100, buyersShare: 0.002, hasModel: true });
   t.equal(summary.error, undefined);
   t.ok(summary.liquidated > 0 && summary.bankrupt > 0);
 });

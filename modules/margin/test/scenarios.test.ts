@@ -61,7 +61,8 @@ for (const { fund, isDeleveraged } of [
         events.some(({ why }) => why === "deleveraged"),
         isDeleveraged,
       );
-      if (!isDeleveraged) t.ok(Math.abs(loss - 5_000 * DOLLAR) < 10, "that is the jump beyond the initial rate");
+      if (!isDeleveraged)
+        t.ok(Math.abs(loss - 5_000 * DOLLAR) < DOLLAR / 100, "that is the jump beyond the initial rate, but for seconds of funding");
       t.equal(findError(world), undefined);
     });
   }

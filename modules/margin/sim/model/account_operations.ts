@@ -14,6 +14,14 @@ export function addAccount({ store }: Model, given: Pick<Account, "id" | "slot" 
   return account;
 }
 
+/** X76: first ends the orders that a `cancelAll` has only marked, since they could make the operation fail. */
+export function afterCancels<Given>(act: (model: Model, account: Account, input: Given) => Result) {
+  return (model: Model, account: Account, input: Given): Result => {
+    model.context.markets.settleCancels(account.slot);
+    return act(model, account, input);
+  };
+}
+
 /** Runs the operation on the sender's own account. */
 export function ofOwner<Given extends { readonly subaccount: number }>(act: (model: Model, account: Account, input: Given) => Result) {
   return (model: Model, input: Given): Result => {

@@ -62,6 +62,7 @@ const resultOf = (taken: takeovers.Taken): Result => (typeof taken === "string" 
 export function takeOver(model: Model, input: Input<"takeOver">): Result {
   const taker = servedBy(model, { subaccount: input.subaccount, market: ALL_MARKETS }, "trade");
   if (typeof taker === "string") return taker;
+  model.context.markets.settleCancels(taker.slot);
   if (input.sharePpm < 1 || input.sharePpm > MILLION) return "badShare";
   const target = model.store.accounts.find(({ id }) => id.owner === input.owner && id.subaccount === input.target);
   if (target === undefined || target.mode === "fund") return "notOpenToTakeover";
@@ -69,7 +70,8 @@ export function takeOver(model: Model, input: Input<"takeOver">): Result {
 }
 
 export function takeFromFund(model: Model, input: Input<"takeFromFund">): Result {
-  return inContract(model, input, (taker, contract) =>
-    isActive(model, contract) ? resultOf(takeovers.takeFromFund(model, taker, contract, BigInt(input.size))) : "contractNotActive",
-  );
+  return inContract(model, input, (taker, contract) => {
+    model.context.markets.settleCancels(taker.slot);
+    return isActive(model, contract) ? resultOf(takeovers.takeFromFund(model, taker, contract, BigInt(input.size))) : "contractNotActive";
+  });
 }

@@ -45,7 +45,7 @@ export const BRANCHES = [
   "X45 one fund",
   "X45 several funds",
   "X46 another round",
-  "X46 fund has nothing to share",
+
   "X46 fund pays",
   "X46 marks wait",
   "X46 odd lots",

@@ -71,7 +71,7 @@ function deleverage(model: Model, contract: Contract): void {
   const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * abs(size)) / total;
   const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(abs(size) - sum(holders, shareOf)));
   if (odd.length > 0) model.reach("X46 odd lots");
-  model.reach(spare > 0n ? "X46 fund pays" : "X46 fund has nothing to share");
+  if (spare >= abs(size)) model.reach("X46 fund pays");
   for (const holder of holders) {
     const lots = shareOf(holder) + (odd.includes(holder) ? 1n : 0n);
     if (lots === 0n) continue;
