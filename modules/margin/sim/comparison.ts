@@ -76,7 +76,7 @@ function settingOf(seed: number): Required<ChainSetting> {
     contracts: [
       { feed: "A/USD", asset: first, lot: "0.1", tick: "0.01", initialPpm: 50_000, capUnits: 2_000_000 },
       { feed: "B/USD", asset: first, lot: "0.30", tick: "0.01", initialPpm: 100_000, capUnits: 2_000_000 },
-      { feed: "C/USD", asset: first, lot: "1", tick: "0.05", initialPpm: 70_001, capUnits: 150_000 },
+      { feed: "C/USD", asset: first, lot: "1", tick: "0.05", initialPpm: 70_001, capUnits: 40_000 },
       { feed: "A/USD", asset: second, lot: "0.1", tick: "0.02", initialPpm: 100_000, capUnits: 1_000_000 },
     ],
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },

@@ -70,14 +70,14 @@ function place(draw: Draw): readonly Operation[] {
 /** Offers a part of the position far from the mark. */
 function panic(draw: Draw): readonly Operation[] {
   const { stream, subaccount, market } = draw;
-  const [side, share] = sizeOf(draw) < 0n ? (["buy", 0.05] as const) : (["sell", -0.05] as const);
+  const [side, share] = sizeOf(draw) < 0n ? (["buy", 0.1] as const) : (["sell", -0.1] as const);
   const terms = { price: priceOff(draw, share * stream.real()), size: Number(amounts.abs(sizeOf(draw)) / 4n) + 1 };
   return onBook({
     type: "place",
     subaccount,
     market,
     side,
-    mode: "postOnly",
+    mode: stream.pick(["postOnly", "limit"] as const),
     ...terms,
     tillMs: draw.timeMs + 5_000,
     id: 24,
@@ -178,7 +178,7 @@ function marketSet({ stream, market }: Draw): readonly Operation[] {
 /** Leaves some contracts, since every draw needs one. */
 const settle = ({ market, store }: Draw) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
-const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([100_000, 1_500_000, 1_900_000]) });
+const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([20_000, 1_500_000, 1_900_000]) });
 const setTerms = (draw: Draw) => call("setTerms", { market: draw.market, ...termsOf(draw) });
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
@@ -223,10 +223,10 @@ const OF_MAKERS = [...OF_TRADERS, ...weighted([[220, quote]])];
 const OF_VENUE = weighted([
   [24, marketSet],
   [6, setTerms],
-  [5, openContract],
+  [8, openContract],
   [1, lowerCap],
   [2, settle],
-  [1, (draw) => [...onBook({ type: "marketSet", market: draw.market, state: "cancelsOnly" }), ...settle(draw), ...settle(draw)]],
+  [2, (draw) => [...onBook({ type: "marketSet", market: draw.market, state: "cancelsOnly" }), ...settle(draw), ...settle(draw)]],
 ]);
 
 /** A transaction of one to four operations, and how many they are. */
@@ -240,7 +240,7 @@ export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">):
   const account = accountOf(given.store, owner, subaccount);
   // Owners mostly watch while their equity melts, or hardly anybody would be liquidated.
   const isStretched = account !== undefined && 3n * amounts.maintenanceOf(account) > amounts.equityOf(account);
-  if (isStretched && stream.chance(0.04)) return { sender: owner, operations: panic(drawOf(given, owner, subaccount)), count: 1 };
+  if (isStretched && stream.chance(0.08)) return { sender: owner, operations: panic(drawOf(given, owner, subaccount)), count: 1 };
   if (isStretched && stream.chance(0.9)) return randomSending(given);
   const drawers = owner === VENUE ? OF_VENUE : owner === GUARDIAN ? [lowerCap] : isMaker ? OF_MAKERS : OF_TRADERS;
   const sender = owner === TRADERS.at(-1) && stream.chance(0.3) ? AGENT : owner;

@@ -5,29 +5,25 @@ import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/branches.ts";
 
-const reached = new Set<string>();
+/** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
+const SEEDS = [1, 2, 3, 4, 5, 6];
 
-for (const [seed, what] of [
-  [1, "small amounts"],
-  [2, "amounts near the bounds"],
-  [3, "narrow limits"],
-] as const) {
-  t.test(
-    `X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin, ${what}: codes, events and tables equal the model's`,
-    async (t) => {
-      const run = compareMargin({ seed, operations: 9_000 });
-      t.equal(run.difference, undefined);
-      for (const name of run.reached.keys()) reached.add(name);
-    },
-  );
-}
-
-t.test("X50, X52, X55, X65, X70, X90, X91: compareMargin: these seeds reach every branch, operation and error", async (t) => {
+function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
-  const missed = [
+  return [
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
   ];
-  t.same(missed, []);
+}
+
+t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {
+  const reached = new Set<string>();
+  for (const seed of SEEDS) {
+    if (seed > 3 && missedBy(reached).length === 0) break;
+    const run = compareMargin({ seed, operations: 9_000 });
+    t.equal(run.difference, undefined, `seed ${seed}`);
+    for (const name of run.reached.keys()) reached.add(name);
+  }
+  t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
 });

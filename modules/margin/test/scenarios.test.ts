@@ -17,12 +17,13 @@ t.test("X31, X32: the book is held 5 % above the index for an hour: no mark move
   world.trade("carol", "dave", 50_000, { price: 10_501 });
   const [marks, events] = [new Set(), new Set()];
   const prices = encodePrices([{ feed: 1, price: START_PRICE }]);
-  for (let second = 0; second < 3_600; second += 8) {
+  for (let second = 0; second <= 3_600; second += 8) {
     // A report that is dated 4 s ahead still counts 8 s later.
-    const report = slotsOf(oracles, "report", { timeMs: world.timeMs + (second === 0 ? 8_000 : 12_000), prices });
+    const afterMs = second === 0 ? 1_000 : 8_000;
+    const report = slotsOf(oracles, "report", { timeMs: world.timeMs + afterMs + 4_000, prices });
     const outcome = world.run(
       [1, 2, 3].map((reporter) => [`reporter ${reporter}`, report]),
-      second === 0 ? 4_000 : 8_000,
+      afterMs,
     );
     marks.add(world.contract().mark);
     for (const { name, market } of outcome.events) if (market === undefined || market === BTC) events.add(name);
