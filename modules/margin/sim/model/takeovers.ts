@@ -56,13 +56,14 @@ export function saleableOf(contract: Contract): bigint {
 export function takeFromFund(model: Model, taker: Account, contract: Contract, wanted: bigint): Taken {
   if (wanted === 0n) return "badAmount";
   const count = min(wanted, saleableOf(contract));
-  if (count === 0n) return "fundCannotSell";
   const { size } = positionOf(contract.fund, contract);
+  if (count < min(wanted, abs(size))) model.reach("X45 floor cuts a sale");
+  if (count === 0n) return "fundCannotSell";
   const direction = size > 0n ? 1n : -1n;
   const [part, discount] = [{ contract, lots: direction * count }, amounts.discountOf(contract)];
   const refusal = findRefusal(model, taker, [part], count * discount * contract.tickValue);
   if (refusal !== undefined) return refusal;
-  if (count < min(wanted, abs(size))) model.reach("X45 floor cuts a sale");
+
   const price = contract.mark - direction * discount;
   change(model, contract.fund, contract, { lots: -part.lots, price });
   change(model, taker, contract, { lots: part.lots, price });
