@@ -232,8 +232,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "bankrupt-accounts-stay",
     rule: "MC5",
     file: "watch_list",
-    find: "if (equity < 0) zones |= ZONE.negative;",
-    replace: "if (equity < -maintenance) zones |= ZONE.negative;",
+    find: "if (equity < 0) flags |= ZONE.negative;",
+    replace: "if (equity < -maintenance) flags |= ZONE.negative;",
     what: "An account passes to the fund only once it is deep below 0.",
   },
   {

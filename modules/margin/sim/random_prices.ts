@@ -47,9 +47,9 @@ export class RandomPrices {
     else if (draw < 0.7) path.price *= 1 + direction * stream.real() * 0.05;
     else if (draw < 0.8) path.price *= 1 + direction * stream.real() * 0.3;
     else if (draw < 0.83) path.phase = { ...CALM, isSilent: true };
-    // X90: the first feed passes the bound on open interest where amounts are large, and the second that on marks.
-    if (++path.turns % 16 === 8 && path.feed <= 2)
-      [path.phase, path.left] = [{ ...CALM, factor: ((path.feed === 1 ? 1e3 : 1e7) * path.home) / path.price }, 6];
+    // X90: two feeds pass the bound on open interest where amounts are large, and the third that on marks.
+    if ([8, 24].includes(++path.turns) && path.feed <= 3)
+      [path.phase, path.left] = [{ ...CALM, factor: ((path.feed <= 2 ? 1e3 : 1e7) * path.home) / path.price }, 6];
   }
 
   /** The time between two blocks. It passes faster while a contract waits for a minute to end. */

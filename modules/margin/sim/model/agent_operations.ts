@@ -70,8 +70,9 @@ export function takeOver(model: Model, input: Input<"takeOver">): Result {
 }
 
 export function takeFromFund(model: Model, input: Input<"takeFromFund">): Result {
+  const served = servedBy(model, input, "trade");
+  if (typeof served !== "string") model.context.markets.settleCancels(served.slot);
   return inContract(model, input, (taker, contract) => {
-    model.context.markets.settleCancels(taker.slot);
     return isActive(model, contract) ? resultOf(takeovers.takeFromFund(model, taker, contract, BigInt(input.size))) : "contractNotActive";
   });
 }
