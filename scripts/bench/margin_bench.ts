@@ -3,6 +3,8 @@
  *  Run: node scripts/bench/margin_bench.ts [accounts] */
 
 import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import type { Handlers, ModuleState } from "../../ledger/modules/interface.ts";
 import { state } from "../../modules/margin/state/index.ts";
 import { BTC, COIN, DOLLAR, MarginWorld, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/test/margin_world.ts";
@@ -109,6 +111,9 @@ function measureSeconds(hasher: Hasher, accounts: number): Pick<MarginBenchRepor
   const traders = namesOf(accounts / SUBACCOUNTS);
   const world = new MarginWorld({ traders, hasher, state: timed, terms: { capUnits: 500_000_000 } });
   openPositions(world, traders);
+  // What the set-up has left behind would otherwise be collected in one of the measured blocks.
+  setFlagsFromString("--expose-gc");
+  (runInNewContext("gc") as () => void)();
   const secondAt = (price: number): SecondFigures => {
     world.report({ [BTC]: price });
     const block = world.block([], 1_000 - (world.timeMs % 1_000));

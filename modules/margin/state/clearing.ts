@@ -1,5 +1,4 @@
-/** The clearing that the markets call for contract markets (X84). Each call begins with the store in step with the tables, and one that
- *  writes leaves it so. */
+/** The clearing that the markets call for contract markets (X84). Each call begins by reading again what a rollback has taken back. */
 
 import type { Clearing } from "../../markets/state/service.ts";
 import { Fills } from "./fills.ts";
@@ -39,8 +38,8 @@ export function createClearing(store: Store): Clearing {
     },
     fill(trade) {
       store.sync();
+      // The step is one undo scope, and its `check` flushes. So contract, pool and fund are written once for all its fills.
       fills.fill(trade);
-      store.flush();
     },
     covered(slot, market, flags, price, size) {
       const contract = contractOf(market);

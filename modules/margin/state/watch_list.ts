@@ -51,7 +51,8 @@ export class WatchList {
   /** By the entry of the contract: what the bounds were last compared with. */
   readonly #values = new Float64Array(CONTRACT_ENTRIES);
   readonly #fundings = new Float64Array(CONTRACT_ENTRIES);
-  readonly #seen: { readonly contract: Contract; readonly price: Price; readonly ppm: number }[] = [];
+  readonly #contracts: Contract[] = [];
+  readonly #seen: { readonly price: Price; readonly ppm: number }[] = [];
 
   constructor(store: Watched) {
     this.#store = store;
@@ -119,7 +120,8 @@ export class WatchList {
       // Another rate voids all bounds of the contract.
       this.#values[entry] = seen?.ppm === ppm ? price.lotValue : Number.POSITIVE_INFINITY;
       this.#fundings[entry] = price.whole + price.fraction / WORD;
-      this.#seen[entry] = { contract, price, ppm };
+      this.#contracts[entry] = contract;
+      this.#seen[entry] = { price, ppm };
     }
     return hasChanged;
   }
@@ -223,7 +225,7 @@ export class WatchList {
   }
 
   #contractOf(entry: number): Contract {
-    return (this.#seen[(this.#bounds[BOUND.length * entry + BOUND.contract] as number) | 0] as { readonly contract: Contract }).contract;
+    return this.#contracts[(this.#bounds[BOUND.length * entry + BOUND.contract] as number) | 0] as Contract;
   }
 
   #extendTo(entry: number): void {
