@@ -196,6 +196,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/markets/test/testnet_incidents.test.ts",
   "modules/markets/test/testnet_trading.test.ts",
   "modules/margin/test/traders.test.ts",
+  "modules/margin/test/memory.test.ts",
   "test/testnet/transactions.test.ts",
   "test/types/codec.test.ts",
   "test/types/codec_refusals.test.ts",
