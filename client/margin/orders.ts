@@ -51,7 +51,7 @@ export async function place(context: MarginContext, side: Side, request: MarginO
   const id = wholeNumberOf(chosen ?? lastOrderId, "id", ORDER_ID_MAX);
   const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
   const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
-  const [book, { quote }] = await Promise.all([
+  const [book, { quote, positions }] = await Promise.all([
     context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
     context.funded(account),
   ]);
@@ -59,6 +59,10 @@ export async function place(context: MarginContext, side: Side, request: MarginO
     throw inputError(
       `${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`,
     );
+  const position = positions.find((each) => each.market === market.market)?.size ?? 0;
+  // The chain would answer "freeTooLow".
+  if (reduceOnly === true && (side === "buy" ? position >= 0 : position <= 0))
+    throw inputError(`A reduce-only order to ${side} needs a ${side === "buy" ? "short" : "long"} position in ${market.symbol}.`);
   const { ticks, lots } = asInput(() =>
     previewOrder(termsFor(market, request), {
       side,

@@ -61,6 +61,7 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
   t.equal((await perps.deposit({ amount: "2000", ...FAST })).amount, "2000 USD");
   await t.rejects(perps.buy({ market, size: "1", ...FAST }), { reason: "freeTooLow", message: /Equity does not cover the initial margin/ });
   await t.rejects(perps.buy({ market, size: "0.1", reduceOnly: "false" }), refused(/`reduceOnly` must be true or false/));
+  await t.rejects(perps.sell({ market, size: "0.1", reduceOnly: true }), refused(/to sell needs a long position in BTC-PERP/));
   t.match(await perps.buy({ market, size: "0.2", ...FAST }), { status: "filled", averagePrice: "50050.0", fee: "4.5045" });
   const health = await perps.health();
   t.hasStrict(health, { status: "healthy", initialMargin: "1000", maintenanceMargin: "500", health: "3.97", leverage: "5.03" });
