@@ -337,7 +337,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     rule: "X90",
     file: "marks",
     find: " && mark < MARK_MAX && mark * tickValue < LOT_VALUE_MAX",
-    replace: " && mark < 8 * MARK_MAX && mark * tickValue < 2 ** 12 * LOT_VALUE_MAX",
+    replace: "",
     what: "An absurd index becomes the mark.",
   },
   {

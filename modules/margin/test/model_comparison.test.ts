@@ -6,7 +6,7 @@ import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
