@@ -135,7 +135,16 @@ export function randomTaker(
   const side = stream.pick(["buy", "sell"] as const);
   const price = PRICE + (side === "buy" ? 1 : -1) * stream.between(0, 9);
   const size = stream.chance(0.4) ? stream.between(1, 3) : someSize(stream);
-  const terms = { side, mode: "immediateOrCancel", price, size, tillMs: 0, id: IDS + stream.below(IDS) } as const;
+  // X26: enough of these use up the block's looks in vain.
+  const mode = stream.chance(0.25) ? "fillOrKill" : "immediateOrCancel";
+  const terms = {
+    side,
+    mode,
+    price,
+    size: mode === "fillOrKill" ? 3 * (size % SIZE) + SIZE : size,
+    tillMs: 0,
+    id: IDS + stream.below(IDS),
+  } as const;
   return encodeMarketOperation({ type: "place", subaccount: someSubaccount(traders, sender), market, ...terms });
 }
 
