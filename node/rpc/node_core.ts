@@ -62,22 +62,7 @@ interface NodeParts {
 }
 
 export function createNodeCore(parts: NodeParts): NodeCore {
-  const lanes = createLanePositions(parts.store, parts.summaries.at);
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
-
-  function transaction(hash: TransactionHash): TransactionStatus {
-    // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
-    const location = store.locate(hash);
-    const finality = location === undefined ? undefined : store.finality(location.height);
-    const operation = location === undefined ? undefined : store.operation(location.height);
-    const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
-    const place = location === undefined ? undefined : lanes.positionOf(location);
-    if (location === undefined || finality === undefined || receipt === undefined || place === undefined)
-      return unstoredStatus(parts, hash);
-    const { code, operationCodes } = receipt;
-    return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
-  }
-
   return {
     chainId: identity.chainId,
     genesis: identity.genesis,
@@ -86,7 +71,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return parts.admissionControl.refusal;
     },
     urgentPastLimit: () => ingress.urgent?.pastLimitCount ?? 0,
-    transaction,
+    transaction: createStatusReader(parts),
     sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
@@ -201,4 +186,21 @@ function blockAt(store: Store, height: Height): StoredBlock | undefined {
   const block = store.blockAt(height);
   if (finality === undefined || block === undefined) return undefined;
   return { blockHash: finality.blockHash, block, finality, operation: store.operation(height) };
+}
+
+function createStatusReader(parts: NodeParts): NodeCore["transaction"] {
+  const { store } = parts;
+  const lanes = createLanePositions(parts.store, parts.summaries.at);
+  return (hash: TransactionHash): TransactionStatus => {
+    // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
+    const location = store.locate(hash);
+    const finality = location === undefined ? undefined : store.finality(location.height);
+    const operation = location === undefined ? undefined : store.operation(location.height);
+    const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
+    const place = location === undefined ? undefined : lanes.positionOf(location);
+    if (location === undefined || finality === undefined || receipt === undefined || place === undefined)
+      return unstoredStatus(parts, hash);
+    const { code, operationCodes } = receipt;
+    return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
+  };
 }

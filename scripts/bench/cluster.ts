@@ -184,7 +184,7 @@ export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about
 /** Runs the testnet of this checkout. Ctrl-C ends the run early. `duration` is in seconds. */
 export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
   // The chain is one as `sealstone genesis` makes it.
-  const receipts = benchArgs.includes("--markets") ? [] : ["--no-receipts"];
+  const receipts = benchArgs.includes("--markets") || benchArgs.includes("--perps") ? [] : ["--no-receipts"];
   const ending = new AbortController();
   const end = (): void => ending.abort();
   process.once("SIGINT", end);
