@@ -169,7 +169,7 @@ const marketsSchema = strict({
   flood: z.boolean().exactOptional().describe("Spam and cancels in place of the traders. Needs small blocks."),
   version: integer(1, 2).exactOptional().describe("The version of the markets at genesis. Left out: the newest."),
   upgradeAtMs: integer(0, 3_600_000).exactOptional().describe("When an operator submits the plan that upgrades version 1."),
-  strategies: integer(0, 11).exactOptional().describe("How many of the strategies that game the markets are played."),
+  strategies: integer(0, 12).exactOptional().describe("How many of the strategies that game the markets are played."),
 });
 
 const builderSchema = strict({

@@ -1,7 +1,8 @@
-/** X71 in the model: a market's step while it is in auction. Shares no code with `state/`. */
+/** X71 in the model: a market's step while it is in auction. The band plays no part, because all orders of a spot market lie within it
+ *  (X82). Shares no code with `state/`. */
 
 import type { Side } from "../../../types/markets/markets.ts";
-import { greatest, least } from "./model_prices.ts";
+import { greatest, least, PRICE_HIGHEST } from "./model_prices.ts";
 import type { ModelOrder } from "./model_records.ts";
 import { allows, type ModelStep, sizeOf } from "./model_step.ts";
 
@@ -14,9 +15,8 @@ export function matchInAuction(step: ModelStep): void {
   if (price !== undefined && !tradeAt(price, entered, step)) return;
   const unfilled = step.orders().filter(({ mode }) => mode === "immediateOrCancel");
   for (const order of unfilled.sort((one, other) => one.slot - other.slot)) step.end(order, "unfilled");
-  const isUncrossed = uncross(step);
   if (market.batchMs !== 0) model.changeMarket(market, { auctionAtMs: model.timeMs + market.batchMs });
-  else if (isUncrossed) {
+  else {
     model.changeMarket(market, { auctionAtMs: 0 });
     model.reportMarket(market);
   }
@@ -42,7 +42,6 @@ function enter(step: ModelStep): number {
 
 /** Walks both sides as far as they could trade. */
 function cancelDead(step: ModelStep): void {
-  const { low, high } = step.prices;
   const queues = { buy: step.queue("buy"), sell: step.queue("sell") };
   const arrive = (side: Side): { readonly price: bigint; size: bigint } | undefined => {
     for (let order = queues[side].shift(); order !== undefined; order = queues[side].shift()) {
@@ -53,7 +52,7 @@ function cancelDead(step: ModelStep): void {
     return undefined;
   };
   let [buy, sale] = [arrive("buy"), arrive("sell")];
-  while (buy !== undefined && sale !== undefined && least(buy.price, high) >= greatest(sale.price, low)) {
+  while (buy !== undefined && sale !== undefined && buy.price >= sale.price) {
     const size = least(buy.size, sale.size);
     buy.size -= size;
     sale.size -= size;
@@ -62,13 +61,13 @@ function cancelDead(step: ModelStep): void {
   }
 }
 
-/** Demand and supply change only at a limit, so the best price is at or beside a limit, an edge of the band, or the reference. */
+/** Demand and supply change only at a limit, so the best price is at or beside a limit, or at the reference. */
 function findPrice(step: ModelStep): bigint | undefined {
-  const { low, high, reference } = step.prices;
+  const { reference } = step.prices;
   const [buys, sales] = [step.queue("buy"), step.queue("sell")];
-  const [highest, lowest] = [least(buys[0]?.price ?? 0n, high), greatest(sales[0]?.price ?? high + 1n, low)];
+  const [highest, lowest] = [buys[0]?.price ?? 0n, sales[0]?.price ?? PRICE_HIGHEST + 1n];
   const limits = [...buys, ...sales].flatMap(({ price }) => [price - 1n, price, price + 1n]);
-  const prices = [...new Set([low, high, reference, ...limits])].filter((price) => price >= lowest && price <= highest);
+  const prices = [...new Set([reference, ...limits])].filter((price) => price >= lowest && price <= highest);
   const distance = (one: bigint, other: bigint): bigint => greatest(one, other) - least(one, other);
   const rated = prices.map((price) => {
     const lotsOf = (orders: readonly ModelOrder[]): bigint => sizeOf(orders.filter((order) => allows(order, price)));
@@ -103,15 +102,4 @@ function tradeAt(price: bigint, entered: number, step: ModelStep): boolean {
     if (order.mode !== "immediateOrCancel" && step.isTooSmall(order)) step.end(order, "money");
   }
   return hasRoom;
-}
-
-/** Ends the orders that cross only outside the band. Returns false if the book stays crossed. */
-function uncross(step: ModelStep): boolean {
-  for (;;) {
-    const [buy, sale] = [step.first("buy"), step.first("sell")];
-    if (buy === undefined || sale === undefined || buy.price < sale.price) return true;
-    if (sale.price > step.prices.high) step.end(buy, "band");
-    else if (buy.price < step.prices.low) step.end(sale, "band");
-    else return false;
-  }
 }

@@ -1,4 +1,4 @@
-/** The reference price and the band of version 2 in the model (X54, X73, X77). Shares no code with `state/`. */
+/** The reference price and the band of version 2 in the model (X54, X73, X77, X82). Shares no code with `state/`. */
 
 import type { Side } from "../../../types/markets/markets.ts";
 import type { ModelMarket, ModelMinutes, ModelOrder } from "./model_records.ts";
@@ -38,7 +38,9 @@ export function pricesOf(
   const [reference, itsMinute] = minute < now || meanBefore === 0n ? [mean, minute] : [meanBefore, minuteBefore];
   if (reference !== 0n) {
     const width = widthOf(reference) << BigInt(Math.max(0, Math.min(DOUBLINGS_MAX, now - itsMinute - 1)));
-    return { ...best, reference, ...within(reference - width, reference + width) };
+    const below = best.ask === 0n ? width : greatest(width, 2n * (reference - best.ask));
+    const above = greatest(width, 2n * (best.bid - reference));
+    return { ...best, reference, ...within(reference - below, reference + above) };
   }
   const { bid, ask } = isInAuction(market) ? { bid: 0n, ask: 0n } : best;
   return { ...best, reference, ...within(bid - widthOf(bid), ask === 0n ? PRICE_HIGHEST : ask + widthOf(ask)) };

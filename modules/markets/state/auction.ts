@@ -41,6 +41,7 @@ export class MarketAuction {
     }
     this.#collect(work, state);
     if (state !== MARKET_STATES.open || !isTrading || markets.getInteger(market, MARKET.auctionAtMs) > timeMs) return;
+    // X82: all orders of a spot market lie within its band, so only the reference matters here.
     if (clearing === undefined) step.band.load(step.state, market, timeMs);
     const price = findAuctionPrice(step);
     if (price !== 0 && !this.#tradeAt(price)) return;

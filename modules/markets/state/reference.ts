@@ -1,4 +1,4 @@
-/** X54, X77: the reference price of a market and the band around it. Both depend only on earlier blocks and on the block's time. */
+/** X54, X77, X82: the reference price of a market and the band around it. Both depend only on earlier blocks and on the block's time. */
 
 import { readAmount, writeAmount } from "../../../ledger/bank/amounts.ts";
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
@@ -20,7 +20,7 @@ export class Band {
   low = 1;
   high = PRICE_MAX - 1;
 
-  /** Without a reference it reads the book, which must then be as it was before the block. */
+  /** For a spot market it reads the best prices. The band that cuts limits needs them as they were before the block. */
   load(state: MarketsState, market: number, timeMs: number): void {
     const { markets, book } = state;
     const clearing = state.clearingOf(market);
@@ -34,14 +34,21 @@ export class Band {
     const reference = markets.get(market, isLast ? MARKET.mean : MARKET.meanBefore);
     const idle = now - markets.get(market, isLast ? MARKET.minute : MARKET.minuteBefore) - 1;
     this.#around(reference, widthOf(reference, bandPpm) * (1 << Math.min(Math.max(idle, 0), DOUBLINGS_MAX)));
-    if (reference !== 0 || isInAuction(state, market)) return;
     const [bid, ask] = [book.best(market, false), book.best(market, true)];
+    if (reference !== 0) return this.#widen(bid, ask);
+    if (isInAuction(state, market)) return;
     if (bid !== 0) this.low = Math.max(1, bid - widthOf(bid, bandPpm));
     if (ask !== 0) this.high = Math.min(PRICE_MAX - 1, ask + widthOf(ask, bandPpm));
   }
 
   cut(isSell: boolean, limit: number): number {
     return isSell ? Math.max(limit, this.low) : Math.min(limit, this.high);
+  }
+
+  /** X82: two accounts can trade at any price, but an order that anybody could have taken shows that the reference is wrong. */
+  #widen(bid: number, ask: number): void {
+    if (ask !== 0) this.low = Math.max(1, Math.min(this.low, 2 * ask - this.reference));
+    this.high = Math.min(PRICE_MAX - 1, Math.max(this.high, 2 * bid - this.reference));
   }
 
   #around(reference: number, width: number): void {

@@ -144,7 +144,7 @@ t.test("X71: marked orders neither set the price nor use the room", async (t) =>
   t.strictSame([fillsOf(events), endsOf(events).length], [["both 5 at 100"], 10]);
 });
 
-t.test("X71: orders that cross beyond the band end, so the market can open", async (t) => {
+t.test("X82: orders that were accepted in a wider band still trade in the auction", async (t) => {
   const world = worldOf();
   world.mustRun({
     open: [
@@ -161,7 +161,7 @@ t.test("X71: orders that cross beyond the band end, so the market can open", asy
   });
   world.mustRun({ open: [set({ auctionAtMs: world.timeMs + 60_000 }), [ALICE, order(7, "buy", 130, 5)], [BOB, order(8, "sell", 120, 5)]] });
   const { events } = world.run({ afterMs: 60_000 });
-  t.strictSame([fillsOf(events), endsOf(events), auctionOf(world)], [[], ["7 band"], undefined]);
+  t.strictSame([fillsOf(events), endsOf(events), auctionOf(world)], [["both 5 at 120"], [], undefined]);
 });
 
 /** Bugs that strike only in the trades of market 2. Each returns how to remove it. */

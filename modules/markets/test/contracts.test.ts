@@ -109,6 +109,16 @@ t.test("X71: orders that margin does not cover together are cancelled before the
   t.strictSame([fills, ordersOf("alice"), ordersOf("bob")], [["10 at 100", "2 at 100"], [], ["8 at 104"]]);
 });
 
+t.test("X71: orders that cross beyond the band end, so the market can open", async (t) => {
+  const { chain, send, answers, fills, ordersOf, auctionIn } = open();
+  auctionIn(60_000);
+  send("alice", order(1, "buy", 105, 5));
+  send("bob", order(1, "sell", 104, 5));
+  answers.reference = () => 90;
+  chain.advance(60_000);
+  t.strictSame([fills, ordersOf("alice"), ordersOf("bob")], [[], [], ["5 at 104"]]);
+});
+
 t.test("X71: forced orders add up until the auction, survive cancels, and are cut to what is covered", async (t) => {
   const { send, auctionIn, force, chain, fills, answers, ordersOf } = open();
   auctionIn(100);

@@ -5,7 +5,8 @@ import { modules } from "../../../test/support/simulator.ts";
 import { STRATEGIES } from "../sim/strategies/list.ts";
 import { playOnLedger } from "../sim/strategies/on_ledger.ts";
 
-/** Version 1 has no auctions. The planted bug `auction-ends-when-full` shows that the check of that strategy can fail. */
+/** Version 1 has no auctions and no reference. The planted bugs `auction-ends-when-full` and `band-ignores-the-book` show that the checks
+ *  of those strategies can fail. */
 const HARMS_IN_VERSION_1: Readonly<Record<string, number>> = {
   "dust fills the chain": 4,
   "dust uses up the trades": 2,
@@ -19,7 +20,7 @@ const HARMS_IN_VERSION_1: Readonly<Record<string, number>> = {
   "a sale at any price is too small": 1,
 };
 
-t.test("X61, X71, X73, X74, X75, X76, X77, X78, X79, X80: the strategies that game the markets", async (t) => {
+t.test("X61, X71, X73, X74, X75, X76, X77, X78, X79, X80, X82: the strategies that game the markets", async (t) => {
   t.equal(STRATEGIES.filter(({ name }) => name in HARMS_IN_VERSION_1).length, 10);
   for (const strategy of STRATEGIES) {
     const { name, rule } = strategy;

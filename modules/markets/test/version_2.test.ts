@@ -229,6 +229,18 @@ t.test("X54: the reference is the last minute's mean by value, and the band doub
   t.equal(conditionsOf(worldOf({}, 1)), undefined);
 });
 
+t.test("X82: an order that waits at the edge doubles that side of the band, and a bid that stands holds it", async (t) => {
+  const world = worldOf();
+  const lowAfter = (plan: Plan) => world.mustRun({ open: [plan] }) && conditionsOf(world)?.low;
+  const renew = () => lowAfter([CAROL, quote(0, 0, 100, 50)]);
+  trade(world, 10_000, 1);
+  t.strictSame([renew(), renew(), renew(), renew()], [8_000, 6_000, 2_000, 1]);
+  t.equal(conditionsOf(world)?.high, 11_000);
+  t.equal(lowAfter([CAROL, cancelAll()]), 9_000);
+  world.mustRun({ open: [[DAVE, rests(1, "buy", 9_900, 50)]] });
+  t.strictSame([renew(), renew()], [9_000, 9_000]);
+});
+
 t.test("X54: an owner limits one order's value, and its agent cannot lift that", async (t) => {
   const world = worldOf();
   const limit = (units: number): MarketOperation => ({ type: "orderLimitSet", subaccount: 1, units });

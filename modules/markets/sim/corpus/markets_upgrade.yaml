@@ -8,7 +8,7 @@ name: markets_upgrade
 seed: 1202
 protocol: { snapshotBlocks: 16 }
 sealing: { perSecond: 2 }
-markets: { perSecond: 30, version: 1, upgradeAtMs: 1000, strategies: 11 }
+markets: { perSecond: 30, version: 1, upgradeAtMs: 1000, strategies: 12 }
 workload: { clients: 1, perSecond: 2, mix: { transfer: 1 } }
 faults:
   - { type: kill, validator: 0, at: 500ms, for: 200ms }

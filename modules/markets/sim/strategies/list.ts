@@ -2,7 +2,7 @@
 
 import { bookCannotBeContinued, quoteNumberIsShared, slotNamesAnother } from "./confusion.ts";
 import { cancelIsDefeated, dustCrowdsAnAuction, dustFillsTheChain, dustUsesUpTrades } from "./crowding.ts";
-import { bandHasNoAnchor, middleIsSteered, phantomOrder, saleAtAnyPrice } from "./pricing.ts";
+import { bandHasNoAnchor, middleIsSteered, phantomOrder, referenceIsAbsurd, saleAtAnyPrice } from "./pricing.ts";
 import type { Strategy } from "./strategy.ts";
 
 export const STRATEGIES: readonly Strategy[] = [
@@ -17,4 +17,5 @@ export const STRATEGIES: readonly Strategy[] = [
   middleIsSteered,
   saleAtAnyPrice,
   dustCrowdsAnAuction,
+  referenceIsAbsurd,
 ];

@@ -1,6 +1,6 @@
 /** Strategies that get a price which the book did not offer, or that meet a rule of value in a way it was not meant for. */
 
-import { fillsOfVictim, harms, ordersIn, type Strategy, send, VICTIM } from "./strategy.ts";
+import { fillsOfVictim, harms, ordersIn, type Strategy, send, times, UNIT, VICTIM } from "./strategy.ts";
 
 /** A large bid enters first and makes the renewed quotes slide away. Before anybody can hit it, the attacker replaces it by an ask: with
  *  a taker of the same owner in one market, and of a second account in the other. */
@@ -57,6 +57,32 @@ export const bandHasNoAnchor: Strategy = {
     harms({
       "a sale trades far below the price": fillsOfVictim([sale]).some(({ price }) => price < 9_000),
       "the rest of a purchase trades far above the price": fillsOfVictim([purchase]).some(({ price }) => price > 11_000),
+    }),
+};
+
+/** Two accounts trade the least order with each other in every block: at a thousand times the price in one market, and at half of it in
+ *  the other. A maker renews its quotes, which the band cuts. */
+export const referenceIsAbsurd: Strategy = {
+  name: "ten units set an absurd reference",
+  rule: "X82",
+  rounds({ maker, attacker, buyer, seller, market, otherMarket }) {
+    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
+    const [high, low] = [[10 * UNIT, 1] as const, [5_000, 2_000] as const];
+    const washTrades = [
+      send(attacker, here.rests(1, "buy", high), other.rests(2, "sell", low)),
+      send(seller, here.takes(1, "sell", high), other.takes(2, "buy", low)),
+    ];
+    const quotes = send(maker, ...[here, other].map(({ quote }) => quote({ bid: [9_999, 100_000], ask: [10_001, 100_000] })));
+    return [
+      { open: washTrades },
+      ...times(5, () => ({ open: [...washTrades, quotes] })),
+      { sealed: [send(seller, here.takes(VICTIM, "sell", [9_900, 50_000])), send(buyer, other.takes(VICTIM, "buy", [10_100, 50_000]))] },
+    ];
+  },
+  findHarms: (played) =>
+    harms({
+      "a seller does not get the maker's bid": !fillsOfVictim(played).some(({ price }) => price === 9_999),
+      "a buyer does not get the maker's ask": !fillsOfVictim(played).some(({ price }) => price === 10_001),
     }),
 };
 
