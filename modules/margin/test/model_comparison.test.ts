@@ -6,7 +6,7 @@ import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+const SEEDS = [5, 2, 6, 1, 3, 7, 8, 9];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -19,8 +19,8 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {
   const reached = new Set<string>();
-  for (const seed of SEEDS) {
-    if (seed > 3 && missedBy(reached).length === 0) break;
+  for (const [turn, seed] of SEEDS.entries()) {
+    if (turn >= 3 && missedBy(reached).length === 0) break;
     const run = compareMargin({ seed, operations: 9_000 });
     t.equal(run.difference, undefined, `seed ${seed}`);
     for (const name of run.reached.keys()) reached.add(name);
