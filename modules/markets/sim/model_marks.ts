@@ -5,7 +5,7 @@ import type { ModelMark, ModelSubaccount } from "./model_records.ts";
 import type { ModelState } from "./model_state.ts";
 
 const WHOLE: ModelMark = { market: ALL_MARKETS, sides: 3 };
-const PENALTY_MS = 60_000;
+const PENALTY_MS = 3_600_000;
 
 export const isWhole = ({ market, sides }: ModelMark): boolean => market === WHOLE.market && sides === WHOLE.sides;
 

@@ -11,7 +11,8 @@ import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { OrderStore } from "./order_store.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
-const PENALTY_MS = 60_000;
+/** So long that the owner of a full order table cannot keep nodes busy by settling it and taking that back. */
+const PENALTY_MS = 3_600_000;
 
 /** One market or ALL_MARKETS, and bits of CANCEL_SIDES. */
 export interface CancelScope {

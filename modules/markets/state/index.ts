@@ -126,9 +126,11 @@ function start(
       forGovernor.words[PAYLOAD.operations + FIELD.subject] = markets.markets.count + 1;
     forGovernor.executor.setContext({ height: declared.block.height, timeMs: declared.block.timeMs });
     markets.isGovernorActing = true;
-    const code = forGovernor.executor.execute(kind, PAYLOAD.operations);
-    markets.isGovernorActing = false;
-    return code;
+    try {
+      return forGovernor.executor.execute(kind, PAYLOAD.operations);
+    } finally {
+      markets.isGovernorActing = false;
+    }
   }
 
   return {

@@ -344,11 +344,12 @@ t.test("X76: marked orders end before the next block, also after a restore, and 
   );
 });
 
-t.test("X76: a subaccount that has had its own settling taken back loses that right for a minute", async (t) => {
+t.test("X76: a subaccount that has had its own settling taken back loses that right for an hour", async (t) => {
   const { world, run } = underAttack();
   const wasteful: Plan = [ALICE, linked(cancelAll()), linked(withdrawAll), cancel(99)];
   const codes = run(wasteful, wasteful).codes.filter((code) => code !== "linkedOperationFailed");
   t.strictSame(codes, ["orderNotFound", "cancelTooCostly"]);
+  world.run({ afterMs: 59 * 60_000 });
   t.equal(run([ALICE, linked(cancelAll()), withdrawAll]).codes[1], "cancelTooCostly");
   world.run({ afterMs: 60_000 });
   t.strictSame(run([ALICE, linked(cancelAll()), withdrawAll]).codes, ["ok", "ok"]);
