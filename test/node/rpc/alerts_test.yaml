@@ -172,7 +172,7 @@ tests:
   - name: of two perpetuals, only the troubled one has alerts
     interval: 1m
     input_series:
-      - { series: 'up{job="sealstone",instance="v0"}', values: 1x30 }
+      - { series: 'sealstone_final_height{instance="v0"}', values: 0+60x30 }
       - { series: 'sealstone_margin_live{market="1"}', values: 1x30 }
       - { series: 'sealstone_margin_live{market="2"}', values: 1x10 0x20 }
       - { series: 'sealstone_margin_fund_equity_grains{market="1"}', values: 900x30 }
