@@ -27,6 +27,8 @@ export interface MarginLimits {
   readonly roundsMax: number;
   /** X32: price levels on each side. */
   readonly impactLevelsMax: number;
+  /** X90: each account settles its funding once in so many seconds. */
+  readonly settlingSeconds: number;
   /** The accounts that one `atRisk` query looks at. */
   readonly riskPageAccounts: number;
 }
@@ -47,6 +49,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   backstopsMax: 16,
   roundsMax: 8,
   impactLevelsMax: 64,
+  settlingSeconds: 86_400,
   riskPageAccounts: 2 ** 17,
 };
 

@@ -290,7 +290,9 @@ export const margin = defineModule({
     noRoom: "The chain has no room for another one of these. Try again later.",
     contractNotFound: "No contract has this market number. See the list of contracts.",
     contractNotActive: "This contract is halted, settling, in its grace period or without a valid index. Wait until it trades again.",
-    badTrigger: "Give prices from 1 tick and below 2^30, and a size. Unless the trigger is reduce-only, it must be worth the least order.",
+    badTrigger:
+      "Give prices from 1 tick and below 2^30, and a size. Unless the trigger is reduce-only, it must be worth the least order, and " +
+      "no more than the subaccount's limit on one order.",
     triggerReached: "The mark has already reached this price. Place an order instead.",
     triggerExists: "This subaccount has a trigger with this id. Cancel it, or use another id.",
     triggerNotFound: "This subaccount has no trigger with this id in this market. It has fired or ended.",

@@ -47,6 +47,7 @@ const NARROW_LIMITS: MarginLimits = {
   backstopsMax: 1,
   roundsMax: 1,
   impactLevelsMax: 2,
+  settlingSeconds: 50,
 };
 
 /** Runs until so many operations have executed, or something differs. Every third seed has narrow limits. On even seeds most trading is in

@@ -211,6 +211,7 @@ const OF_TRADERS = weighted([
   ],
   [2, (draw) => call("setBackstop", { subaccount: draw.subaccount, grains: draw.stream.chance(0.7) ? 0n : unitsOf(draw, 20_000) })],
   [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 60), 0n) })],
+  [1, ({ stream, subaccount }) => onBook({ type: "orderLimitSet", subaccount, units: stream.pick([0, 0, 0, 0, 1_000]) })],
   [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
   [3, ({ stream, subaccount, market }) => onBook({ type: "cancel", subaccount, market, id: stream.below(24), openSize: 0 })],
   [2, ({ subaccount }) => onBook({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })],

@@ -85,7 +85,8 @@ export function setTopUp(
 
 export function setBackstop(store: Store, account: Account, grains: number): Outcome {
   const { emit } = store.context;
-  const units = strengthUnitsOf({ account, strength: strengthOf(account, grains) });
+  const units = strengthUnitsOf({ account, strength: strengthOf(store, account, grains) });
+  if (grains > 0 && store.freePositionsOf(account) === 0) return "tooManyPositions";
   if (grains > 0 && units < SHARE_UNITS_MIN) return "marginTooLow";
   if (grains > 0 && !store.offers.has(account.slot) && store.offers.size >= store.limits.offersMax) {
     const weakest = offersOf(store, strengthUnitsOf).at(-1);

@@ -12,13 +12,15 @@ export interface Offer {
   readonly strength: number;
 }
 
-export const strengthOf = (account: Account, grains: number): number => Math.min(grains, freeMarginOf(account));
+/** An account without room for a position could keep its place in line and never take anything. */
+export const strengthOf = (store: Store, account: Account, grains: number): number =>
+  store.freePositionsOf(account) === 0 ? 0 : Math.min(grains, freeMarginOf(account));
 
 /** All offers, the strongest first. `measure` says how strong one is. */
 export function offersOf(store: Store, measure: (offer: Offer) => number): Offer[] {
   const offers = Array.from(store.offers, ([slot, grains]) => {
     const account = store.accounts[slot] as Account;
-    return { account, grains, strength: strengthOf(account, grains) };
+    return { account, grains, strength: strengthOf(store, account, grains) };
   });
   return offers.sort((left, right) => measure(right) - measure(left) || left.account.slot - right.account.slot);
 }

@@ -36,7 +36,7 @@ function settleFunding(store: Store, position: Position): void {
   const owed = owedOf(position, price);
   account.cash -= owed;
   store.imbalance += owed;
-  position.fundingPaid += owed;
+  position.fundingPaid = Math.max(-COST_MAX, Math.min(COST_MAX, position.fundingPaid + owed));
   contract.dust += -Math.imul(position.size, price.fraction - position.fraction) >>> 0;
   position.whole = price.whole;
   position.fraction = price.fraction;

@@ -110,7 +110,7 @@ export class Fills {
     const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
     side.load(account, contract, flags);
     const size = this.#cut(side, contract, wanted);
-    if (size === 0 || (flags & ONLY_REDUCES) !== 0) return size;
+    if (size === 0 || side.isForced) return size;
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
     return stands(side, contract, size, price, contract.longs) ? size : 0;

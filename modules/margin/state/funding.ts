@@ -11,7 +11,7 @@ export function fundingPpmOf(store: Store, contract: Contract, mark: number): nu
   const { markets } = store.context;
   const state = markets.stateOf(contract.market);
   if (state === MARKET_STATES.cancelsOnly) return 0;
-  const isContinuous = state === MARKET_STATES.open && markets.batchMsOf(contract.market) === 0;
+  const isContinuous = state === MARKET_STATES.open && !markets.isInAuction(contract.market);
   return rateOfPremium(isContinuous ? premiumPpmOf(store, contract, mark) : 0);
 }
 

@@ -3,6 +3,7 @@
 
 import { CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
 import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
+import { changePosition } from "./bookings.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { checkStep } from "./clearing.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
@@ -42,6 +43,7 @@ export function advanceSecond(store: Store): void {
     const waiting = block.timeMs < contract.graceUntilMs ? STATUS.grace : STATUS.stale;
     setStatus(store, contract, results.get(contract) === "moved" ? STATUS.live : waiting);
   }
+  for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
   tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
   cancelOrdersOfUnsafe(store);
 }
@@ -122,6 +124,16 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
 function watchPresentPrices({ contracts, watch }: Store): void {
   for (const contract of contracts) contract.watched = contract.price;
   watch.notePrices();
+}
+
+/** X90: settles the funding of the accounts whose turn this second is. */
+function settleIdle(store: Store, second: number): void {
+  const { accounts, limits } = store;
+  for (let slot = second % limits.settlingSeconds; slot < accounts.length; slot += limits.settlingSeconds) {
+    for (const { account, contract, size } of accounts[slot]?.positions ?? []) {
+      if (size !== 0) changePosition(store, account, contract, 0, contract.price.mark);
+    }
+  }
 }
 
 /** X43. */

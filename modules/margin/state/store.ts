@@ -208,10 +208,14 @@ export class Store implements Undoable {
     this.accounts[account.slot] = undefined;
   }
 
+  freePositionsOf({ mode, positions }: Account): number {
+    return (mode === MODE.isolated ? 1 : this.limits.accountPositionsMax) - positions.length;
+  }
+
   /** X30: why the account cannot have so many more positions. */
   whyNoPositions(account: Account, more: number): "tooManyPositions" | "noRoom" | undefined {
     if (more === 0) return undefined;
-    if (account.positions.length + more > (account.mode === MODE.isolated ? 1 : this.limits.accountPositionsMax)) return "tooManyPositions";
+    if (more > this.freePositionsOf(account)) return "tooManyPositions";
     return this.context.tables.positions.count + more > this.limits.positionsMax ? "noRoom" : undefined;
   }
 

@@ -21,6 +21,9 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
   if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
   if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
+  // X54. A stop for a whole position may be larger than the orders that built it.
+  const valueMax = context.markets.orderUnitsMaxOf(account.slot) * pool.unit || Number.POSITIVE_INFINITY;
+  if (!placed.isReduceOnly && placed.size * placed.triggerPrice * contract.listing.tickValue > valueMax) return "badTrigger";
   if (isReached(placed, price.mark)) return "triggerReached";
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
   if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";

@@ -120,6 +120,17 @@ t.test("X44: backstops take in turn up to their caps before the book, and a weak
   t.same(world.query("backstops", {}).backstops, []);
 });
 
+t.test("X44: a backstop without room for a position keeps no other out of the line", async (t) => {
+  const world = leveraged({ limits: { backstopsMax: 1 } }).open("dave", 100_000);
+  const offer = (amount: number) => op("setBackstop", { grains: amount * DOLLAR });
+  world.must(
+    ["carol", offer(20_000)],
+    ["dave", offer(50_000), op("setMode", { mode: "isolated" }), order("buy", 20, 9_500, { market: ETH })],
+  );
+  world.second({ [BTC]: 9_300 });
+  t.same([world.sizeOf("carol"), world.send("dave", offer(60_000)), world.send("dave", offer(0))], [10_000, "tooManyPositions", "ok"]);
+});
+
 t.test("X45: the fund takes a bankrupt account at the old mark, and sells within its floor", async (t) => {
   const world = leveraged();
   world.must(gift(1_200));

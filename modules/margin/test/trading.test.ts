@@ -116,6 +116,25 @@ t.test("X35, X71: an account that trades with itself in an auction pays both fee
   t.same([fillsOf(both), world.sizeOf("alice"), violationsOf(world)], [["100 at 10000"], 8_000, []]);
 });
 
+t.test("X35, X71: a reduce-only order sets no price of an auction at which it would fail, and still trades at others", async (t) => {
+  const auction = (bid: number) => {
+    const world = twoTraders().open("carol", 1_000_000).open("dave", 1_000_000);
+    world.trade("alice", "bob", 10_000);
+    // Alice has almost 600 dollars left, so a sale at 90.00 or below would lower her h.
+    world.second({ [BTC]: 9_600 });
+    world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 1 }]);
+    world.addTwin();
+    const block = world.must(
+      ["dave", order("sell", 1_000, 8_700)],
+      ["alice", order("sell", 10_000, 8_700, { isReduceOnly: true })],
+      ["carol", order("buy", 1_000, 9_600), order("buy", 2_000, bid)],
+    );
+    return [fillsOf(block), world.sizeOf("alice"), violationsOf(world)];
+  };
+  t.same(auction(8_700), [["1000 at 9000"], 10_000, []]);
+  t.same(auction(9_500), [["1000 at 9500", "2000 at 9500"], 8_000, []]);
+});
+
 t.test("X36: a position needs at least 10 units, and the liquidation price is where it is called for", async (t) => {
   const world = twoTraders();
   world.trade("alice", "bob", 20, { market: ETH });
@@ -155,6 +174,19 @@ t.test("X32: the premium needs depth, longs pay shorts, and rounding goes to the
   t.same([world.health("alice").cash, world.contract().fund.cash, violationsOf(world)], [1_000 * DOLLAR - 5_293, 1, []]);
   world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 5_000 }]);
   t.equal(rateAfter(order("buy", 10_000, 11_000)), 100);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: world.timeMs + 60_000 }]);
+  t.equal(rateAfter(order("buy", 10_000, 11_000)), 100, "nor before a single auction");
+});
+
+t.test("X32, X90: funding is settled without a trade once in each period, which leaves equity as it is", async (t) => {
+  const [world, unsettled] = [twoTraders({ limits: { settlingSeconds: 4 } }), twoTraders()];
+  for (const each of [world, unsettled]) each.trade("alice", "bob", 7_777);
+  const owed = Array.from({ length: 8 }, () => {
+    for (const each of [world, unsettled]) each.second();
+    return world.health("alice").positions[0].fundingOwed;
+  });
+  t.same([owed.filter((grains) => grains === 0).length, Math.max(...owed), violationsOf(world)], [2, 82, []]);
+  t.ok(Math.abs(world.health("alice").equity - unsettled.health("alice").equity) <= 2, "but for a grain of rounding each time");
 });
 
 t.test("X50: without an index orders only reduce, holders cannot withdraw, and other contracts go on", async (t) => {
@@ -217,6 +249,17 @@ t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one 
       ],
       ["400 at 9650"],
     ],
+  );
+});
+
+t.test("X70, X54: a trigger that can open a position keeps to the owner's limit on one order", async (t) => {
+  const world = twoTraders();
+  world.must(["alice", { type: "orderLimitSet", subaccount: 0, units: 1_010 }]);
+  const stop = { market: BTC, side: "buy", kind: "stop", triggerPrice: 10_100, limit: 10_200, isReduceOnly: false } as const;
+  const terms = [{ size: 1_001 }, { size: 1_000 }, { size: 5_000, isReduceOnly: true }];
+  t.same(
+    terms.map((each, id) => world.send("alice", op("placeTrigger", { ...stop, id, ...each }))),
+    ["badTrigger", "ok", "ok"],
   );
 });
 

@@ -3,7 +3,7 @@
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER } from "./market_layout.ts";
-import type { MarketStep } from "./market_step.ts";
+import { isWithin, type MarketStep } from "./market_step.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
 /** Prices that have the same surplus. It is empty if `from` is above `to`. */
@@ -93,9 +93,10 @@ class Walk {
     while (order !== 0) {
       const reason = step.whyDead(order) ?? (this.#cover(order) ? undefined : GONE_REASONS.money);
       if (reason === undefined) break;
-      const dead = order;
-      order = this.#after(dead);
-      step.cancel(dead, reason);
+      const failing = order;
+      order = this.#after(failing);
+      if (reason !== GONE_REASONS.money || !this.#tighten(failing)) step.cancel(failing, reason);
+      else if (order === 0 || !isWithin(this.#isSell, step.priceOf(failing), step.priceOf(order))) order = failing;
     }
     this.#order = order;
     this.limit = order === 0 ? 0 : step.priceOf(order);
@@ -115,19 +116,46 @@ class Walk {
    *  is covered. Returns false if the order has to end. */
   #cover(order: number): boolean {
     const step = this.#step;
-    const { clearing, market, band } = step;
-    if (clearing === undefined) return true;
+    if (step.clearing === undefined) return true;
     const { orders } = step.state;
     const subaccount = orders.records.get(order, ORDER.subaccount);
     const [flags, price, size] = [step.flagsOf(order), step.priceOf(order), step.sizeOf(order)];
-    const earlier = this.#lots.get(subaccount) ?? 0;
-    const covered = Math.min(size, clearing.covered(subaccount, market, flags, band.cut(this.#isSell, price), earlier + size) - earlier);
+    const covered = this.#coveredAt(order, step.band.cut(this.#isSell, price));
     if (covered < size) {
       if (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0) return false;
       orders.replace(order, { price, size: covered, more: 0 });
       step.book.reduce(order, size - covered);
     }
-    this.#lots.set(subaccount, earlier + covered);
+    this.#lots.set(subaccount, (this.#lots.get(subaccount) ?? 0) + covered);
     return true;
+  }
+
+  /** X71: a reduce-only order that is not covered at its limit rests again at the furthest price from the reference at which it is. So a
+   *  stop with a wide limit still closes its position, and moves no price without risk. Returns false if there is no such price. */
+  #tighten(order: number): boolean {
+    const step = this.#step;
+    const { reference } = step.band;
+    const limit = step.band.cut(this.#isSell, step.priceOf(order));
+    if ((step.flagsOf(order) & ORDER_FLAGS.reduceOnly) === 0 || reference === 0) return false;
+    if (!isWithin(this.#isSell, reference, limit) || this.#coveredAt(order, reference) <= 0) return false;
+    let [price, failing] = [reference, limit];
+    while (Math.abs(price - failing) > 1) {
+      const middle = Math.floor((price + failing) / 2);
+      if (this.#coveredAt(order, middle) > 0) price = middle;
+      else failing = middle;
+    }
+    const size = step.sizeOf(order);
+    step.book.remove(order, size);
+    step.state.orders.replace(order, { price, size, more: 0 });
+    step.rest(order);
+    return true;
+  }
+
+  /** The lots of a contract order that may trade at this price, behind the subaccount's earlier ones. At most 0 if there are none. */
+  #coveredAt(order: number, price: number): number {
+    const step = this.#step;
+    const subaccount = step.state.orders.records.get(order, ORDER.subaccount);
+    const [size, earlier] = [step.sizeOf(order), this.#lots.get(subaccount) ?? 0];
+    return Math.min(size, (step.clearing?.covered(subaccount, step.market, step.flagsOf(order), price, earlier + size) ?? 0) - earlier);
   }
 }

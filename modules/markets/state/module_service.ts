@@ -106,8 +106,12 @@ export class ModuleService implements MarketsService {
     setMarketState(this.#state, this.#isGovernor() ? this.#read(market) : this.#own(market), state);
   }
 
+  isInAuction(market: number): boolean {
+    return isInAuction(this.#state, this.#read(market));
+  }
+
   batchMsOf(market: number): number {
-    return isInAuction(this.#state, this.#read(market)) ? this.#state.markets.get(market, MARKET.batchMs) : 0;
+    return this.isInAuction(market) ? this.#state.markets.get(market, MARKET.batchMs) : 0;
   }
 
   setAuction(market: number, batchMs: number): void {
@@ -175,6 +179,11 @@ export class ModuleService implements MarketsService {
   openOrderCount(subaccount: number): number {
     this.#frame.spend(1);
     return this.#state.orders.lists.countOf(subaccount);
+  }
+
+  orderUnitsMaxOf(subaccount: number): number {
+    this.#frame.spend(1);
+    return this.#isOpen(subaccount) ? this.#state.subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) : 0;
   }
 
   settleCancels(subaccount: number): boolean {

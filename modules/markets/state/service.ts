@@ -52,7 +52,7 @@ export interface Clearing {
   /** Books the trade and its fees. The markets move no money in a contract market. */
   fill(trade: Trade): void;
   /** Before an auction finds its price: how many of these lots could trade at `price`. `size` includes the subaccount's better orders on
-   *  that side. An order is cancelled unless all are covered; a reduce-only one is cut. It must not write. */
+   *  that side. An order is cancelled unless all are covered; a reduce-only one is cut, or gets a tighter limit. It must not write. */
   covered(subaccount: number, market: number, flags: number, price: number, size: number): number;
   /** X54: the mark, and the band around it in millionths. A reference of 0 means that there is no band. */
   reference(market: number): number;
@@ -92,7 +92,9 @@ export interface MarketsService {
   stateOf(market: number): number;
   /** For the caller's markets; the governor may set any. */
   setState(market: number, state: number): void;
-  /** X71: the time between auctions; 0: the market trades continuously, 1: an auction in every block. */
+  /** X71: whether its orders wait for an auction, which may be a single one. */
+  isInAuction(market: number): boolean;
+  /** The time between auctions; 0: none is repeated, 1: one in every block. */
   batchMsOf(market: number): number;
   setAuction(market: number, batchMs: number): void;
 
@@ -117,6 +119,8 @@ export interface MarketsService {
   unclaim(subaccount: number): boolean;
 
   openOrderCount(subaccount: number): number;
+  /** X54: the owner's limit on the value of one order, in units; 0: none. The markets do not apply it to orders that a clearing sends. */
+  orderUnitsMaxOf(subaccount: number): number;
   /** X76: ends the orders that a `cancelAll` has only marked. Call it first in an operation that open orders can make fail, or a stranger
    *  could defeat a cancel that is linked to it. Returns false if they stay. */
   settleCancels(subaccount: number): boolean;

@@ -1,6 +1,6 @@
 /** The model's operations on an owner's own accounts: money (X30, X35, X50, X55), modes, top-ups (X52) and standing offers (X44). */
 
-import { descending, min, spareOf } from "./amounts.ts";
+import { descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
 import type { Account, Input, Model, Pool, Result } from "./store.ts";
@@ -122,11 +122,12 @@ export function setBackstop(model: Model, account: Account, { grains }: Input<"s
     store.set(holder, { offer });
     context.emit.backstopSet({ ...holder.id, grains: offer });
   };
-  const units = strengthOf(account, grains) / account.pool.unit;
+  if (grains > 0n && !mayHold(model, account, 1)) return "tooManyPositions";
+  const units = strengthOf(model, account, grains) / account.pool.unit;
   if (grains > 0n && units < 1_000n) return "marginTooLow";
   const offers = store.accounts.filter(({ offer }) => offer > 0n);
   if (grains > 0n && account.offer === 0n && offers.length >= limits.offersMax) {
-    const unitsOf = (each: Account): bigint => strengthOf(each) / each.pool.unit;
+    const unitsOf = (each: Account): bigint => strengthOf(model, each) / each.pool.unit;
     const weakest = offers.sort((left, right) => descending(unitsOf(left), unitsOf(right))).at(-1) as Account;
     if (units <= unitsOf(weakest)) return "noRoom";
     model.reach("X44 offer displaced");

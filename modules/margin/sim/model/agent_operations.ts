@@ -35,6 +35,11 @@ export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result
     const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
     const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
     if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
+    const most = terms.isReduceOnly ? 0n : BigInt(context.markets.orderUnitsMaxOf(account.slot)) * pool.unit;
+    if (most > 0n && BigInt(terms.size) * BigInt(terms.triggerPrice) * contract.tickValue > most) {
+      model.reach("X70 above the owner's limit");
+      return "badTrigger";
+    }
     if (isReached(terms, contract)) return "triggerReached";
     if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
     if (triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";

@@ -53,7 +53,7 @@ export function change(model: Model, account: Account, contract: Contract, { lot
     size: after,
     cost,
     fundingSum: contract.fundingSum,
-    fundingPaid: position.fundingPaid + owed,
+    fundingPaid: max(-COST_MAX, min(COST_MAX, position.fundingPaid + owed)),
   });
   if (before === 0n || before * after > 0n) return;
   for (const trigger of account.triggers) {

@@ -26,7 +26,8 @@ interface Queued {
   readonly contract: Contract;
 }
 
-export const strengthOf = (account: Account, offer = account.offer): bigint => min(offer, freeMarginOf(account));
+export const strengthOf = (model: Model, account: Account, offer = account.offer): bigint =>
+  amounts.mayHold(model, account, 1) ? min(offer, freeMarginOf(account)) : 0n;
 
 export function isReached({ kind, side, triggerPrice }: Omit<Trigger, "sequence">, { mark }: Contract): boolean {
   return (kind === "stop") === (side === "sell") ? mark <= triggerPrice : mark >= triggerPrice;
@@ -98,7 +99,7 @@ function lineOf(model: Model, pool: Pool): Account[] {
   const { store, limits, context } = model;
   const offers = store.accounts
     .filter((account) => account.pool === pool && account.offer > 0n)
-    .map((account) => ({ account, strength: strengthOf(account) }))
+    .map((account) => ({ account, strength: strengthOf(model, account) }))
     .filter(({ strength }) => strength > 0n)
     .sort((left, right) => descending(left.strength, right.strength));
   if (offers.length > limits.backstopsMax) model.reach("X44 only the strongest");

@@ -15,7 +15,7 @@ import {
   SUM_SCALE,
   sum,
 } from "./amounts.ts";
-import { endOrders, endTrigger, passToFund } from "./changes.ts";
+import { change, endOrders, endTrigger, passToFund } from "./changes.ts";
 import { type Move, moveMarks } from "./losses.ts";
 import type { Contract, Model } from "./store.ts";
 
@@ -50,6 +50,7 @@ function beginSecond(model: Model, second: number): void {
     moves.set(contract, moveOf(model, contract, mark, contract.status === "live" ? Math.min(30, second - store.second) : 1));
   }
   const hasMoved = moveMarks(model, moves);
+  settleIdle(model, second);
   store.set(store, { second, isWaiting: !hasMoved });
   for (const contract of contracts) {
     const status = context.block.timeMs < contract.graceUntilMs ? "grace" : hasMoved && moves.has(contract) ? "live" : "stale";
@@ -63,6 +64,19 @@ function beginSecond(model: Model, second: number): void {
     if (!hasOrders || !isBelowMaintenance(account) || activePositionsOf(model, account).length === 0) continue;
     model.reach("X43 orders cancelled");
     endOrders(model, account);
+  }
+}
+
+/** X90. */
+function settleIdle(model: Model, second: number): void {
+  const { store, limits } = model;
+  for (let due = Math.max(store.second, second - 30) + 1; due <= second; due++) {
+    for (const account of store.accounts.filter(({ slot }) => (due - slot) % limits.settlingSeconds === 0)) {
+      for (const { contract } of account.positions.filter(({ size }) => size !== 0n)) {
+        model.reach("X90 funding settled without a trade");
+        change(model, account, contract, { lots: 0n, price: contract.mark });
+      }
+    }
   }
 }
 
@@ -140,7 +154,7 @@ function moveOf(model: Model, contract: Contract, mark: bigint, seconds: number)
   }
   const lots = divideUp(10_000n * pool.unit, mark * tickValue);
   const atMark = lots * mark;
-  const hasBook = state === MARKET_STATES.open && markets.batchMsOf(market) === 0;
+  const hasBook = state === MARKET_STATES.open && !markets.isInAuction(market);
   const impactOf = (isSell: boolean): bigint => (hasBook ? priceSumOf(model, { market, isSell, lots }) : undefined) ?? atMark;
   const premium = (MILLION * (max(0n, impactOf(false) - atMark) - max(0n, atMark - impactOf(true)))) / atMark;
   const clamp = (value: bigint, bound: bigint): bigint => max(-bound, min(bound, value));

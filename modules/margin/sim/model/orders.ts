@@ -204,10 +204,10 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
 function covered(model: Model, party: Party, { size: asked, price }: Fill): bigint {
   if (isBarred(model, party)) return 0n;
   const size = onlyReduces(party) ? min(asked, reducible(party)) : asked;
-  if (has(party, "reduceOnly") || has(party, "forced")) return size;
+  if (has(party, "forced")) return size;
   const { contract } = party;
   const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs };
   if (size <= amounts.lotsMaxOf(contract) + reducible(party) && stands(model, party, { size, price }, terms)) return size;
-  model.reach("X35 not covered in an auction");
+  model.reach(has(party, "reduceOnly") ? "X70 limit too wide for an auction" : "X35 not covered in an auction");
   return 0n;
 }
