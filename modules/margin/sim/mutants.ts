@@ -62,7 +62,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
   {
     name: "funding-dust-lost",
-    rule: "MC1",
+    rule: "X32",
     file: "bookings",
     find: "  addCash(store, store.fundOf(contract), 1);\n",
     replace: "  store.imbalance += 1;\n",
@@ -230,7 +230,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
   {
     name: "bankrupt-accounts-stay",
-    rule: "MC5",
+    rule: "X45",
     file: "watch_list",
     find: "if (equity < 0) flags |= ZONE.negative;",
     replace: "if (equity < -maintenance) flags |= ZONE.negative;",
@@ -254,7 +254,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
   {
     name: "odd-lots-stay-open",
-    rule: "MC4",
+    rule: "X46",
     file: "losses",
     find: "if (odd === 0) return shares;",
     replace: "if (odd >= 0) return shares;",
