@@ -17,7 +17,9 @@ const withoutTrees = {
    *  list types keep for Merkle roots goes too: chunks run in another order than the sources, so client/lent_buffer.ts can come too late. */
   transform(code, id) {
     if (!id.includes("@chainsafe/ssz/lib/type/")) return undefined;
-    return code.replace(/^ {4}mixInLengthBuffer = .*\n/m, "").replace(/^ {4}(tree_\w+|(get|commit|cacheOf)View(DU)?|(from|to)Json)\(.*\{\n( {5}.*\n)* {4}\}\n/gm, "");
+    return code
+      .replace(/^ {4}mixInLengthBuffer = .*\n/m, "")
+      .replace(/^ {4}(tree_\w+|(get|commit|cacheOf)View(DU)?|(from|to)Json)\(.*\{\n( {5}.*\n)* {4}\}\n/gm, "");
   },
   /** Whatever else is missing ends the build. */
   onLog(_level, { code, message }) {
