@@ -147,8 +147,8 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<Network> {
   const { nodes, chainId, buyer } = network;
   if (!network.hasMarkets) await upgrade(t, network, MARKETS_PLAN);
   await upgrade(t, network, NAMES_PLAN);
-  const refusal = network.hasMarkets ? "planWouldBeDropped" : "planVersion";
-  await t.rejects(upgrade(t, network, MARKETS_PLAN), new RegExp(`not submitted: ${refusal}: markets is active already`));
+  const refusal = network.hasMarkets ? "planWouldBeDropped: .* must repeat their parameters" : "planVersion: markets is active already";
+  await t.rejects(upgrade(t, network, MARKETS_PLAN), new RegExp(`not submitted: ${refusal}`));
   const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
   const entry = { name: "ada", url: "https://example.org" };
   t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });

@@ -112,6 +112,9 @@ export interface WorldOptions {
   readonly ledger?: Partial<Parameters<typeof createLedger>[0]>;
 }
 
+/** The modules of these tests have ids from 5 on. */
+const BUILT_IN = STATES.filter(({ api }) => api.id < 5);
+
 export class ModuleWorld {
   readonly genesis: Genesis;
   readonly chainId: ChainId;
@@ -125,7 +128,7 @@ export class ModuleWorld {
     this.genesis = { ...testGenesis({ rules: 2 }), validators: validatorsOf([0, 1, 2, 3]), ...genesis };
     this.chainId = chainIdOf(this.genesis);
     this.states = states;
-    this.ledger = createLedger({ genesis: this.genesis, chainId: this.chainId, modules: [...STATES, ...states], ...ledger });
+    this.ledger = createLedger({ genesis: this.genesis, chainId: this.chainId, modules: [...BUILT_IN, ...states], ...ledger });
   }
 
   /** A chain whose genesis activates `notes`. */
@@ -217,7 +220,7 @@ export class ModuleWorld {
   /** Another ledger of this chain at genesis, with another seed for its indices. */
   fresh(states: readonly ModuleState[] = this.states): Ledger {
     const { genesis, chainId } = this;
-    return createLedger({ genesis, chainId, modules: [...STATES, ...states], indexSeed: sha256(Uint8Array.of(1)) });
+    return createLedger({ genesis, chainId, modules: [...BUILT_IN, ...states], indexSeed: sha256(Uint8Array.of(1)) });
   }
 
   /** Another ledger of this chain, restored from a snapshot of this one. */
