@@ -3,7 +3,7 @@
 import { type Decimal, formatPercent, formatSteps, parseCount, stepOfDecimals } from "../../types/assets/units.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { meantHint } from "../../types/near.ts";
-import { encodePrices, FEED_SYMBOL_RULE, isFeedSymbol, PRICE_LIMIT, REPORT_PRICES_MAX } from "../../types/oracles/feeds.ts";
+import { encodePrices, FEED_SYMBOL_RULE, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../../types/oracles/feeds.ts";
 import { oracles as api } from "../../types/oracles/oracles.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { asInput } from "../modules/assets.ts";
@@ -122,9 +122,7 @@ async function report(
   const twice = prices.find((each, at) => each.feed === prices[at + 1]?.feed);
   if (twice !== undefined) throw inputError(`${twice.symbol} has two prices.`);
   const atMs = timeMs ?? Date.now();
-  const operations = Array.from({ length: Math.ceil(prices.length / REPORT_PRICES_MAX) }, (_, at) =>
-    raw.operations.report({ timeMs: atMs, prices: encodePrices(prices.slice(at * REPORT_PRICES_MAX, (at + 1) * REPORT_PRICES_MAX)) }),
-  );
+  const operations = splitPrices(prices).map((each) => raw.operations.report({ timeMs: atMs, prices: encodePrices(each) }));
   return client.send(operations, { urgent: true, ...options });
 }
 

@@ -85,7 +85,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Ur
 /** M1 and M2 hold for the open pool and the batches together. */
 function addOpen(context: Context, transaction: ParsedTransaction, part: UrgentPart): AddResult {
   const { pool, batches, urgent, nowMs } = context;
-  if (batches.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
+  if (batches.has(transaction.hash) || pool.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
   if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
   // M5: a transaction without a sender offers nothing for which another would be evicted.
   const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes);

@@ -47,8 +47,10 @@ function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor 
   return source.sender.type === "validator" ? source.sender.validator : undefined;
 }
 
-function offerOf({ plain, application, blocks, batches }: Context, { source, transactions, hashes, attestedIn }: BatchInput): OfferedBatch {
-  const urgent = attestedIn === undefined ? urgentPositionsOf({ plain, batches }, transactions) : undefined;
+function offerOf(context: Context, input: BatchInput): OfferedBatch {
+  const { plain, application, blocks } = context;
+  const { source, transactions, hashes, attestedIn } = input;
+  const urgent = attestedIn === undefined ? urgentPositionsOf(context, input) : undefined;
   const read = createPlainFields();
   const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
   return {

@@ -3,8 +3,11 @@
 import type { ParsedTransaction } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
+import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import { createPlainFields } from "../../types/transactions/plain.ts";
 import { URGENT_BATCH_MAX, type UrgentClaim, type UrgentRoom } from "../../types/transactions/urgency.ts";
+import { NO_ROW } from "../mempool/batch_rows.ts";
+import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import type { UrgentEntry } from "../mempool/urgent_pool.ts";
 import type { Context } from "./context.ts";
 
@@ -24,18 +27,24 @@ export function isUrgentBatch(context: Pick<Context, "plain">, transactions: rea
 /** FE6: the positions of a peer's batch that wait in the open pool, where their author's other batches cannot evict them. One that is behind
  *  a row of its sender becomes a row too, since the open pool's part of a block could come first. */
 export function urgentPositionsOf(
-  context: Pick<Context, "plain" | "batches">,
-  transactions: readonly Uint8Array[],
+  context: Pick<Context, "plain" | "pool" | "batches">,
+  { transactions, hashes }: HashedTransactions,
 ): ReadonlySet<number> | undefined {
-  if (!isUrgentBatch(context, transactions)) return undefined;
+  const { plain, pool, batches } = context;
+  if (plain.urgentClaims === undefined || transactions.length > URGENT_BATCH_MAX) return undefined;
+  // A peer can repeat what waits here for free, so no module is asked about that.
+  const isWaiting = (position: number): boolean =>
+    batches.rows.rowAt(hashes, position) !== NO_ROW || (pool.count > 0 && pool.has(hashes.at(position) as TransactionHash));
+  const hasClaims = transactions.map((bytes, position) => !isWaiting(position) && claimsOf(context, bytes) !== undefined);
+  if (!hasClaims.includes(true)) return undefined;
   const positions = new Set<number>();
   const withRows = new Set<string>();
   const fields = createPlainFields();
   for (const [position, bytes] of transactions.entries()) {
-    if (!context.plain.read(bytes, 0, bytes.length, fields)) continue;
+    if (isWaiting(position) || !plain.read(bytes, 0, bytes.length, fields)) continue;
     const sender = toHex(bytes.subarray(fields.senderAt, fields.senderAt + SENDER_BYTES));
-    const isBehind = withRows.has(sender) || [...(context.batches.rows.noncesOf(sender) ?? [])].some((nonce) => nonce < fields.nonce);
-    if (isBehind || claimsOf(context, bytes) === undefined) withRows.add(sender);
+    const isBehind = withRows.has(sender) || [...(batches.rows.noncesOf(sender) ?? [])].some((nonce) => nonce < fields.nonce);
+    if (isBehind || hasClaims[position] !== true) withRows.add(sender);
     else positions.add(position);
   }
   return positions;
@@ -43,10 +52,12 @@ export function urgentPositionsOf(
 
 /** FE7: undefined unless a client's transaction would be admitted as urgent now, given a valid signature. */
 export function urgentRoomFor(context: Context, transaction: ParsedTransaction): UrgentRoom | undefined {
-  const { urgent, pool, batches, application } = context;
+  const { urgent, pool, batches } = context;
   const claims = claimsOf(context, transaction.bytes);
-  if (claims === undefined || pool.hasNonce(transaction) || batches.hasNonce(transaction)) return undefined;
-  return application.check(transaction, pool.promisedBy(transaction.sender)).ok ? urgent.roomFor(transaction, claims, "self") : undefined;
+  if (claims === undefined || batches.hasNonce(transaction)) return undefined;
+  const refusal = pool.refusalOf(transaction);
+  // A full pool makes room for it (M5).
+  return refusal === undefined || refusal === POOL_REFUSALS.poolFull ? urgent.roomFor(transaction, claims, "self") : undefined;
 }
 
 export interface UrgentBlock {

@@ -59,13 +59,15 @@ function defaultSignatureWorkers(): number {
 const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>
   application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
 
+const validatorCountOf = ({ epochs, validators }: Machine): number => (epochs?.machine.validators ?? validators).set.validators.length;
+
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
   const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting" | "urgentTotal">): AdmissionControl =>
     createAdmissionControl({
       ...own,
       get validatorCount() {
-        return (machine.epochs?.machine.validators ?? machine.validators).set.validators.length;
+        return validatorCountOf(machine);
       },
       deltaMs: () => replica.deltaMs,
       whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...currentValidators(machine, network.peers) }),
@@ -83,11 +85,13 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
-function createUrgentAdmission({ replica, application }: Machine): UrgentAdmission {
+function createUrgentAdmission(machine: Machine): UrgentAdmission {
+  const { replica, application } = machine;
   const plain = plainReaderOf(application.application);
   const checks = new UrgentChecks({
     verifyEd25519,
     isUrgentBatch: (transactions) => isUrgentBatch({ plain }, transactions),
+    validatorCount: () => validatorCountOf(machine),
     nowMs: () => performance.now(),
   });
   return new UrgentAdmission(checks, (transaction) => replica.urgentRoomFor(transaction));

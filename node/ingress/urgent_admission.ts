@@ -24,7 +24,7 @@ export class UrgentAdmission {
   /** Transactions since the start that admission control had refused. */
   pastLimitCount = 0;
   readonly #roomFor: (transaction: ParsedTransaction) => UrgentRoom | undefined;
-  /** By group, and by group and sender. */
+  /** By group, by group and sender, and by sender and nonce. */
   readonly #entering = new Map<string, number>();
 
   constructor(checks: UrgentChecks, roomFor: (transaction: ParsedTransaction) => UrgentRoom | undefined) {
@@ -40,8 +40,10 @@ export class UrgentAdmission {
         if (hasForged || signature === undefined || !(isRefused || this.checks.isBacklogged)) return undefined;
         const room = this.#roomFor(transaction);
         if (room === undefined) return undefined;
-        const names = [room.group, `${room.group}/${transaction.sender}`] as const;
+        const names = [room.group, `${room.group}/${transaction.sender}`, `${transaction.sender} ${transaction.nonce}`] as const;
         if (this.#countOf(names[0]) >= room.ofGroup || this.#countOf(names[1]) >= room.ofSender) return undefined;
+        // M2: of those with one nonce only one pays, so only one gets a check here.
+        if (this.#countOf(names[2]) > 0) return undefined;
         hasForged = !this.checks.isValid(signature);
         if (hasForged) return "forged";
         if (isRefused) this.pastLimitCount++;

@@ -1,7 +1,7 @@
 /** W7: checks the signatures of urgent transactions on the main thread, ahead of what waits for the workers. It knows all checks that are
  *  under way, because a transaction must not overtake an earlier one of its sender (FE6). */
 
-import { createRateLimiter, type RateLimiter } from "../../p2p/rate_limiter.ts";
+import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
 import type { SignatureCheck } from "../../types/application.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -13,6 +13,7 @@ export interface UrgentChecksOptions {
   readonly verifyEd25519: VerifyEd25519;
   /** Whether a peer's transactions are a batch of urgent ones. */
   readonly isUrgentBatch: (transactions: readonly Uint8Array[]) => boolean;
+  readonly validatorCount: () => number;
   readonly nowMs: () => number;
 }
 
@@ -21,12 +22,14 @@ const BACKLOG_CHECKS_MIN = 16;
 /** What one peer, and all peers that are not validators together, may have checked on the main thread. */
 const CHECKS_PER_SECOND = 1_000;
 const CHECKS_BURST = 4 * URGENT_BATCH_MAX;
+/** A larger set shares the checks of so many validators, or its faulty third could take all of the thread's time. */
+const VALIDATOR_BUDGETS_MAX = 4;
 const PEERS_MAX = 1_024;
 
 export class UrgentChecks {
   readonly #options: UrgentChecksOptions;
   readonly #underWay = new Set<readonly SignatureCheck[]>();
-  readonly #rates = createBoundedMap<PeerKey | "relays", RateLimiter>(PEERS_MAX);
+  readonly #budgets = createBoundedMap<PeerKey | "relays", Budget>(PEERS_MAX);
   #count = 0;
 
   constructor(options: UrgentChecksOptions) {
@@ -64,11 +67,13 @@ export class UrgentChecks {
   /** True if a peer's transactions are urgent, may overtake, and are validly signed. Otherwise they take the ordinary way, which also
    *  deals with a forgery. */
   passes(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly SignatureCheck[]): boolean {
-    const { isUrgentBatch, nowMs } = this.#options;
-    if (!isUrgentBatch(transactions) || this.isBehind(checks)) return false;
-    const rate = this.#rates.get(peer) ?? createRateLimiter({ perSecond: CHECKS_PER_SECOND, burst: CHECKS_BURST, nowMs: nowMs() });
-    this.#rates.set(peer, rate);
-    return rate.take(checks.length, nowMs()) && checks.every((check) => this.isValid(check));
+    const { isUrgentBatch, validatorCount, nowMs } = this.#options;
+    const budget = this.#budgets.get(peer) ?? createBudget({ perSecond: CHECKS_PER_SECOND, burst: CHECKS_BURST, nowMs: nowMs() });
+    this.#budgets.set(peer, budget);
+    if (budget.waitMs(nowMs()) > 0 || !isUrgentBatch(transactions) || this.isBehind(checks)) return false;
+    const weight = peer === "relays" ? 1 : Math.max(1, validatorCount() / VALIDATOR_BUDGETS_MAX);
+    budget.spend(weight * checks.length, nowMs());
+    return checks.every((check) => this.isValid(check));
   }
 }
 

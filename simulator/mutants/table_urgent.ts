@@ -49,8 +49,8 @@ export const URGENT_MUTANTS: readonly Mutant[] = [
     name: "urgent-leaves-its-senders-batch",
     rule: "FE6",
     file: "engine/replica/urgent_flow.ts",
-    find: "if (isBehind || claimsOf(context, bytes) === undefined)",
-    replace: "if (claimsOf(context, bytes) === undefined)",
+    find: "if (isBehind || hasClaims[position] !== true)",
+    replace: "if (hasClaims[position] !== true)",
     what: "A peer's cancel goes to the open pool, whose part of a block comes before the earlier transaction that waits in a batch.",
   },
   {

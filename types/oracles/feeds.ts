@@ -55,6 +55,13 @@ export function encodePrices(prices: readonly FeedPrice[]): Uint8Array {
   return bytes;
 }
 
+/** X89: deals prices out to the fewest reports. Neighbours go into different ones, because a report fails if its sender reports for none of
+ *  its feeds, and the whole transaction is then not urgent. */
+export function splitPrices(prices: readonly FeedPrice[]): readonly (readonly FeedPrice[])[] {
+  const count = Math.ceil(prices.length / REPORT_PRICES_MAX);
+  return Array.from({ length: count }, (_, report) => prices.filter((_, at) => at % count === report));
+}
+
 /** Undefined unless there is at least one whole entry, the feeds ascend from 1, and no price is 0. */
 export function decodePrices(bytes: Uint8Array): readonly FeedPrice[] | undefined {
   if (bytes.length === 0 || bytes.length % PRICE_ENTRY_BYTES !== 0) return undefined;

@@ -87,6 +87,21 @@ t.test("X89: an HTTP source survives empty, wrong, huge and refused responses, a
   t.same([...new Set(requests.map(({ url, headers }) => `${url} ${headers["x-key"]}`))], [`/ticker?key=${SECRET} ${SECRET}`]);
 });
 
+t.test("X89: a response from a cache is as old as its header `Age` says", async (t) => {
+  const aged = (age) => (response) => response.writeHead(200, { age }).end("7");
+  const { host } = await openMock(t, [aged("60"), aged("soon"), aged("4")]);
+  const { sources } = await configOf({
+    sources: { a: { http: `http://${host}`, everyMs: 100 } },
+    feeds: { "A/B": { a: "$" } },
+    sourcesMin: 1,
+  });
+  const [stopping, seen] = [new AbortController(), []];
+  const note = (each) => seen.push(each) === 3 && stopping.abort();
+  await sources.get("a")({ signal: stopping.signal, times: TIMES, onPrice: note, onFailure: note });
+  t.match(seen, [{ reason: "sent a cached response that is over 10 s old" }, { price: 7 }, { price: 7 }]);
+  t.ok(seen[2].atMs <= performance.now() - 4_000);
+});
+
 t.test("X89: a source that is late, before its headers or within its body, is given up", async (t) => {
   const { host } = await openMock(t, [() => undefined, (response) => response.write?.("{")]);
   const late = { reason: "did not respond within 100 ms" };

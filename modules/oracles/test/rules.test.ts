@@ -5,7 +5,7 @@ import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT } from "../../../types/oracles/feeds.ts";
+import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT, splitPrices } from "../../../types/oracles/feeds.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";
@@ -56,6 +56,17 @@ t.test("X48, MK20: a report is urgent only if it would store a price, under a ke
   t.equal(later.key, first.key);
   t.ok(later.rank > first.rank, "after a standstill too, the newer one displaces the older");
   t.not(other.key, first.key);
+});
+
+t.test("X48, X89: a reporter of more than 16 feeds that loses the last of them has no report that fails", async (t) => {
+  const { chain } = openFeedChain({ feeds: Array.from({ length: 16 }, (_, at) => `F${at}/USD:2`).join() });
+  const reports = splitPrices(Array.from({ length: 18 }, (_, at) => ({ feed: at + 1, price: 5 })));
+  const { timeMs } = chain;
+  t.same(
+    reports.map((prices) => chain.as("0").report({ timeMs, prices: encodePrices(prices) })),
+    ["ok", "ok"],
+  );
+  t.equal(chain.queries.feeds({}).feeds.filter(({ reporters }) => reporters.some(({ price }) => price === 5)).length, 16);
 });
 
 t.test("X49: the index is the lower median of more than two thirds, and changes once a second", async (t) => {

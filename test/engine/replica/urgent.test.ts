@@ -104,3 +104,30 @@ t.test("FE7, M2: an urgent transaction that was final lately is not admitted aga
   t.equal(node.effects.findLast(({ type }) => type === "admitted").refusal.code, "alreadyFinal");
   t.same(node.replica.status.urgent, { waiting: 0, admitted: 1, demoted: 0 });
 });
+
+t.test("FE7: no module is asked about a waiting transaction that a peer sends again", async (t) => {
+  const cluster = clusterOf({ seed: 34 });
+  cluster.filter = () => false;
+  const node = cluster.nodes[1];
+  const transactions = [cluster.urgent(1), cluster.transfer(2)];
+  const source = { type: "peer", sender: cluster.senderOf(cluster.nodes[0]) };
+  const bring = () => {
+    cluster.inject(node, { type: "batch", source, transactions, hashes: hashEach(transactions) });
+    cluster.run({ forMs: 1 });
+  };
+  bring();
+  let askedCount = 0;
+  node.application.plain.urgentClaims = () => void askedCount++;
+  bring();
+  t.same([askedCount, node.replica.waiting.count, node.replica.status.urgent.waiting], [0, 2, 1]);
+});
+
+t.test("W7: there is no room for a transaction that the pool would refuse, unless that is merely full", async (t) => {
+  const cluster = clusterOf({ seed: 35, config: { pool: { countMax: 4, bytesMax: 1_000_000, senderCountMax: 2 } } });
+  cluster.filter = () => false;
+  const { replica } = cluster.nodes[1];
+  for (const user of [1, 1, 2, 3]) cluster.submit(1, cluster.transfer(user));
+  cluster.run({ forMs: 1 });
+  const hasRoom = (user) => replica.urgentRoomFor(replica.parse(cluster.urgent(user)).transaction) !== undefined;
+  t.same([1, 2].map(hasRoom), [false, true]);
+});

@@ -23,11 +23,12 @@ const parse = (bytes) => ({
 });
 const FLOOD = Array.from({ length: 20 }, (_, index) => bytesOf(index + 1));
 
-function node(change = {}) {
+function node({ validatorCount = 4, ...change } = {}) {
   const state = { isClosed: false, checkedHere: 0, jobs: [], arrived: [], penalties: 0 };
   const checks = new UrgentChecks({
     verifyEd25519: (_, [number]) => ++state.checkedHere > 0 && number < 200,
     isUrgentBatch: (transactions) => transactions.some(([number]) => number >= 100),
+    validatorCount: () => validatorCount,
     nowMs: () => 0,
   });
   const urgent = new UrgentAdmission(checks, ({ bytes }) => (bytes[0] >= 100 ? { group: "all", ofGroup: 3, ofSender: 2 } : undefined));
@@ -73,6 +74,13 @@ t.test("W7: a forger gets one check for each request, and takes no room", async 
   t.same(await codesOf(bytesOf(100, 7), bytesOf(101, 7)), ["accepted", "accepted"]);
 });
 
+t.test("W7: copies of a transaction, which pay one fee together, get one check and one place", async (t) => {
+  const { state, codesOf } = node();
+  state.isClosed = true;
+  t.same(await codesOf(bytesOf(100, 7), bytesOf(100, 7), bytesOf(100, 7), bytesOf(101, 7)), ["accepted", "busy", "busy", "accepted"]);
+  t.equal(state.checkedHere, 2);
+});
+
 t.test("W7: an urgent transaction that is final is accepted again and goes nowhere", async (t) => {
   const { state, codesOf } = node({ isFinal: () => true });
   state.isClosed = true;
@@ -113,6 +121,12 @@ t.test(
     t.equal(state.arrived.length, 256);
   },
 );
+
+t.test("W7: in a large set each validator gets fewer checks on the main thread, and still a whole batch", async (t) => {
+  const { state, batch } = node({ validatorCount: 128, sharedChecks: { take: () => undefined } });
+  for (let count = 0; count < 4; count++) batch(...Array.from({ length: 64 }, () => bytesOf(100)));
+  t.equal(state.checkedHere, 64);
+});
 
 t.test("W8: the backlog bound falls only while a flood and urgent work come together", async (t) => {
   const full = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;

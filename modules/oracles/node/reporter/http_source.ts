@@ -2,6 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import { type PathStep, priceAt } from "./json_path.ts";
+import { SOURCE_AGE_MS_MAX } from "./price_board.ts";
 import type { Failed, Source, SourceContext } from "./source.ts";
 import { jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, repeatWithBackoff, statusReasonOf, TOO_LARGE } from "./source.ts";
 
@@ -13,6 +14,12 @@ export interface HttpOptions {
   readonly everyMs: number;
 }
 
+interface Downloaded {
+  readonly body: Uint8Array;
+  /** RFC 9111: how long a cache has held it. */
+  readonly ageMs: number;
+}
+
 export const httpSource =
   (options: HttpOptions): Source =>
   (context) =>
@@ -20,9 +27,12 @@ export const httpSource =
 
 async function poll(options: HttpOptions, context: SourceContext): Promise<Failed | undefined> {
   // A slow response holds a price of the time of its request.
-  const atMs = performance.now();
-  const body = await download(options, context);
-  if ("reason" in body) return body;
+  const askedMs = performance.now();
+  const downloaded = await download(options, context);
+  if ("reason" in downloaded) return downloaded;
+  const { body, ageMs } = downloaded;
+  if (ageMs > SOURCE_AGE_MS_MAX) return { reason: `sent a cached response that is over ${SOURCE_AGE_MS_MAX / 1_000} s old` };
+  const atMs = askedMs - ageMs;
   const json = jsonOf(body);
   if (json === undefined) return { reason: body.length === 0 ? "sent an empty response" : "sent no JSON" };
   const missing: string[] = [];
@@ -38,7 +48,7 @@ async function poll(options: HttpOptions, context: SourceContext): Promise<Faile
   return undefined;
 }
 
-async function download({ url, headers }: HttpOptions, { signal, times }: SourceContext): Promise<Uint8Array | Failed> {
+async function download({ url, headers }: HttpOptions, { signal, times }: SourceContext): Promise<Downloaded | Failed> {
   const request = new AbortController();
   const abort = (): void => request.abort();
   const timer = setTimeout(abort, times.deadlineMs);
@@ -54,7 +64,7 @@ async function download({ url, headers }: HttpOptions, { signal, times }: Source
       if (length > RESPONSE_BYTES_MAX) return { reason: TOO_LARGE };
       chunks.push(chunk);
     }
-    return Buffer.concat(chunks);
+    return { body: Buffer.concat(chunks), ageMs: 1_000 * Number(/^\d+/.exec(response.headers.get("age") ?? "")?.[0] ?? 0) };
   } catch (error) {
     return { reason: request.signal.aborted ? `did not respond within ${times.deadlineMs} ms` : networkReasonOf(error) };
   } finally {
