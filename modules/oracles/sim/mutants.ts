@@ -61,7 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
     ...STORE,
     name: "older-report-replaces-newer",
     rule: "X48",
-    find: "timeMs > (stored[at]?.timeMs ?? Infinity)",
+    find: "timeMs > (stored[at] ?? Infinity)",
     replace: "stored[at] !== undefined",
     what: "A report that was held back brings an old price back.",
   },

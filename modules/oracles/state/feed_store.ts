@@ -4,7 +4,7 @@ import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import * as limits from "../../../types/oracles/feeds.ts";
-import type { oracles } from "../api.ts";
+import { oracles } from "../api.ts";
 import { isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
 type Context = ModuleContext<typeof oracles>;
@@ -12,6 +12,9 @@ export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
 type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "tooManyFeeds";
 
 const LOWEST_ID = "0".repeat(64) as AccountId;
+const TIME_WORD = oracles.tables.reports.value.offsets.timeMs / 4;
+/** The feed, and then the reporter. */
+const reportKey = new Uint32Array(1 + limits.ACCOUNT_BYTES / 4);
 
 export function findChangeError({ tables }: Context, { symbol, decimals, jumpPpm, reporters }: FeedChange): ChangeError | undefined {
   if (!limits.isFeedSymbol(symbol)) return "badFeedSymbol";
@@ -50,11 +53,16 @@ export function newPricesOf(
   { tables, sender }: Context,
   { timeMs, prices }: { readonly timeMs: number; readonly prices: readonly limits.FeedPrice[] },
 ): readonly limits.FeedPrice[] | "notReporter" | "notNewer" {
-  const reporter = sender.id;
-  const stored = prices.map(({ feed }) => tables.reports.get({ feed, reporter }));
-  const newer = prices.filter((_, at) => timeMs > (stored[at]?.timeMs ?? Infinity));
+  // Anybody can make a node ask this without a signature (MK20), so it decodes no entry.
+  reportKey.set(sender.words, 1);
+  const stored = prices.map(({ feed }) => {
+    reportKey[0] = feed;
+    const slot = tables.reports.find(reportKey, 0);
+    return slot === 0 ? undefined : tables.reports.word(slot, TIME_WORD) + tables.reports.word(slot, TIME_WORD + 1) * 2 ** 32;
+  });
+  const newer = prices.filter((_, at) => timeMs > (stored[at] ?? Infinity));
   if (newer.length > 0) return newer;
-  return stored.some((report) => report !== undefined) ? "notNewer" : "notReporter";
+  return stored.some((storedMs) => storedMs !== undefined) ? "notNewer" : "notReporter";
 }
 
 export function computeIndex(context: Context, feed: number): void {
