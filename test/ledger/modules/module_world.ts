@@ -112,8 +112,8 @@ export interface WorldOptions {
   readonly ledger?: Partial<Parameters<typeof createLedger>[0]>;
 }
 
-/** The modules of these tests have ids from 5 on. */
-const BUILT_IN = STATES.filter(({ api }) => api.id < 5);
+/** The notes of these tests take the id of a module of the release. */
+const BUILT_IN = STATES.filter(({ api }) => api.id !== notesState.api.id);
 
 export class ModuleWorld {
   readonly genesis: Genesis;

@@ -92,7 +92,7 @@ t.test("a node part's routes and fields are in responses, in OpenAPI and in the 
   t.ok(paths["/v1/notes"].get);
   t.ok(components.schemas.Status.properties.notesSeen);
   t.ok(components.schemas.Account.properties.initial);
-  t.match((await call(app, "/v1/nothing")).body.error.advice, "/v1/accounts, /v1/markets, /v1/members, /v1/notes, /v1/sealing");
+  t.match((await call(app, "/v1/nothing")).body.error.advice, "/v1/accounts, /v1/markets, /v1/members, /v1/venue, /v1/notes, /v1/sealing");
 });
 
 t.test("NM5: GET /v1/events takes the topics of one module, from the first height that it knows", async (t) => {
@@ -101,5 +101,5 @@ t.test("NM5: GET /v1/events takes the topics of one module, from the first heigh
   t.equal((await app.request("/v1/events?types=note,block&from=3", { method: "HEAD" })).status, 200);
   isFailure(t, await events("types=note&from=2"), { status: 404, code: "notFound", message: /knows notes from height 3 on/ });
   isFailure(t, await events("types=note,fill&from=3"), { status: 400, code: "badRequest", message: /two modules/ });
-  isFailure(t, await events("types=memo"), { status: 400, code: "badRequest", message: /gone, market, note$/ });
+  isFailure(t, await events("types=memo"), { status: 400, code: "badRequest", message: /gone, market, depth, note$/ });
 });

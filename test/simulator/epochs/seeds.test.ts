@@ -45,10 +45,12 @@ t.test("SC5, SC7: expandEpochSeed: every seed is a scenario that can pass, and m
   t.ok(triggers.includes("closing") && triggers.includes("boundary"), "faults wait for the end of an epoch");
   const delays = SCENARIOS.map(({ protocol }) => protocol.proofDelayMs === undefined);
   t.equal(new Set(delays).size, 2, "SP14: commit votes are checked before finality, and after it");
-  const described = SCENARIOS.map(checkingFirst).map(describeScenario).join("\n");
+  const whole = SCENARIOS.map(checkingFirst).map(describeScenario).join("\n");
+  const described = whole.replaceAll(/,(version|upgradeAtMs|strategies):\d+/g, "");
   const hashOf = (text: string): string => toHex(sha256(asciiBytes(text))).slice(0, 16);
   t.equal(hashOf(described.replaceAll(/,epochRules2FromHeight:\d+|,silent:[\d+]+/g, "")), "f3b0cde16143e141", "apart from epoch rules");
-  t.equal(hashOf(described), "dd29ff0ecdc4fc25");
+  t.equal(hashOf(described), "dd29ff0ecdc4fc25", "apart from the version of the markets");
+  t.equal(hashOf(whole), "3b518f7d50c4796c");
   const rules = SCENARIOS.map(({ members }) => `${members?.parameters.epochRules2FromHeight === 1} ${members?.silent !== undefined}`);
   t.equal(new Set(rules).size, 4, "epoch rules 2 from the first block and later, with silent candidates and without");
 });
