@@ -205,6 +205,7 @@ function lookUpsFor(
     epochs: more.epochs,
     pool: { get },
     batches: { find: () => undefined },
+    urgent: { select: () => [] },
     application: {
       takesBids: true,
       query: createQuery(() => ({ candidates: () => ({ activation: { fromHeight: 0, executedHeightMin: 0 } }) })),
