@@ -220,7 +220,13 @@ export const margin = defineModule({
     takenOver: { ...subject, takerSubaccount: t.u16, taker: t.indexed(t.account), value: t.u64, equity: t.u64 },
     triggerPlaced: { ...subject, id: t.u32, ...trigger, sequence: t.u64 },
     /** The markets' events show the order of one that has fired under the id SENT_ORDER_ID_FIRST + 2^32 + `sequence`. */
-    triggerEnded: { ...subject, why: t.enum("fired", "cancelled", "positionClosed", "settled"), id: t.u32, market, sequence: t.u64 },
+    triggerEnded: {
+      ...subject,
+      why: t.enum("fired", "cancelled", "positionClosed", "settled", "displaced"),
+      id: t.u32,
+      market,
+      sequence: t.u64,
+    },
     backstopSet: { ...subject, grains: t.u64 },
     fundGiven: { market, from: t.indexed(t.account), grains: t.u64 },
     feesCollected: { asset: t.u32, grains: t.u64 },

@@ -1,4 +1,4 @@
-/** Planted bugs in margin, at least one for each rule. They are found by comparing the module with its model, without a cluster. */
+/** Planted bugs in margin, at least one for each rule. Unless one names a test, comparing the module with its model finds it. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
@@ -339,6 +339,15 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     find: "size === 0 || side.isForced",
     replace: "size === 0 || (flags & ONLY_REDUCES) !== 0",
     what: "A reduce-only order moves an auction to a price at which it cannot trade.",
+  },
+  {
+    name: "crash-uncovers-stops",
+    rule: "X70",
+    file: "watch_list",
+    find: "Math.max(equity, 2 * maintenance) - reserve",
+    replace: "equity - reserve",
+    test: "modules/margin/test/trading.test.ts",
+    what: "In a full table, an account in a crash loses its stops.",
   },
   {
     name: "trigger-passes-order-limit",

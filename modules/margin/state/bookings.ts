@@ -52,7 +52,7 @@ export function addCash(store: Store, account: Account, grains: number): void {
   account.cash += grains;
 }
 
-export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cancelled" | "positionClosed" | "settled"): void {
+export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cancelled" | "positionClosed" | "settled" | "displaced"): void {
   const account = store.accounts[trigger.slot] as Account;
   const { id, market, sequence } = trigger;
   store.removeTrigger(account, trigger);

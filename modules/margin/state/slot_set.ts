@@ -27,7 +27,7 @@ export class SlotSet {
 }
 
 /** Returns `larger`, which now begins with the items. */
-export function grown<T extends Uint8Array | Int32Array | Float64Array>(items: T, larger: T): T {
+export function grown<T extends Uint16Array | Int32Array | Float64Array>(items: T, larger: T): T {
   larger.set(items);
   return larger;
 }

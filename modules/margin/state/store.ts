@@ -256,6 +256,7 @@ export class Store implements Undoable {
     tables.triggers.remove(tables.triggers.find(this.#keyBelow(account, trigger.id), 0));
     account.triggers = account.triggers.filter((other) => other !== trigger);
     this.contract(trigger.market)?.triggers.delete(trigger);
+    this.watch.noteAccount(account.slot);
   }
 
   /** 0 removes the offer. */
@@ -305,6 +306,7 @@ export class Store implements Undoable {
     const contract = this.contract(trigger.market) as Contract;
     account.triggers = [...account.triggers, trigger].sort((left, right) => left.id - right.id);
     contract.triggers.add(trigger);
+    this.watch.noteAccount(account.slot);
     if (firesOnFall(trigger)) contract.quietAbove = Math.max(contract.quietAbove, trigger.triggerPrice);
     else contract.quietBelow = Math.min(contract.quietBelow, trigger.triggerPrice);
   }

@@ -8,7 +8,7 @@ import { endTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import { firesOnFall, type Store } from "./store.ts";
-import { equityOf } from "./valuation.ts";
+import { equityOf, reducibleOf } from "./valuation.ts";
 
 /** The ids below are those of forced orders, which take their market's number. */
 const TRIGGER_ID_FIRST = 2 ** 32;
@@ -27,14 +27,28 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (isReached(placed, price.mark)) return "triggerReached";
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
   if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
-  if (context.tables.triggers.count >= limits.triggersMax) return "noRoom";
+  const isFull = context.tables.triggers.count >= limits.triggersMax;
+  const displaced = isFull ? firstUncovered(store) : undefined;
+  if (isFull && displaced === undefined) return "noRoom";
   if (equityOf(account) < (account.triggers.length + 1) * POSITION_UNITS_MIN * pool.unit) return "marginTooLow";
+  if (displaced !== undefined) endTrigger(store, displaced, "displaced");
   const clock = store.clock();
   context.tables.clock.put({}, { ...clock, sequence: clock.sequence + 1 });
   const trigger = { ...placed, sequence: clock.sequence + 1, slot: account.slot };
   store.addTrigger(account, trigger);
   context.emit.triggerPlaced({ ...store.keyOf(account), ...trigger });
   return "ok";
+}
+
+/** The trigger that gives way in a full table. The stops of an account's positions go last. */
+function firstUncovered(store: Store): Trigger | undefined {
+  store.watch.refresh();
+  const [account] = store.accountsAt(store.watch.uncovered.slots(1));
+  if (account === undefined) return undefined;
+  const protects = ({ kind, side, market, isReduceOnly }: Trigger): boolean =>
+    kind === "stop" && isReduceOnly && reducibleOf(account.positionIn(store.contract(market) as Contract)?.size ?? 0, side === "sell") > 0;
+  const newest = account.triggers.toSorted((left, right) => right.sequence - left.sequence);
+  return newest.find((trigger) => !protects(trigger)) ?? newest[0];
 }
 
 /** By market, the triggers that fire in this block. Call `Store.noteActivity` first. */

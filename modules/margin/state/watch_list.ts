@@ -8,20 +8,22 @@
  *  A crash values tens of thousands of accounts in every second. So the list keeps flat copies of the numbers that this needs, which are read
  *  in the order of memory. */
 
+import { POSITION_UNITS_MIN } from "../limits.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
 import { keepOf, owedFor } from "./valuation.ts";
 
-/** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation. */
-const ACCOUNT = { cash: 0, first: 1, equity: 2, maintenance: 3, forcedSecond: 4, length: 5 } as const;
+/** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation.
+ *  `reserve` is what its triggers need (X70). */
+const ACCOUNT = { cash: 0, first: 1, equity: 2, maintenance: 3, forcedSecond: 4, reserve: 5, length: 6 } as const;
 const LOTS = { size: 0, whole: 1, fraction: 2, next: 3, length: 4 } as const;
 /** The lot's value and the funding sum when the bound was set, the distance, the contract's entry, and the subaccount's slot. */
 const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, length: 5 } as const;
 /** The sets that an account is in. */
-const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8, all: 15 } as const;
+const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8, uncovered: 16, all: 31 } as const;
 /** `isDue`: it waits for a valuation. `isChanged`: its copy is out of date. */
-const FLAG = { isDue: 16, isChanged: 32, isCalled: 64, hasTopUp: 128 } as const;
+const FLAG = { isDue: 32, isChanged: 64, isCalled: 128, hasTopUp: 256 } as const;
 const CONTRACT_ENTRIES = 512;
 /** More than rounding can add to the equity and margin of one position. */
 const ROUNDING_GRAINS = 4;
@@ -38,11 +40,13 @@ export class WatchList {
   /** X52: those whose call begins or ends, and those below h = 1.25 with a limit for top-ups. */
   readonly calls = new SlotSet();
   readonly topUps = new SlotSet();
+  /** X70: those with more triggers than they cover. */
+  readonly uncovered = new SlotSet();
   readonly #store: Watched;
   readonly #due: number[] = [];
   #isPriceNoted = false;
   /** By slot. */
-  #flags = new Uint8Array(0);
+  #flags = new Uint16Array(0);
   #accounts = new Float64Array(0);
   /** By the entry of the position. A bound may outlive its position, and then costs one valuation. */
   #lots = new Float64Array(0);
@@ -81,7 +85,7 @@ export class WatchList {
   /** Call when the account in this slot may have changed, or is gone. */
   noteAccount(slot: number): void {
     if (slot >= this.#flags.length) {
-      this.#flags = grown(this.#flags, new Uint8Array(2 * slot));
+      this.#flags = grown(this.#flags, new Uint16Array(2 * slot));
       this.#accounts = grown(this.#accounts, new Float64Array(2 * slot * ACCOUNT.length));
     }
     this.#enqueue(slot, FLAG.isChanged);
@@ -161,6 +165,7 @@ export class WatchList {
     this.#accounts[at + ACCOUNT.cash] = account?.cash ?? 0;
     this.#accounts[at + ACCOUNT.first] = first;
     this.#accounts[at + ACCOUNT.forcedSecond] = account?.forcedSecond ?? 0;
+    this.#accounts[at + ACCOUNT.reserve] = account === undefined ? 0 : account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
     const terms = (account?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
     this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms;
   }
@@ -188,10 +193,12 @@ export class WatchList {
     }
     accounts[at + ACCOUNT.equity] = equity;
     accounts[at + ACCOUNT.maintenance] = maintenance;
-    const flags = this.#setZones(slot, equity, maintenance);
+    const reserve = accounts[at + ACCOUNT.reserve] as number;
+    const cover = reserve === 0 ? Number.POSITIVE_INFINITY : Math.max(equity, 2 * maintenance) - reserve;
+    const flags = this.#setZones(slot, equity, maintenance, cover);
     // An account whose figures others read is valued at every change of a price.
     const spare = (flags & (ZONE.unsafe | ZONE.topUp)) !== 0 ? 0 : spareOf(flags, equity, maintenance);
-    const share = (0.999 * (spare - rounding)) / exposure;
+    const share = (0.999 * (Math.min(spare, Math.abs(cover)) - rounding)) / exposure;
     for (let entry = first; entry !== 0; entry = (lots[LOTS.length * entry + LOTS.next] as number) | 0) this.#setBound(entry, share);
   }
 
@@ -207,7 +214,7 @@ export class WatchList {
   }
 
   /** Returns the account's new flags. */
-  #setZones(slot: number, equity: number, maintenance: number): number {
+  #setZones(slot: number, equity: number, maintenance: number, cover: number): number {
     const before = this.#flags[slot] as number;
     const isLow = 4 * equity < 5 * maintenance;
     let flags = before & (FLAG.isCalled | FLAG.hasTopUp);
@@ -215,12 +222,14 @@ export class WatchList {
     if (equity < maintenance) flags |= ZONE.unsafe;
     if ((flags & FLAG.isCalled) !== 0 ? 2 * equity >= 3 * maintenance : isLow) flags |= ZONE.call;
     if (isLow && (flags & FLAG.hasTopUp) !== 0) flags |= ZONE.topUp;
+    if (cover < 0) flags |= ZONE.uncovered;
     this.#flags[slot] = flags;
     const changed = before ^ flags;
     if ((changed & ZONE.negative) !== 0) this.negative.toggle(slot);
     if ((changed & ZONE.unsafe) !== 0) this.unsafe.toggle(slot);
     if ((changed & ZONE.call) !== 0) this.calls.toggle(slot);
     if ((changed & ZONE.topUp) !== 0) this.topUps.toggle(slot);
+    if ((changed & ZONE.uncovered) !== 0) this.uncovered.toggle(slot);
     return flags;
   }
 

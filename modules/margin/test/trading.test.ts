@@ -252,6 +252,24 @@ t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one 
   );
 });
 
+t.test("X70: in a full table a trigger displaces one whose equity has gone, and never the stop of a crashing account", async (t) => {
+  const world = new MarginWorld({ limits: { triggersMax: 6 } }).open("alice", 110).open("bob", 10_000).open("carol", 30);
+  const stop = { market: BTC, side: "sell", kind: "stop", triggerPrice: 8_000, limit: 7_000, size: 1_000, isReduceOnly: true } as const;
+  const place = (id: number, fields = {}) => op("placeTrigger", { ...stop, id, ...fields });
+  const displaced = (id: number) => world.must(["bob", place(id)]).events.flatMap((event) => (event.why === "displaced" ? [event.id] : []));
+  world.trade("alice", "bob", 1_000);
+  world.must(["alice", place(1), place(2), place(3)], ["carol", place(11, { isReduceOnly: false }), place(12), place(13)]);
+  t.equal(world.send("bob", place(21)), "noRoom", "all are covered");
+  world.trade("carol", "bob", 300);
+  world.trade("bob", "carol", 290, { price: 9_400 });
+  world.addTwin();
+  t.equal(world.health("carol").triggers.length, 3, "nothing ends until its room is needed");
+  t.same([displaced(21), displaced(22)], [[11], [13]], "the oldest stop of a position stays");
+  world.second({ [BTC]: 9_050 });
+  t.ok(world.health("alice").equity < 20 * DOLLAR);
+  t.same([world.send("bob", place(24)), world.health("alice").triggers.length], ["noRoom", 3]);
+});
+
 t.test("X70, X54: a trigger that can open a position keeps to the owner's limit on one order", async (t) => {
   const world = twoTraders();
   world.must(["alice", { type: "orderLimitSet", subaccount: 0, units: 1_010 }]);

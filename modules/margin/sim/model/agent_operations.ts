@@ -3,10 +3,10 @@
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
-import { equityOf, isActive, lotValueOf, MILLION } from "./amounts.ts";
+import { equityOf, isActive, lotValueOf, MILLION, maintenanceOf, max } from "./amounts.ts";
 import { endTrigger } from "./changes.ts";
 import { isReached } from "./liquidation.ts";
-import type { Account, Contract, Input, Model, Result } from "./store.ts";
+import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
 
 type Refusal = Exclude<Result, "ok">;
@@ -43,14 +43,29 @@ export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result
     if (isReached(terms, contract)) return "triggerReached";
     if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
     if (triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
-    if (store.accounts.flatMap((each) => each.triggers).length >= limits.triggersMax) return "noRoom";
+    const isFull = store.accounts.flatMap((each) => each.triggers).length >= limits.triggersMax;
+    const uncovered = isFull ? store.traders.find(isUncovered) : undefined;
+    if (isFull && uncovered === undefined) return "noRoom";
     if (equityOf(account) < 10n * pool.unit * BigInt(triggers.length + 1)) return "marginTooLow";
+    if (uncovered !== undefined) displace(model, uncovered);
     const sequence = store.sequence + 1;
     store.set(store, { sequence });
     store.set(account, { triggers: [...triggers, { ...terms, sequence }].sort((left, right) => left.id - right.id) });
     context.emit.triggerPlaced({ ...account.id, ...terms, sequence });
     return "ok";
   });
+}
+
+const isUncovered = (account: Account): boolean =>
+  max(equityOf(account), 2n * maintenanceOf(account)) < 10n * account.pool.unit * BigInt(account.triggers.length);
+
+function displace(model: Model, account: Account): void {
+  const isOfPosition = ({ market, side }: Trigger): boolean =>
+    account.positions.some(({ contract, size }) => contract.market === market && (side === "sell" ? size > 0n : size < 0n));
+  const others = account.triggers.filter((each) => each.kind !== "stop" || !each.isReduceOnly || !isOfPosition(each));
+  const newest = (others.length > 0 ? others : account.triggers).reduce((left, right) => (left.sequence > right.sequence ? left : right));
+  model.reach("X70 trigger displaced");
+  endTrigger(model, account, newest, "displaced");
 }
 
 export function cancelTrigger(model: Model, input: Input<"cancelTrigger">): Result {

@@ -62,6 +62,7 @@ export const BRANCHES = [
   "X70 cut when it trades",
   "X70 limit too wide for an auction",
   "X70 too many reduce-only orders",
+  "X70 trigger displaced",
   "X70 trigger trades",
   "X70 triggers wait",
   "X90 funding settled without a trade",
