@@ -40,6 +40,8 @@ export const venue = defineModule({
       depth: 13,
       ordered: true,
     },
+    /** X64: of a halted market, the first announcement that may end this halt. Without an entry, none may. */
+    halts: { key: { market: t.u32 }, value: { since: t.u32 }, depth: 17 },
   },
   operations: {
     announce: announced,
@@ -55,7 +57,7 @@ export const venue = defineModule({
     approved: { announcement, by: t.indexed(t.account), dueMs: t.u64 },
     /** `code` is the result of the operation, which is local to its module from 128 on. */
     enacted: { announcement, module: t.u8, operation: t.u8, code: t.u8 },
-    dropped: { announcement, why: t.enum("struck", "withdrawn", "expired", "signersChanged") },
+    dropped: { announcement, why: t.enum("struck", "withdrawn", "expired", "signersChanged", "overtaken") },
     halted: { market: t.indexed(t.u32) },
     signersSet: signers,
   },

@@ -69,7 +69,17 @@ export function setTerms(store: Store, { market, listing }: Contract, terms: Ter
 
 /** The other terms are not validated again: the feed's jump limit may have risen, and the guardian must still be able to act. */
 export function lowerCap(store: Store, { market, listing }: Contract, capUnits: number): Outcome {
-  return capUnits < listing.capUnits ? putTerms(store, market, { ...listing, capUnits }) : "badTerms";
+  if (capUnits >= listing.capUnits) return "badTerms";
+  const { venue, api } = store.context;
+  const layout = api.operations.setTerms;
+  // X64: terms that wait carry a cap too.
+  if (venue.isGuardian()) {
+    venue.overtake(({ module, operation, payload }) => {
+      const terms = module === api.id && operation === layout.number ? layout.decode(payload, 0) : undefined;
+      return terms?.market === market && terms.capUnits > capUnits;
+    });
+  }
+  return putTerms(store, market, { ...listing, capUnits });
 }
 
 export function settleContract(store: Store, contract: Contract): Outcome {

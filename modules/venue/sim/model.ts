@@ -2,6 +2,7 @@
 
 import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
 import { toHex } from "../../../types/bytes.ts";
+import type { Announced } from "../../../types/venue/announcement.ts";
 import { venue } from "../api.ts";
 
 /** What the model uses of the markets' service. */
@@ -27,16 +28,21 @@ function isValid({ keys, threshold, guardian }: Signers): boolean {
   return isDistinct && ![...ids, guardian].includes("0".repeat(64)) && threshold > 0 && threshold <= ids.length;
 }
 
+const marketOf = ({ module, operation, payload }: Announced): number =>
+  module === 1 && operation === MARKET_SET ? new DataView(payload.slice().buffer).getUint32(4, true) : 0;
+
 function helpersOf({ tables, emit, markets, operations, sender, block, parameters, bank }: Context) {
   const all = () => tables.announcements.list({ limit: 1_000 }).entries.map(({ key, value }) => ({ ...key, ...value }));
   type Entry = ReturnType<typeof all>[number];
   const signers = () => tables.signers.get({}) ?? { ...parameters, announced: 0 };
-  const end = ({ announcement }: Entry, why: "struck" | "withdrawn" | "expired" | "signersChanged"): void => {
+  const end = ({ announcement }: Entry, why: "struck" | "withdrawn" | "expired" | "signersChanged" | "overtaken"): void => {
     tables.announcements.delete({ announcement });
     emit.dropped({ announcement, why });
   };
   const position = (): number => idsIn(signers().keys).indexOf(sender.id);
+  const isHalted = (market: number): boolean => markets.market(market)?.state === "cancelsOnly";
   return {
+    isHalted,
     all,
     signers,
     end,
@@ -59,8 +65,12 @@ function helpersOf({ tables, emit, markets, operations, sender, block, parameter
     },
     run({ announcement, module, operation, payload }: Entry): void {
       tables.announcements.delete({ announcement });
+      const market = marketOf({ module, operation, payload });
+      const wasHalted = isHalted(market);
       const code =
         module === 1 ? markets.executeAsVenue(new Uint32Array(payload.slice().buffer)) : operations.execute({ module, operation, payload });
+      if (isHalted(market) && !wasHalted) tables.halts.put({ market }, { since: 0 });
+      if (!isHalted(market)) tables.halts.delete({ market });
       emit.enacted({ announcement, module, operation, code });
     },
   };
@@ -70,11 +80,17 @@ type Helpers = ReturnType<typeof helpersOf>;
 
 export const model = implement(venue, (context: Context) => {
   const helpers = helpersOf(context);
-  const { all, signers, end, find, isGuardian, isApproved, replace, run } = helpers;
-  const { sender, block, parameters } = context;
+  const { all, signers, end, find, isGuardian, isApproved, isHalted, replace, run } = helpers;
+  const { sender, block, parameters, tables } = context;
   return {
     work: { operation: 2 ** 20, beginBlock: 2 ** 24 },
-    service: { isApproved: () => isApproved(sender.id), isGuardian },
+    service: {
+      isApproved: () => isApproved(sender.id),
+      isGuardian,
+      overtake(wouldUndo: (announced: Announced) => boolean): void {
+        for (const entry of all().filter(wouldUndo)) end(entry, "overtaken");
+      },
+    },
     callbacks: {
       governor: { isApproved: (words: Uint32Array, at: number) => isApproved(toHex(new Uint8Array(words.slice(at, at + 8).buffer))) },
     },
@@ -86,7 +102,10 @@ export const model = implement(venue, (context: Context) => {
       let count = 0;
       for (const entry of all()) {
         if (entry.dueMs > block.timeMs || find(entry.announcement) === undefined) continue;
+        const market = marketOf(entry);
+        const halt = tables.halts.get({ market });
         if (!entry.isApproved) end(entry, "expired");
+        else if (isHalted(market) && (halt === undefined || entry.announcement < halt.since)) end(entry, "overtaken");
         else if (++count <= 16) run(entry);
       }
     },
@@ -104,7 +123,7 @@ export const model = implement(venue, (context: Context) => {
   };
 });
 
-function keyOperations(context: Context, { all, signers, position, find, approve }: Helpers) {
+function keyOperations(context: Context, { all, signers, position, find, approve, isHalted }: Helpers) {
   const { tables, emit, sender, block, operations } = context;
   return {
     announce: decoded(context, "announce", ({ module, operation, payload }) => {
@@ -117,6 +136,9 @@ function keyOperations(context: Context, { all, signers, position, find, approve
       if (all().filter(({ announcer }) => announcer === position()).length === 64) return "tooManyAnnouncements";
       const announcement = signers().announced + 1;
       tables.signers.put({}, { ...signers(), announced: announcement });
+      const market = marketOf({ module, operation, payload });
+      if (isHalted(market) && !tables.halts.has({ market })) tables.halts.put({ market }, { since: announcement });
+      if (!isHalted(market)) tables.halts.delete({ market });
       emit.announced({ announcement, by: sender.id, module, operation });
       approve({
         announcement,
@@ -142,7 +164,7 @@ function keyOperations(context: Context, { all, signers, position, find, approve
 }
 
 function guardianOperations(context: Context, { all, end, position, find, isGuardian, run }: Helpers) {
-  const { markets, emit } = context;
+  const { markets, emit, tables } = context;
   return {
     strike: decoded(context, "strike", ({ announcement }) => {
       const entry = find(announcement);
@@ -156,6 +178,7 @@ function guardianOperations(context: Context, { all, end, position, find, isGuar
       if (!isGuardian()) return "notGuardian";
       if (markets.market(market) === undefined) return "marketNotFound";
       markets.setState(market, CANCELS_ONLY);
+      tables.halts.delete({ market });
       emit.halted({ market });
       return "ok";
     }),
@@ -164,8 +187,7 @@ function guardianOperations(context: Context, { all, end, position, find, isGuar
       if (!isGuardian()) return "notGuardian";
       if (entry === undefined) return "announcementNotFound";
       if (!entry.isApproved) return "belowThreshold";
-      if (entry.module !== 1 || entry.operation !== MARKET_SET) return "notReopening";
-      const state = markets.market(new DataView(entry.payload.slice().buffer).getUint32(4, true))?.state;
+      const state = markets.market(marketOf(entry))?.state;
       if (state !== "noTakers" && state !== "cancelsOnly") return "notReopening";
       run(entry);
       return "ok";

@@ -31,6 +31,14 @@ export const MUTANTS: readonly Mutant[] = [
     what: "An announcement below the threshold runs after a week.",
   },
   {
+    ...WAITING,
+    name: "earlier-announcement-ends-halt",
+    test: "modules/venue/test/stolen_keys.test.ts",
+    find: "?? Number.POSITIVE_INFINITY",
+    replace: "?? 0",
+    what: "What was announced before a halt opens the market again.",
+  },
+  {
     ...HANDLERS,
     name: "old-keys-announcements-stay",
     find: 'announcements.dropAll("signersChanged");',

@@ -1,6 +1,7 @@
 /** X64, X86: the announcements that wait, from their first approval until they run or are dropped. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { type Announced, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX, KEY_ANNOUNCEMENTS_MAX, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
@@ -34,7 +35,10 @@ export class Announcements {
 
   /** A new announcement without approvals. `approve` stores it. */
   create(announcement: number, announcer: number, { module, operation, payload }: Announced): Announcement {
-    const { emit, sender, block } = this.#context;
+    const { emit, sender, block, tables } = this.#context;
+    const market = marketSetBy({ module, operation, payload });
+    if (!this.#isHalted(market)) tables.halts.delete({ market });
+    else if (!tables.halts.has({ market })) tables.halts.put({ market }, { since: announcement });
     emit.announced({ announcement, by: sender.id, module, operation });
     return { dueMs: block.timeMs + APPROVAL_WINDOW_MS, isApproved: false, announcer, approvals: 0, module, operation, payload };
   }
@@ -64,9 +68,14 @@ export class Announcements {
 
   /** Runs the operation once. The announcement ends whatever the result is. */
   enact(announcement: number, found: Announcement): void {
-    const { markets, operations, emit } = this.#context;
+    const { markets, operations, emit, tables } = this.#context;
+    const market = marketSetBy(found);
+    const wasHalted = this.#isHalted(market);
     this.#table.delete({ announcement });
     const code = isVenueSlot(found) ? markets.executeAsVenue(slotWordsOf(found)) : operations.execute(found);
+    if (!this.#isHalted(market)) tables.halts.delete({ market });
+    // The venue's own halt overtakes nothing, so it can announce a pause and its end.
+    else if (!wasHalted) tables.halts.put({ market }, { since: 0 });
     emit.enacted({ announcement, module: found.module, operation: found.operation, code });
   }
 
@@ -81,10 +90,21 @@ export class Announcements {
     )) {
       // A change of signers ends the announcements behind it.
       const found = this.get(announcement);
-      if (found === undefined) return;
+      if (found === undefined) continue;
       if (!found.isApproved) this.drop(announcement, "expired");
+      else if (this.#undoesHalt(announcement, found)) this.drop(announcement, "overtaken");
       else if (left-- > 0) this.enact(announcement, found);
     }
+  }
+
+  /** The markets halt by themselves too (X47), so this is found out when the announcement is due. */
+  #undoesHalt(announcement: number, found: Announced): boolean {
+    const market = marketSetBy(found);
+    return this.#isHalted(market) && announcement < (this.#context.tables.halts.get({ market })?.since ?? Number.POSITIVE_INFINITY);
+  }
+
+  #isHalted(market: number): boolean {
+    return market !== 0 && this.#context.markets.market(market)?.state === "cancelsOnly";
   }
 
   /** In ascending order. It reads single words, because an entry has nine records. */
@@ -101,4 +121,8 @@ export class Announcements {
 }
 
 /** The payload of an operation on markets as 16 words. */
-export const slotWordsOf = ({ payload }: Announced): Uint32Array => new Uint32Array(Uint8Array.from(payload).buffer);
+const slotWordsOf = ({ payload }: Announced): Uint32Array => new Uint32Array(Uint8Array.from(payload).buffer);
+
+/** The market that a `marketSet` names; 0 for any other announcement. */
+export const marketSetBy = (announced: Announced): number =>
+  isVenueSlot(announced) && announced.operation === MARKET_OPERATION_KINDS.marketSet ? (slotWordsOf(announced)[1] as number) : 0;

@@ -2,13 +2,12 @@
  *  out. X86: the bounds that keep stolen keys from using anything up. */
 
 import { decoded, implement, type ModuleContext, type Urgency } from "../../../ledger/modules/interface.ts";
-import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { areSigners, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
 import type { Governor, MarketsService } from "../../markets/state/service.ts";
 import { venue } from "../api.ts";
-import { Announcements, slotWordsOf } from "./announcements.ts";
+import { Announcements, marketSetBy } from "./announcements.ts";
 import type { VenueService } from "./service.ts";
 import { Signers } from "./signers.ts";
 
@@ -21,7 +20,13 @@ export const state = implement(venue, (context: Context) => {
   const { sender, parameters } = context;
   const signers = new Signers(context);
   const announcements = new Announcements(context);
-  const service: VenueService = { isApproved: () => signers.isApproved(sender.words, 0), isGuardian: () => signers.isGuardian(sender.id) };
+  const service: VenueService = {
+    isApproved: () => signers.isApproved(sender.words, 0),
+    isGuardian: () => signers.isGuardian(sender.id),
+    overtake(wouldUndo) {
+      for (const found of announcements.all()) if (wouldUndo(found)) announcements.drop(found.announcement, "overtaken");
+    },
+  };
   const governor: Governor = { isApproved: (words, at) => signers.isApproved(words, at) };
 
   function setSigners(next: Parameters<Signers["set"]>[0]): void {
@@ -101,7 +106,7 @@ function keyOperations(context: Context, signers: Signers, announcements: Announ
 }
 
 function guardianOperations(context: Context, signers: Signers, announcements: Announcements) {
-  const { sender, markets, emit } = context;
+  const { sender, markets, emit, tables } = context;
   return {
     strike: decoded(context, "strike", ({ announcement }) => {
       const isGuardian = signers.isGuardian(sender.id);
@@ -120,6 +125,7 @@ function guardianOperations(context: Context, signers: Signers, announcements: A
       if (!signers.isGuardian(sender.id)) return "notGuardian";
       if (markets.market(market) === undefined) return "marketNotFound";
       markets.setState(market, MARKET_STATES.cancelsOnly);
+      tables.halts.delete({ market });
       emit.halted({ market });
       return "ok";
     }),
@@ -128,8 +134,7 @@ function guardianOperations(context: Context, signers: Signers, announcements: A
       const found = announcements.get(announcement);
       if (found === undefined) return "announcementNotFound";
       if (!found.isApproved) return "belowThreshold";
-      const isMarketSet = isVenueSlot(found) && found.operation === MARKET_OPERATION_KINDS.marketSet;
-      const market = isMarketSet ? markets.market(slotWordsOf(found)[1] as number) : undefined;
+      const market = markets.market(marketSetBy(found));
       if (market === undefined || market.state === "open") return "notReopening";
       announcements.enact(announcement, found);
       return "ok";

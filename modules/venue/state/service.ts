@@ -1,4 +1,6 @@
-/** What the venue module offers to later modules (X64). Both calls only read, and are valid while an operation runs. */
+/** What the venue module offers to later modules (X64). The calls are valid while an operation runs. */
+
+import type { Announced } from "../../../types/venue/announcement.ts";
 
 export interface VenueService {
   /** Has the venue approved the running operation? An announcement runs by itself when it is due, once, with the account of the venue module
@@ -6,4 +8,6 @@ export interface VenueService {
   isApproved(): boolean;
   /** Is the sender the guardian? A module lets it do at once what only lowers risk, such as lowering a cap. */
   isGuardian(): boolean;
+  /** Ends the waiting announcements that would undo what the guardian has just done. It reads all of them. */
+  overtake(wouldUndo: (announced: Announced) => boolean): void;
 }

@@ -8,7 +8,9 @@ import { oracles } from "../../../types/oracles/oracles.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { describeAnnouncement } from "../../../types/venue/description.ts";
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
-import { BTC, idOf, MarginWorld, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
+import { state as marginState } from "../../margin/state/index.ts";
+import { BTC, ETH, idOf, MarginWorld, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
+import { marketsOf } from "../../markets/state/index.ts";
 import { venue } from "../api.ts";
 
 const THIEVES = ["alice", "bob", "carol", "dave"].map(idOf);
@@ -73,6 +75,58 @@ t.test("X64: the guardian strikes out what stolen keys have announced, and lower
   t.same(urgent("guardian"), [false, false]);
   world.run([], DELAY_MS);
   t.same(guarded(), before);
+});
+
+t.test("X64: terms that were announced before the guardian lowered a cap do not raise it again", async (t) => {
+  const world = new MarginWorld({ signers: { delayMs: DELAY_MS } });
+  const announce = (fields) => slotsOf(venue, "announce", announcementOf(margin, "setTerms", { market: BTC, ...TERMS, ...fields }));
+  const termsOf = ({ events }) => events.flatMap(({ name, market, capUnits }) => (name === "termsSet" ? [[market, capUnits]] : []));
+  world.must(["venue", announce({ capUnits: 5 }), announce({}), announce({ market: ETH })]);
+  world.must(["guardian", slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 })], ["venue", announce({ capUnits: 7 })]);
+  t.same(termsOf(world.run([], DELAY_MS)), [
+    [BTC, 5],
+    [ETH, 1_000_000],
+    [BTC, 7],
+  ]);
+});
+
+t.test("X64, X47: a reopening that was announced before a halt does not undo it", async (t) => {
+  let isFaulty = false;
+  function create(context) {
+    const own = marginState.create(context);
+    const { clearing } = own.callbacks;
+    return { ...own, callbacks: { clearing: { ...clearing, check: (market) => clearing.check(market) && !isFaulty } } };
+  }
+  const world = new MarginWorld({ signers: { delayMs: DELAY_MS }, state: { ...marginState, create } });
+  const announce = (state) =>
+    world.must(["venue", slotsOf(venue, "announce", venueAnnouncementOf({ type: "marketSet", market: BTC, state }))]);
+  const stateAfter = (ms) => world.run([], ms) && marketsOf(world.ledger).market(BTC).state;
+  const halts = {
+    guardian: () => world.must(["guardian", slotsOf(venue, "halt", { market: BTC })]),
+    check() {
+      isFaulty = true;
+      world.run();
+      isFaulty = false;
+    },
+  };
+  for (const [name, halt] of Object.entries(halts)) {
+    announce("open");
+    halt();
+    world.run([], 1_000);
+    announce("open");
+    world.run([], 1_000);
+    announce("open");
+    world.addTwin();
+    t.same([stateAfter(DELAY_MS - 1_500), stateAfter(1_000)], ["cancelsOnly", "open"], `${name}: only a later one opens`);
+    halt();
+    t.equal(stateAfter(DELAY_MS), "cancelsOnly", `${name}: one from an earlier halt does not`);
+    announce("open");
+    t.equal(stateAfter(DELAY_MS), "open");
+  }
+  announce("cancelsOnly");
+  world.run([], 1_000);
+  announce("open");
+  t.same([stateAfter(DELAY_MS - 500), stateAfter(1_000)], ["cancelsOnly", "open"], "the venue can plan a pause");
 });
 
 t.test("describeAnnouncement: shows the operation in symbols and decimals, and anything else in hex", async (t) => {

@@ -112,11 +112,17 @@ export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">):
 }
 
 export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">): Result {
-  const { venue } = model.context;
+  const { venue, api } = model.context;
   if (!venue.isApproved() && !venue.isGuardian()) return "notGuardian";
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
-  return capUnits < contract.terms.capUnits ? putTerms(model, contract, { ...contract.terms, capUnits }) : "badTerms";
+  if (capUnits >= contract.terms.capUnits) return "badTerms";
+  venue.overtake(({ module, operation, payload }) => {
+    if (!venue.isGuardian() || module !== api.id || operation !== api.operations.setTerms.number) return false;
+    const waiting = api.operations.setTerms.decode(payload, 0) as Input<"setTerms">;
+    return waiting.market === market && waiting.capUnits > capUnits;
+  });
+  return putTerms(model, contract, { ...contract.terms, capUnits });
 }
 
 export function settleContract({ store, context }: Model, { market }: Input<"settleContract">): Result {
