@@ -43,6 +43,8 @@ export const oracles = defineModule({
     reports: { key: { feed: t.u32, reporter: t.account }, value: report, depth: 13, ordered: true },
     /** The last second for which the indices were computed. */
     clock: { key: {}, value: { second: t.u64 }, depth: 4 },
+    /** X88: the highest jump limit that each market on a feed can bear. */
+    bounds: { key: { feed: t.u32, market: t.u32 }, value: { jumpPpm: t.u32 }, depth: 13, ordered: true },
   },
   operations: {
     report: { timeMs: t.u64, prices: t.bytes(feeds.PRICE_ENTRY_BYTES * feeds.REPORT_PRICES_MAX) },
@@ -68,5 +70,6 @@ export const oracles = defineModule({
     decimalsFixed: "The decimals of a feed never change. Give those that it has.",
     tooManyFeeds: `A chain has at most ${feeds.FEEDS_MAX} feeds.`,
     notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
+    jumpTooHigh: "The jump limit cannot exceed the initial rate of a contract on this feed. Raise that rate first.",
   },
 });

@@ -101,6 +101,15 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     what: "A tiny position needs almost no maintenance margin.",
   },
   {
+    name: "jump-limit-passes-rate",
+    rule: "X36",
+    file: "listing",
+    find: "oracles.boundJumps({ feed, market }, opening.initialPpm);",
+    replace: "",
+    test: "modules/margin/test/trading.test.ts",
+    what: "The jump limit of a feed rises above the initial rate of its contract.",
+  },
+  {
     name: "rate-below-jump-limit",
     rule: "X36",
     file: "listing",

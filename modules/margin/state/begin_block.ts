@@ -44,6 +44,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
   if (contract.holders.size === 1 && contract.triggers.size === 0) {
     store.removePosition(fund.positionIn(contract) as Position);
     store.removeContract(contract);
+    store.context.oracles.boundJumps({ feed: contract.listing.feed, market }, undefined);
     store.context.markets.closeContract(market);
     store.context.emit.contractSettled({ market, mark });
   }

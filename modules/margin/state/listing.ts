@@ -54,6 +54,7 @@ export function openContract(store: Store, opening: Opening): Outcome {
   const account = market < 0 ? undefined : openFund(store, store.openPool(asset), { feed, subaccount: fund });
   if (account === undefined) return "noRoom";
   const contract = store.putListing(market, { ...opening, tickValue, fund });
+  oracles.boundJumps({ feed, market }, opening.initialPpm);
   store.openPosition(account, contract);
   store.editContract(contract);
   contract.floor = floorOf(account.cash);
@@ -64,10 +65,10 @@ export function openContract(store: Store, opening: Opening): Outcome {
 export function setTerms(store: Store, { market, listing }: Contract, terms: Terms): Outcome {
   const changed = { ...listing, ...terms };
   if (!areTermsValid(store, changed)) return "badTerms";
+  store.context.oracles.boundJumps({ feed: listing.feed, market }, terms.initialPpm);
   return putTerms(store, market, changed);
 }
 
-/** The other terms are not validated again: the feed's jump limit may have risen, and the guardian must still be able to act. */
 export function lowerCap(store: Store, { market, listing }: Contract, capUnits: number): Outcome {
   if (capUnits >= listing.capUnits) return "badTerms";
   const { venue, api } = store.context;

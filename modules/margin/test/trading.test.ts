@@ -4,9 +4,11 @@ import t from "tap";
 import { verifyTableProof } from "../../../crypto/table_proof.ts";
 import { formatContractList, parseContractList } from "../../../types/margin/contracts.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { encodeReporters } from "../../../types/oracles/feeds.ts";
+import { oracles } from "../../../types/oracles/oracles.ts";
 import { margin } from "../api.ts";
 import { violationsOf } from "./conservation.ts";
-import { BTC, COIN, DOLLAR, ETH, idOf, MarginWorld, op, order, SPOT, USD } from "./margin_world.ts";
+import { BTC, COIN, DOLLAR, ETH, idOf, MarginWorld, op, order, SPOT, slotsOf, TRADERS, USD } from "./margin_world.ts";
 
 const fillsOf = ({ marketEvents }) => marketEvents.flatMap((event) => (event.type === "fill" ? [`${event.size} at ${event.price}`] : []));
 const endsOf = ({ marketEvents }) => marketEvents.flatMap((event) => (event.type === "gone" ? [event.why] : []));
@@ -361,6 +363,19 @@ t.test("X29, X90: listings, terms and amounts out of range are refused", async (
   t.match(world.contract(), { status: "stale", mark: 10_000 });
   t.throws(() => new MarginWorld({ jump: "1%", terms: { initialPpm: 10_000 }, fees: { takerPpm: 2_501 } }), /badTerms/);
   t.throws(() => new MarginWorld({ terms: { feed: "DOGE/USD" } }), /DOGE\/USD/);
+});
+
+t.test("X36, X88: a feed's jump limit cannot rise above the initial rate of a contract on it", async (t) => {
+  const world = new MarginWorld();
+  const reporters = encodeReporters(TRADERS.map(idOf));
+  const raise = (jumpPpm: number, symbol = "BTC/USD") =>
+    world.send("venue", slotsOf(oracles, "setFeed", { symbol, decimals: 2, jumpPpm, reporters }));
+  t.same([raise(100_001), raise(100_000), raise(900_000, "POL/USD")], ["jumpTooHigh", "ok", "ok"]);
+  world.must(["venue", op("setTerms", { market: BTC, ...TERMS, initialPpm: 200_000 })]);
+  world.addTwin();
+  t.same([raise(200_001), raise(200_000), raise(200_000, "ETH/USD")], ["jumpTooHigh", "ok", "jumpTooHigh"]);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "cancelsOnly" }, op("settleContract", { market: BTC })]);
+  t.equal(raise(900_000), "ok", "a settled contract bounds nothing");
 });
 
 t.test("parseContractList reads what formatContractList writes, and names the form of a wrong list", async (t) => {

@@ -25,6 +25,8 @@ export const model = implement(oracles, (context: Context) => {
     service: {
       feed: (feed: number) => tables.terms.get({ feed }),
       feedOf: (symbol: string) => feeds().find((each) => each.symbol === symbol)?.feed ?? 0,
+      boundJumps: (key: { feed: number; market: number }, jumpPpm?: number) =>
+        jumpPpm === undefined ? tables.bounds.delete(key) : tables.bounds.put(key, { jumpPpm }),
       price: (feed: number) => tables.indices.get({ feed })?.price ?? 0,
       isValid: (feed: number) => tables.indices.get({ feed })?.status === "valid",
       validMs: (feed: number) => tables.indices.get({ feed })?.validMs ?? 0,
@@ -78,6 +80,8 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   if (decimals > 18 || jumpPpm < 1_000 || jumpPpm >= 1_000_000) return "badTerms";
   if (ids.length < 4 || ids.some((id, at) => id.length !== 64 || ids.indexOf(id) !== at)) return "badReporters";
   if (known !== undefined && known.value.decimals !== decimals) return "decimalsFixed";
+  const bounds = tables.bounds.list(ALL).entries.filter(({ key }) => key.feed === known?.key.feed);
+  if (jumpPpm > Math.min(...bounds.map(({ value }) => value.jumpPpm))) return "jumpTooHigh";
   if (known === undefined && all.length === 256) return "tooManyFeeds";
   if (!isApproved) return "notApproved";
   const feed = known?.key.feed ?? all.length + 1;

@@ -9,7 +9,7 @@ import { isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./media
 
 type Context = ModuleContext<typeof oracles>;
 export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
-type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "tooManyFeeds";
+type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "jumpTooHigh" | "tooManyFeeds";
 
 const LOWEST_ID = "0".repeat(64) as AccountId;
 const TIME_WORD = oracles.tables.reports.value.offsets.timeMs / 4;
@@ -22,7 +22,14 @@ export function findChangeError({ tables }: Context, { symbol, decimals, jumpPpm
   if (limits.decodeReporters(reporters) === undefined) return "badReporters";
   const known = tables.numbers.get({ symbol });
   if (known === undefined) return tables.terms.count < limits.FEEDS_MAX ? undefined : "tooManyFeeds";
-  return tables.terms.get(known)?.decimals === decimals ? undefined : "decimalsFixed";
+  if (tables.terms.get(known)?.decimals !== decimals) return "decimalsFixed";
+  const key = Uint32Array.of(known.feed, 0);
+  for (let slot = tables.bounds.seek(key, 0); slot !== 0; slot = tables.bounds.next(slot)) {
+    tables.bounds.readKey(slot, key, 0);
+    if (key[0] !== known.feed) break;
+    if (tables.bounds.word(slot, 0) < jumpPpm) return "jumpTooHigh";
+  }
+  return undefined;
 }
 
 /** The change has passed `findChangeError`. */

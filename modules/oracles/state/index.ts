@@ -73,7 +73,7 @@ export const state = implement(oracles, (context: Context) => {
   };
 });
 
-function serviceOf({ tables: { terms, numbers, indices } }: Context): OracleService {
+function serviceOf({ tables: { terms, numbers, indices, bounds } }: Context): OracleService {
   const { offsets, fields } = oracles.tables.indices.value;
   const valid = new Uint8Array(1);
   fields.status.encode("valid", valid, 0);
@@ -87,6 +87,10 @@ function serviceOf({ tables: { terms, numbers, indices } }: Context): OracleServ
   return {
     feed: (feed) => terms.get({ feed }),
     feedOf: (symbol) => (isFeedSymbol(symbol) ? (numbers.get({ symbol })?.feed ?? 0) : 0),
+    boundJumps(key, jumpPpm) {
+      if (jumpPpm === undefined) bounds.delete(key);
+      else bounds.put(key, { jumpPpm });
+    },
     price: (feed) => readU64(slotOf(feed), offsets.price),
     validMs: (feed) => readU64(slotOf(feed), offsets.validMs),
     isValid(feed) {

@@ -195,6 +195,7 @@ function settle(model: Model, contract: Contract, budget: number): number {
   }
   store.set(fund, { positions: [] });
   store.set(store, { contracts: store.contracts.filter((each) => each !== contract) });
+  context.oracles.boundJumps({ feed: contract.listing.feed, market }, undefined);
   context.markets.closeContract(market);
   context.emit.contractSettled({ market, mark: Number(contract.mark) });
   return left - triggers.length;

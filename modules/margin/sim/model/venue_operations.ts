@@ -63,6 +63,7 @@ function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: 
   const contract: Contract = { market, listing, terms, tickValue, pool, fund, status: "stale", ...amounts, ...times };
   store.set(store, { contracts: [...store.contracts, contract] });
   putPosition(model, fund, positionOf(fund, contract));
+  context.oracles.boundJumps({ feed, market }, terms.initialPpm);
   context.emit.contractOpened({ market, ...listing, tickValue, ...terms });
   return "ok";
 }
@@ -100,6 +101,7 @@ function areTermsValid({ store, context }: Model, { listing, pool }: Pick<Contra
 
 function putTerms({ store, context }: Model, contract: Contract, terms: Terms): Result {
   store.set(contract, { terms });
+  context.oracles.boundJumps({ feed: contract.listing.feed, market: contract.market }, terms.initialPpm);
   context.emit.termsSet({ market: contract.market, ...terms });
   return "ok";
 }
