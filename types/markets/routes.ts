@@ -284,6 +284,7 @@ export const subaccountRoute = defineRoute({
       cancelAfter: count.describe("above this height all its orders are cancelled; 0: never"),
       quoteNumber: count.describe("a quote needs this number or a higher one"),
       orderUnitsMax: t.optional(count).describe("the owner's limit on the value of one order, in units of its quote asset"),
+      fromHeight: t.optional(count).describe("from version 2 of the markets on: the height of its opening, or of the upgrade"),
       orders: t.list(openOrder, LIST_MAX),
       proof: t.nullable(certifiedProof.shape.proof),
       header: t.nullable(certifiedProof.shape.header),
