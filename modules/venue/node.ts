@@ -11,7 +11,7 @@ import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf, type ChainNames, describeAnnouncement } from "../../types/venue/description.ts";
 import { venueRoute } from "../../types/venue/routes.ts";
 import type { VenueState } from "../../types/venue/venue.ts";
-import { contractTermsOf } from "../margin/node/queries.ts";
+import { contractTermsOf } from "../markets/node/contract_terms.ts";
 import { venue } from "./api.ts";
 
 interface VenueService extends ModuleService {
@@ -68,7 +68,7 @@ function namesOf({ core, service }: ModuleView<VenueService>, { announcements }:
       const market = markets?.market(number);
       if (market === undefined) return undefined;
       if (market.clearing === undefined) return `${asset(market.base)?.symbol}/${asset(market.quote)?.symbol} (${number})`;
-      const feed = contractTermsOf(core).get(number)?.feed;
+      const feed = contractTermsOf(core, [market]).get(number)?.feed;
       return feed && `${feed.split("/")[0]}-PERP (${number})`;
     },
     feed: (feed) => entryOf("oracles", "terms", { feed }),

@@ -14,14 +14,3 @@ export function queryMargin<Name extends "contracts" | "totals">({ declared }: N
   const result = declared?.active.find(({ api }) => api.id === margin.id && api.name === margin.name)?.query(name, {});
   return result?.ok === true ? (result.output as Output<Name> | undefined) : undefined;
 }
-
-/** What `/v1/markets` says of each contract, by its market. */
-export function contractTermsOf(core: NodeCore) {
-  const { contracts = [] } = queryMargin(core, "contracts") ?? {};
-  return new Map(
-    contracts.map(({ market, symbol: feed, sizeDecimals, takerPpm, makerPpm, rebatePpm }) => [
-      market,
-      { feed, sizeDecimals, takerPpm, makerPpm: makerPpm - rebatePpm },
-    ]),
-  );
-}

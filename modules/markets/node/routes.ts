@@ -19,7 +19,7 @@ import {
 } from "../../../types/markets/routes.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
-import { contractTermsOf } from "../../margin/node/queries.ts";
+import { contractTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
@@ -56,7 +56,7 @@ export const marketRoutes = (view: MarketsView): readonly ServedRoute[] => [...r
 function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, contractTermsOf(view.core))),
+    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, contractTermsOf(view.core, current.reader.markets()))),
     serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
       return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
