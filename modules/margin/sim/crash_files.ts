@@ -35,7 +35,7 @@ export async function readCrashSizes(path: string): Promise<readonly number[]> {
   const table = await readPriceFile(path, "the file of sizes");
   const column = table.columns.length === 1 ? table.columns[0] : table.columns.find((name) => SIZE_NAME.test(name));
   if (column === undefined) throw usageFailure(`the file of sizes ${path} needs a column "notional"; it has ${table.columns.join(", ")}`);
-  const sizes = table.series(column, { skipsZero: true }).map(({ price }) => price);
+  const sizes = table.series(column, { ofSizes: true }).map(({ price }) => price);
   if (sizes.length === 0) throw usageFailure(`the file of sizes ${path} has no size above 0`);
   return sizes;
 }

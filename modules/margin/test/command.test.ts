@@ -12,6 +12,8 @@ const directory = t.testdir({
   "sizes.csv": "notional,profit\n5000.5,-3\n0.00,1\n120000,4\n",
   "export.csv": "\ufeffProfit;Notional (USD)\r\n-3;5.000,50\r\n1;0,00\r\n4;120.000,00\r\n",
   "unnamed.csv": "x,y\n1,2\n",
+  "blank.csv": "notional,profit\n5,1\n,2\n7,3\n",
+  "unknown.csv": "notional\n5\nn/a\n7\n",
   "negative.csv": "notional\n5\n-7\n",
 });
 const file = (name: string) => path.join(directory, name);
@@ -21,7 +23,8 @@ const run = (...args: string[]) =>
 t.test("readCrashSizes: a spreadsheet's export gives the sizes of a clean file, and a wrong file says what is wrong", async (t) => {
   for (const name of ["sizes.csv", "export.csv"]) t.same(await readCrashSizes(file(name)), [5_000.5, 120_000]);
   await t.rejects(readCrashSizes(file("unnamed.csv")), /needs a column "notional"; it has x, y/);
-  await t.rejects(readCrashSizes(file("negative.csv")), /file of sizes .* line 3/);
+  for (const name of ["negative.csv", "blank.csv", "unknown.csv"])
+    await t.rejects(readCrashSizes(file(name)), /file of sizes .* line 3: .* is no size/, name);
 });
 
 t.test("readCrashPrices: a price holds until the next one", async (t) => {

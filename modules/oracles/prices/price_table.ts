@@ -19,8 +19,9 @@ export interface PriceTable {
   readonly defaultColumns: readonly string[];
   /** The time of the earliest row. Without a column of times it is 0, and rows are a second apart. */
   readonly startMs: number;
-  /** In order of time, without empty cells, and never empty. Case and punctuation of the name do not matter. Throws InputError. */
-  series(column: string, options?: { readonly skipsZero: boolean }): readonly PricePoint[];
+  /** In order of time, without empty cells, and never empty. Case and punctuation of the name do not matter. Throws InputError.
+   *  In a column `ofSizes` a 0 is left out, and an empty cell is a mistake. */
+  series(column: string, options?: { readonly ofSizes: boolean }): readonly PricePoint[];
 }
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
@@ -50,7 +51,7 @@ export function parsePriceTable(text: string): PriceTable {
   if (columns.length === 0) throw new InputError("no column holds prices");
   const preferred = PRICE_NAMES.flatMap((key) => columns.filter((name) => keyOf(name) === key));
 
-  function series(wanted: string, { skipsZero } = { skipsZero: false }): readonly PricePoint[] {
+  function series(wanted: string, { ofSizes } = { ofSizes: false }): readonly PricePoint[] {
     const [name, twin] = columns.filter((each) => keyOf(each) === keyOf(wanted));
     if (name === undefined)
       throw new InputError(`there is no column "${wanted}"${meantHint(wanted, columns)}; there are ${columns.join(", ")}`);
@@ -59,10 +60,11 @@ export function parsePriceTable(text: string): PriceTable {
     const mark = decimalMarkOf(cellsOf(column)) ?? fileMark;
     return timed.flatMap((row) => {
       const cell = row.cells[column] ?? "";
-      if (isMissing(cell)) return [];
+      if (isMissing(cell) && !ofSizes) return [];
       const price = numberOf(cell, mark ?? ".");
-      if (price === 0 && skipsZero) return [];
-      if (price === undefined || !(price > 0 && price < Infinity)) throw cellError(row, cell, `in column "${name}" is no price above 0`);
+      if (price === 0 && ofSizes) return [];
+      if (price === undefined || !(price > 0 && price < Infinity))
+        throw cellError(row, cell, `in column "${name}" is no ${ofSizes ? "size; write 0 or remove the row" : "price above 0"}`);
       if (mark === undefined && price !== numberOf(cell, ","))
         throw cellError(row, cell, "may have decimals or thousands; separate the cells by commas, and write decimals after a point");
       return [{ atMs: row.timeMs - startMs, price }];
