@@ -129,10 +129,12 @@ const lotsIn = (health: Output<"health"> | null | undefined, { market }: Listed)
 /** Adds the initial margin of the lots by which the order would make the position larger (X35). */
 function withMargin(estimate: Estimate, contract: Listed, own: Pick<FormsProps, "health"> & { readonly isReduceOnly: boolean }): Estimate {
   const { order, rows, warning } = estimate;
-  if (order === undefined || own.isReduceOnly) return estimate;
-  const [{ quote, tickValue }, { mark, currentInitialPpm }] = [contract.market, contract.stored];
+  if (order === undefined) return estimate;
   const lots = lotsIn(own.health, contract);
-  const added = Math.max(0, Math.abs(lots + (order.side === "buy" ? order.size : -order.size)) - Math.abs(lots));
+  const change = order.side === "buy" ? order.size : -order.size;
+  if (own.isReduceOnly) return lots * change < 0 ? estimate : { order: undefined, rows, warning: "This would not reduce a position." };
+  const [{ quote, tickValue }, { mark, currentInitialPpm }] = [contract.market, contract.stored];
+  const added = Math.max(0, Math.abs(lots + change) - Math.abs(lots));
   const needed = Math.ceil(added * mark * tickValue * (currentInitialPpm / 1e6));
   const isShort = own.health && needed > Math.max(0, own.health.equity - own.health.initial);
   return {

@@ -51,6 +51,9 @@ async function trade(t: Test, page: Page): Promise<void> {
   await page.getByLabel("Size (BTC)").fill("3");
   await page.getByText("This needs more margin than is available.").waitFor();
   await page.getByLabel("Size (BTC)").fill("1");
+  await page.getByLabel("Reduce only").check();
+  await page.getByText("This would not reduce a position.").waitFor();
+  await page.getByLabel("Reduce only").uncheck();
   await page.locator(".estimate", { hasText: /Initial margin5,0\d0\.00 USD/ }).waitFor();
   await button("Buy BTC-PERP").click();
   await page.getByText(/Filled 1\.000 BTC at 50,[\d.]+ USD\./).waitFor();
