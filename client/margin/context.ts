@@ -4,7 +4,7 @@ import { margin as api } from "../../types/margin/margin.ts";
 import { MARKET_CODES } from "../../types/markets/codes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { findMarket, findTradedAsset, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
-import { decimalOf, type MarketName, MarketsContext, type OfSubaccount, wholeNumberOf } from "../markets/context.ts";
+import { decimalOf, isZero, type MarketName, MarketsContext, type OfSubaccount, wholeNumberOf } from "../markets/context.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow, show } from "../modules/errors.ts";
@@ -122,7 +122,7 @@ export function grainsOf(asset: TradedAsset, amount: string, name: string): numb
 
 /** For a limit that "0" turns off. */
 export const grainsOrZeroOf = (asset: TradedAsset, amount: string, name: string): number =>
-  /^0+(\.0*)?$/.test(decimalOf(amount, name).trim()) ? 0 : grainsOf(asset, amount, name);
+  isZero(decimalOf(amount, name)) ? 0 : grainsOf(asset, amount, name);
 
 /** A text such as "false" must not count as true. */
 export function flagOf(value: boolean | undefined, name: string): boolean | undefined {

@@ -4,6 +4,7 @@
 import type { margin as api } from "../../types/margin/margin.ts";
 import { findMarket } from "../catalog.ts";
 import type { MarketName } from "../markets/context.ts";
+import { type IcebergProgress, type IcebergRequest, runIceberg } from "../markets/iceberg.ts";
 import { type CancelRequest, cancel } from "../markets/orders.ts";
 import { type QuoteRequest, type QuoteResult, quote } from "../markets/quotes.ts";
 import { type OpenOrderView, openOrderViewOf } from "../markets/views.ts";
@@ -41,6 +42,8 @@ export interface MarginClient extends ContractsClient {
   sell(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
   /** A reduce-only order against the position. */
   close(order: orders.Closing): Promise<orders.MarginOrderResult>;
+  /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
+  iceberg(order: Omit<IcebergRequest, "deposit">): AsyncGenerator<IcebergProgress, void>;
   /** Replaces the bid and the ask of one layer. A side is cut to what the margin covers. */
   quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one contract, or all. Triggers stay. */
@@ -93,6 +96,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       buy: (order) => orders.place(context, "buy", order),
       sell: (order) => orders.place(context, "sell", order),
       close: (order) => orders.close(context, order),
+      iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
       quote: (request) => quote(context, request),
       cancel: (request) => cancel(context, request),
       trigger: (request) => orders.trigger(context, request),

@@ -103,10 +103,20 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const { positions, triggers } = await context.funded(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
+  checkTrigger(fields, position);
   if (chosen === undefined) lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
   const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
   return { ...triggerViewOf(market, { ...fields, id }), receipt };
+}
+
+/** The chain would accept these, and the trader would rely on a trigger that does not trade. */
+function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit }: ReturnType<typeof triggerOf>, position: number): void {
+  const sign = side === "buy" ? 1 : -1;
+  if (isReduceOnly && sign * position > 0)
+    throw inputError(`A reduce-only trigger that ${side}s cannot reduce a ${side === "buy" ? "long" : "short"} position.`);
+  if (kind === "stop" && sign * limit < sign * triggerPrice)
+    throw inputError(`The limit of a stop that ${side}s must not be ${side === "buy" ? "below" : "above"} its trigger price.`);
 }
 
 export async function cancelTrigger(context: MarginContext, request: MarginRequest<{ readonly id: number }>): Promise<Receipt> {

@@ -55,8 +55,9 @@ export type MarginNotice = { readonly height: Height; readonly index: number; re
     >)
 );
 
-const READ = { what: "The margin module could not be read" } as const;
+export const READ = { what: "The margin module could not be read" } as const;
 const PROOF = { what: "The position could not be proven" } as const;
+const TERMS_PROOF = { what: "The terms of the contract could not be proven" } as const;
 const COUNT_DEFAULT = 20;
 
 export async function contracts(context: MarginContext, asset?: number): Promise<readonly views.ContractView[]> {
@@ -79,7 +80,7 @@ export async function provePosition(
   const { market: name, owner, subaccount, ...how } = request;
   const [market, id] = await Promise.all([context.market(name), context.accountOf({ owner, subaccount })]);
   const { value, height, header } = orThrow(await context.module.positions.prove({ ...id, market: market.market }, how), PROOF);
-  await proveTerms(context, market, { minHeight: height, signal: how.signal });
+  await proveListing(context, market, { minHeight: height, signal: how.signal });
   const { long = 0, short = 0, cost = 0 } = value ?? {};
   const size = long + short;
   return {
@@ -94,10 +95,10 @@ export async function provePosition(
   };
 }
 
-/** A proof of lots says little if the node may choose the contract's symbol, lot and tick. */
-async function proveTerms(context: MarginContext, market: MarketInfo, how: ReadOptions): Promise<void> {
-  const { value: listing } = orThrow(await context.module.listings.prove({ market: market.market }, how), PROOF);
-  const feed = listing && orThrow(await context.client.use(oracles).oracles.terms.prove({ feed: listing.feed }, how), PROOF).value;
+/** The contract's proven terms. Throws if the node lists another underlying, lot or tick for it, since a proof of lots says little then. */
+export async function proveListing(context: MarginContext, market: MarketInfo, how: ReadOptions) {
+  const { value: listing } = orThrow(await context.module.listings.prove({ market: market.market }, how), TERMS_PROOF);
+  const feed = listing && orThrow(await context.client.use(oracles).oracles.terms.prove({ feed: listing.feed }, how), TERMS_PROOF).value;
   const { base, quote, lot, tickValue } = market;
   const tick = tickOf(market);
   const fits =
@@ -105,9 +106,12 @@ async function proveTerms(context: MarginContext, market: MarketInfo, how: ReadO
     feed?.symbol.split("/")[0] === base.symbol &&
     [listing.asset, listing.lot, listing.sizeDecimals, listing.tickValue].join() === [quote.asset, lot, base.decimals, tickValue].join() &&
     tick.numerator * 10n ** BigInt(feed.decimals) === BigInt(listing.tick) * tick.denominator;
-  if (fits) return;
+  if (fits) return listing;
   context.forgetCatalog();
-  orThrow(fail("wrongRoot", `The certified state has no contract with the terms that the node lists for ${market.symbol}.`), PROOF);
+  return orThrow<never>(
+    fail("wrongRoot", `The certified state has no contract with the terms that the node lists for ${market.symbol}.`),
+    TERMS_PROOF,
+  );
 }
 
 export async function risk(

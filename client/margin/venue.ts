@@ -13,12 +13,13 @@ import { grainOf } from "../../types/markets/listing.ts";
 import { findTradedAsset, formatGrains, type TradedAsset } from "../catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS } from "../markets/context.ts";
 import { asInput } from "../modules/assets.ts";
-import { checkKeys, inputError } from "../modules/errors.ts";
+import { checkKeys, inputError, orThrow } from "../modules/errors.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
 import { type FeedView, oracles } from "../oracles/index.ts";
 import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePercent, stepOfDecimals } from "../units.ts";
+import { type Governed, govern } from "../venue/govern.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
-import { type Governed, govern } from "./govern.ts";
+import { proveListing, READ } from "./reads.ts";
 import type { StoredContract } from "./views.ts";
 
 /** What the venue can change later. Rates are percentages such as "10%". */
@@ -48,7 +49,7 @@ type OfContract<Fields = unknown> = Fields & { readonly market: MarketName } & O
 export interface ContractsClient {
   /** For a key of the venue: lists a perpetual. Like the next two it is announced, unless this key alone may act at once. */
   openContract(contract: NewContract): Promise<Governed>;
-  /** Terms that are left out stay as they are now. */
+  /** Terms that are left out stay as they are now, by proof. */
   setTerms(change: OfContract<ContractTerms>): Promise<Governed>;
   /** Closes all positions of a halted contract at its last mark, and then its market. */
   settleContract(contract: OfContract): Promise<Governed>;
@@ -79,9 +80,11 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       const change = { initialRate, cap, takerFee, makerFee };
       if (Object.values(change).every((each) => each === undefined)) throw inputError("Give the initial rate, the cap or a fee.");
       const { market, stored } = await context.contract(name);
-      const others = (await context.contracts()).filter((each) => each.market !== market.market);
-      const feed = await feedOf(context, stored.symbol);
-      const terms = asInput(() => termsOf(change, { before: stored, quote: market.quote, feed, others }));
+      const { value: { contracts = [] } = {}, height: minHeight } = orThrow(await context.module.contracts({}), READ);
+      const others = contracts.filter((each) => each.market !== market.market);
+      // The terms that stay are signed too, so the node must not choose them.
+      const [before, feed] = await Promise.all([proveListing(context, market, { minHeight }), feedOf(context, stored.symbol)]);
+      const terms = asInput(() => termsOf(change, { before, quote: market.quote, feed, others }));
       return govern(context.client, operations.setTerms({ market: market.market, ...terms }), how);
     },
     async settleContract(request) {

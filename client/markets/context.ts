@@ -31,6 +31,8 @@ export class MarketsContext {
   readonly client: Client;
   #catalog: Catalog | undefined;
   #quoteNumber = 0;
+  /** Of the markets. Unlike the catalog it is not forgotten after a failure, since it never falls. */
+  #version = 1;
 
   constructor(client: Client) {
     this.client = client;
@@ -48,6 +50,7 @@ export class MarketsContext {
       const answer = await rpc.catalog();
       return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
     });
+    this.#version = this.#catalog.version ?? 1;
     return this.#catalog;
   }
 
@@ -86,7 +89,7 @@ export class MarketsContext {
   /** X75: the number with which `cancelAll` refuses this client's quotes that are on their way. Undefined: it has not quoted, or the
    *  chain has version 1. */
   cancelNumber(): number | undefined {
-    return this.#quoteNumber > 0 && (this.#catalog?.version ?? 1) > 1 ? ++this.#quoteNumber : undefined;
+    return this.#quoteNumber > 0 && this.#version > 1 ? ++this.#quoteNumber : undefined;
   }
 
   own({ subaccount = 0 }: OfSubaccount): SubaccountId {
@@ -121,6 +124,8 @@ export function decimalOf(value: string, name: string): string {
   if (typeof value === "string") return value;
   throw inputError(`\`${name}\` must be a decimal in a string, such as "12.5", not ${show(value)}.`);
 }
+
+export const isZero = (decimal: string): boolean => /^0+(\.0*)?$/.test(decimal.trim());
 
 export function wholeNumberOf(value: number, name: string, end: number): number {
   if (Number.isInteger(value) && value >= 0 && value < end) return value;

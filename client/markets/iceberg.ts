@@ -63,7 +63,8 @@ export async function* runIceberg(context: MarketsContext, request: IcebergReque
   });
   for (let id = 0; sums.lots < lots; ) {
     if (signal?.aborted === true) return yield progressOf(id, "cancelled");
-    const placed = await place(side, { ...order, size: formatSize(market, sliceOf(lots - sums.lots)) });
+    const lotsAfter = sums.lots + sliceOf(lots - sums.lots);
+    const placed = await place(side, { ...order, size: formatSize(market, lotsAfter - sums.lots) });
     id = placed.id;
     sums.slices++;
     const slice = { ...owner, market: market.market, id, height: placed.receipt.height };
@@ -81,6 +82,8 @@ export async function* runIceberg(context: MarketsContext, request: IcebergReque
     } finally {
       if (isOpen) await cancelSlice(context, slice);
     }
+    // The slice was cut. Ending here also keeps all slices together within the size, whatever fills a node reports.
+    if (sums.lots < lotsAfter) return yield progressOf(id, "money");
   }
 }
 

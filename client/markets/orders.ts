@@ -15,6 +15,7 @@ import { openAccount } from "../operations.ts";
 import { parsePercent } from "../units.ts";
 import {
   decimalOf,
+  isZero,
   type MarketName,
   type MarketsContext,
   type OfSubaccount,
@@ -164,9 +165,12 @@ export async function limitOrders(context: MarketsContext, request: Movement): P
   requireVersion2(catalog, "Limits on an order's value");
   const asset = asInput(() => findTradedAsset(catalog, name));
   if (asset.unit === 0) throw inputError(`No market is quoted in ${asset.symbol}. Give the limit in a quote asset.`);
-  const grains = amount === "0" ? 0 : asInput(() => parseGrains(asset, decimalOf(amount, "amount")));
+  const grains = isZero(decimalOf(amount, "amount")) ? 0 : asInput(() => parseGrains(asset, amount));
   if (grains % asset.unit !== 0) throw inputError(`The limit must be a multiple of ${formatGrains(asset, asset.unit)} ${asset.symbol}.`);
-  return context.send([setOrderLimit({ subaccount: context.own({ subaccount }).number, units: grains / asset.unit })], how);
+  const own = context.own({ subaccount });
+  // The limit should be there before the first order, which would open the subaccount.
+  const opening = (await context.subaccount(own)) === undefined ? [openSubaccount({ subaccount: own.number })] : [];
+  return context.send([...opening, setOrderLimit({ subaccount: own.number, units: grains / asset.unit })], how);
 }
 
 export async function move(context: MarketsContext, direction: "deposit" | "withdraw", request: Movement): Promise<Receipt> {

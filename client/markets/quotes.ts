@@ -60,7 +60,9 @@ export async function quote(context: MarketsContext, request: QuoteRequest): Pro
     const [buy, sell] = (["buy", "sell"] as const).map((side) => own.find((order) => order.side === side));
     const hasSlid = own.some(({ side, price }) => price !== wanted[side]?.price);
     if (!hasSlid || left-- === 0) return { bid: buy && openOrderViewOf(market, buy), ask: sell && openOrderViewOf(market, sell), receipt };
-    const again = (side: Side, size = 0) => (size === 0 ? undefined : wanted[side] && { price: wanted[side].price, size });
+    // The open size is the node's word, so it can only lower what was asked for.
+    const again = (side: Side, size = 0) =>
+      size === 0 ? undefined : wanted[side] && { ...wanted[side], size: Math.min(size, wanted[side].size) };
     try {
       receipt = await context.send([quoteLayer({ ...terms, bid: again("buy", buy?.size), ask: again("sell", sell?.size) })], how);
     } catch (error) {

@@ -2,7 +2,7 @@
 
 import { isSymbol, SYMBOL_RULE, symbols } from "../../types/assets/symbols.ts";
 import { planListings, quoteAdmissionOf } from "../../types/markets/listing.ts";
-import { MARKET_STATES, type MarketParameters, type MarketState } from "../../types/markets/markets.ts";
+import { type Admission, MARKET_STATES, type MarketParameters, type MarketState } from "../../types/markets/markets.ts";
 import { type AssetInfo, type Catalog, findAsset, findMarket } from "../catalog.ts";
 import { admitAsset, openMarket, setMarketState } from "../market_operations.ts";
 import { asInput } from "../modules/assets.ts";
@@ -43,6 +43,7 @@ export interface NewAsset extends OperationOptions {
 
 export type Sent<T> = T & { readonly receipt: Receipt };
 type Request<T> = T & OperationOptions;
+type Rules = Pick<MarketParameters, "orderUnitsMin" | "feeLevels">;
 
 const DECIMALS_MAX = 38;
 const AUCTION_KEYS = ["batchMs", "auctionAtMs"];
@@ -54,23 +55,9 @@ export async function open(context: MarketsContext, request: NewMarket): Promise
     'open({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" })',
   );
   const { symbol, tick, lot, minimum, state = "open", batchMs, auctionAtMs, ...how } = request;
-  const sizes = {
-    tick: decimalOf(tick, "tick"),
-    lot: decimalOf(lot, "lot"),
-    minimum: minimum === undefined ? undefined : decimalOf(minimum, "minimum"),
-  };
-  const [baseName, quoteName, ...more] = String(symbol).split(/[/-]/);
-  if (baseName === undefined || quoteName === undefined || more.length > 0)
-    throw inputError(`A market is named BASE/QUOTE, such as "ETH/USD", not ${show(symbol)}.`);
   const catalog = await context.readCatalog();
   const rules = await rulesOf(context, catalog);
-  const [base, quote] = asInput(() => [findAsset(catalog, baseName), findAsset(catalog, quoteName)] as const);
-  const existing = catalog.markets.findLast((each) => each.base.asset === base.asset && each.quote.asset === quote.asset);
-  if (existing !== undefined && existing.state !== "cancelsOnly")
-    throw inputError(
-      `${base.symbol}/${quote.symbol} is open already, as market ${existing.market}. To replace it, make it cancel-only first.`,
-    );
-  const { assets, markets } = asInput(() => planListings([{ base, quote, ...sizes }], rules, catalog.traded));
+  const { assets, markets } = listingOf({ symbol, tick, lot, minimum }, { catalog, rules, admitted: catalog.traded });
   const market = catalog.markets.length + 1;
   const isPlain = state === "open" && batchMs === undefined && auctionAtMs === undefined;
   const setting = isPlain ? [] : [setMarketState({ market, state: stateOf(state), ...auctionsOf(request, catalog) })];
@@ -79,6 +66,30 @@ export async function open(context: MarketsContext, request: NewMarket): Promise
     how,
   );
   return { ...(await currentViewOf(context, market)), receipt };
+}
+
+/** The admissions and the market that a listing needs. Throws ClientError "badInput". */
+export function listingOf(
+  { symbol, tick, lot, minimum }: Pick<NewMarket, "symbol" | "tick" | "lot" | "minimum">,
+  { catalog, rules, admitted }: { readonly catalog: Catalog; readonly rules: Rules; readonly admitted: readonly Admission[] },
+) {
+  const sizes = {
+    tick: decimalOf(tick, "tick"),
+    lot: decimalOf(lot, "lot"),
+    minimum: minimum === undefined ? undefined : decimalOf(minimum, "minimum"),
+  };
+  const [baseName, quoteName, ...more] = String(symbol).split(/[/-]/);
+  if (baseName === undefined || quoteName === undefined || more.length > 0)
+    throw inputError(`A market is named BASE/QUOTE, such as "ETH/USD", not ${show(symbol)}.`);
+  const [base, quote] = asInput(() => [findAsset(catalog, baseName), findAsset(catalog, quoteName)] as const);
+  const existing = catalog.markets.findLast(
+    (each) => !each.isContract && each.base.asset === base.asset && each.quote.asset === quote.asset,
+  );
+  if (existing !== undefined && existing.state !== "cancelsOnly")
+    throw inputError(
+      `${base.symbol}/${quote.symbol} is open already, as market ${existing.market}. To replace it, make it cancel-only first.`,
+    );
+  return asInput(() => planListings([{ base, quote, ...sizes }], rules, admitted));
 }
 
 export async function setState(
@@ -144,19 +155,22 @@ function symbolOf(given: string): string {
   throw inputError(`A symbol has ${SYMBOL_RULE}, unlike ${show(given)}.`);
 }
 
-function auctionsOf({ batchMs, auctionAtMs }: Auctions, catalog: Catalog): { readonly batchMs?: number; readonly auctionAtMs?: number } {
+export function auctionsOf(
+  { batchMs, auctionAtMs }: Auctions,
+  catalog: Catalog,
+): { readonly batchMs?: number; readonly auctionAtMs?: number } {
   if (batchMs === undefined && auctionAtMs === undefined) return {};
   requireVersion2(catalog, "Auctions");
   return { batchMs: wholeNumberOf(batchMs ?? 0, "batchMs", 2 ** 32), auctionAtMs: wholeNumberOf(auctionAtMs ?? 0, "auctionAtMs", 2 ** 52) };
 }
 
-function stateOf(state: MarketState): MarketState {
+export function stateOf(state: MarketState): MarketState {
   if (Object.hasOwn(MARKET_STATES, state)) return state;
   throw inputError(`\`state\` must be one of ${Object.keys(MARKET_STATES).join(", ")}, not ${show(state)}.`);
 }
 
 /** A node of release 0.2.0 reports them only in the genesis. */
-async function rulesOf({ client }: MarketsContext, catalog: Catalog): Promise<Pick<MarketParameters, "orderUnitsMin" | "feeLevels">> {
+async function rulesOf({ client }: MarketsContext, catalog: Catalog): Promise<Rules> {
   const rules = catalog.rules ?? (await client.chain()).genesis.markets;
   if (rules === undefined) throw inputError('This chain has no markets. "markets" in a genesis template or an upgrade plan enables them.');
   return rules;

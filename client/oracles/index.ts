@@ -10,7 +10,7 @@ import { asInput } from "../modules/assets.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
-import { type AnnounceResult, venue } from "../venue/index.ts";
+import { type Governed, govern } from "../venue/govern.ts";
 import { type FeedChange, setFeedInputOf } from "./feed_change.ts";
 
 /** What never changes about a feed. */
@@ -54,8 +54,8 @@ export interface OraclesClient {
     prices: Readonly<Record<string, Decimal>>,
     options?: OperationOptions & { readonly timeMs?: number | undefined },
   ): Promise<Receipt>;
-  /** For a key of the venue: announces a new feed, or a change of one. It runs when the venue has approved it and its delay has passed. */
-  setFeed(change: FeedChange, options?: OperationOptions): Promise<AnnounceResult>;
+  /** For a key of the venue: opens a feed or changes one. That is announced, unless this key alone may act at once. */
+  setFeed(change: FeedChange, options?: OperationOptions): Promise<Governed>;
 }
 
 type Raw = ModuleClient<typeof api>;
@@ -89,15 +89,13 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         return value === undefined ? throwUnknown(raw, info.symbol) : indexViewOf(info, value, { height, timeMs: header.timeMs });
       },
       report: (prices, options) => report({ client, raw, feed }, prices, options),
-      async setFeed(change, options) {
+      async setFeed(change, options = {}) {
         checkKeys(change, ["symbol", "decimals", "reporters", "jumpLimit"], 'setFeed({ symbol: "BTC/USD", decimals: 2, reporters })');
         const symbol = symbolOf(change.symbol);
-        const present = (await list(raw)).find((each) => each.symbol === symbol);
-        const input = setFeedInputOf(
-          { ...change, symbol },
-          present && { ...present, reporters: present.reporters.map((each) => each.reporter) },
-        );
-        return client.use(venue).venue.announce(raw.operations.setFeed(input), options);
+        // The terms that stay are signed too, so the node must not choose them.
+        const { height: minHeight } = orThrow(await raw.feed({ symbol }), FEEDS);
+        const present = await proveTerms(raw, symbol, { minHeight });
+        return govern(client, raw.operations.setFeed(setFeedInputOf({ ...change, symbol }, present)), options);
       },
     };
   },
@@ -139,10 +137,16 @@ async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[
   }));
 }
 
-async function proveFeed(raw: Raw, symbol: string): Promise<FeedInfo> {
-  const { value: number, height } = orThrow(await raw.numbers.prove({ symbol }), FEEDS);
+/** Undefined: it is proven that there is no such feed. */
+async function proveTerms(raw: Raw, symbol: string, options?: ReadOptions) {
+  const { value: number, height } = orThrow(await raw.numbers.prove({ symbol }, options), FEEDS);
   const terms = number && orThrow(await raw.terms.prove(number, { minHeight: height }), FEEDS).value;
-  return number === undefined || terms === undefined ? throwUnknown(raw, symbol) : { feed: number.feed, symbol, decimals: terms.decimals };
+  return number && terms && { ...number, ...terms };
+}
+
+async function proveFeed(raw: Raw, symbol: string): Promise<FeedInfo> {
+  const { feed, decimals } = (await proveTerms(raw, symbol)) ?? (await throwUnknown(raw, symbol));
+  return { feed, symbol, decimals };
 }
 
 async function throwUnknown(raw: Raw, symbol: string): Promise<never> {

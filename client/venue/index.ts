@@ -2,9 +2,9 @@
  *  ClientError. */
 
 import type { AccountId } from "../../types/ids.ts";
-import { planListings } from "../../types/markets/listing.ts";
+import { quoteAdmissionOf } from "../../types/markets/listing.ts";
 import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
-import { MARKET_STATES, type MarketState } from "../../types/markets/markets.ts";
+import type { MarketState } from "../../types/markets/markets.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import {
@@ -18,10 +18,11 @@ import {
 } from "../../types/venue/announcement.ts";
 import { announcedAdmissionsOf } from "../../types/venue/description.ts";
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../types/venue/venue.ts";
-import { findAsset, findMarket } from "../catalog.ts";
+import { type Catalog, findAsset, findMarket } from "../catalog.ts";
 import { parseId } from "../keys.ts";
 import { admitAsset, openMarket, setMarketState } from "../market_operations.ts";
-import type { MarketName } from "../markets/context.ts";
+import { decimalOf, type MarketName } from "../markets/context.ts";
+import { auctionsOf, listingOf, stateOf } from "../markets/venue.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
@@ -41,13 +42,19 @@ export interface VenueClient {
   status(options?: ReadOptions): Promise<VenueView>;
   /** The last ten announcements that have run, newest first, with their results. As one node reports them. */
   enacted(options?: ReadOptions): Promise<readonly EnactedView[]>;
-  /** One announcement with a proof, so that no node can make a key approve something else. Symbols are the node's word. */
+  /** One announcement with a proof, so that no node can make a key approve another operation. The symbols and decimals in which
+   *  it is shown, and the keys, are the node's word. */
   announcement(announcement: number, options?: ReadOptions): Promise<AnnouncementView>;
   /** Announces operations such as `setMarketState(…)`, or those of a module's `operations`. It counts as this key's approval. */
   announce(operations: Announceable | readonly Announceable[], options?: OperationOptions): Promise<AnnounceResult>;
   /** Announces a spot market, as in `{ symbol: "ETH/USD", tick: "0.01", lot: "0.001" }`, and before it the assets that it needs. */
   announceMarket(
     market: Readonly<Record<"symbol" | "tick" | "lot", string>> & { readonly minimum?: string | undefined },
+    options?: OperationOptions,
+  ): Promise<AnnounceResult>;
+  /** Announces that an asset is admitted, with the minimum order of the markets that will be quoted in it. */
+  announceAsset(
+    admission: { readonly asset: string | number; readonly minimum: string },
     options?: OperationOptions,
   ): Promise<AnnounceResult>;
   /** `batchMs`: the market then trades in auctions, so many ms apart. */
@@ -79,7 +86,8 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       enacted: (options) => readEnacted(client, options),
       announcement: (number, options) => prove(client, number, options),
       announce: (given, options) => announce(client, [given].flat(), options),
-      announceMarket: async (market, options) => announce(client, await listingOf(client, market), options),
+      announceMarket: async (market, options) => announce(client, await listingIn(client, market), options),
+      announceAsset: async (asset, options) => announce(client, [await admissionOf(client, asset)], options),
       announceState: async (change, options) => announce(client, [await stateChangeOf(client, change)], options),
       announceSigners: async (signers, options) => announce(client, [operations.setSigners(signersOf(signers))], options),
       approve: async (given, options) =>
@@ -142,33 +150,33 @@ async function prove(client: Client, given: number, options?: ReadOptions): Prom
   ) as AnnouncementView;
 }
 
-async function listingOf(client: Client, request: Parameters<VenueClient["announceMarket"]>[0]): Promise<readonly Operation[]> {
+async function listingIn(client: Client, request: Parameters<VenueClient["announceMarket"]>[0]): Promise<readonly Operation[]> {
   checkKeys(request, ["symbol", "tick", "lot", "minimum"], 'announceMarket({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" })');
-  const { symbol, ...sizes } = request;
-  const [baseName, quoteName, ...more] = String(symbol).split(/[/-]/);
-  if (baseName === undefined || quoteName === undefined || more.length > 0)
-    throw inputError(`A market is named BASE/QUOTE, such as "ETH/USD", not ${show(symbol)}.`);
   const [catalog, state] = await Promise.all([readCatalog(client), readState(client)]);
-  const { rules } = catalog;
-  if (rules === undefined) throw inputError("This chain has no markets.");
-  const [base, quote] = asInput(() => [findAsset(catalog, baseName), findAsset(catalog, quoteName)] as const);
-  const existing = catalog.markets.find(
-    (each) => each.base.asset === base.asset && each.quote.asset === quote.asset && each.state !== "cancelsOnly",
-  );
-  if (existing !== undefined) throw inputError(`${existing.symbol} is open already, as market ${existing.market}.`);
   // Of two admissions of one asset the first counts.
   const admitted = [...catalog.traded, ...announcedAdmissionsOf(state.announcements)].reverse();
-  const { assets, markets } = asInput(() => planListings([{ base, quote, ...sizes }], rules, admitted));
+  const { assets, markets } = listingOf(request, { catalog, rules: rulesIn(catalog), admitted });
   return [...assets.map(admitAsset), ...markets.map((terms) => openMarket({ market: 0, ...terms }))];
+}
+
+async function admissionOf(client: Client, request: Parameters<VenueClient["announceAsset"]>[0]): Promise<Operation> {
+  checkKeys(request, ["asset", "minimum"], 'announceAsset({ asset: "ETH", minimum: "0.005" })');
+  const catalog = await readCatalog(client);
+  const asset = asInput(() => findAsset(catalog, request.asset));
+  if (catalog.traded.some((each) => each.asset === asset.asset)) throw inputError(`${asset.symbol} is admitted already.`);
+  return admitAsset(asInput(() => quoteAdmissionOf(asset, decimalOf(request.minimum, "minimum"), rulesIn(catalog))));
+}
+
+function rulesIn({ rules }: Catalog) {
+  if (rules === undefined) throw inputError("This chain has no markets.");
+  return rules;
 }
 
 async function stateChangeOf(client: Client, change: Parameters<VenueClient["announceState"]>[0]): Promise<Operation> {
   checkKeys(change, ["market", "state", "batchMs"], 'announceState({ market: "ETH/USD", state: "open" })');
-  const { market, state, batchMs = 0 } = change;
-  if (!Object.hasOwn(MARKET_STATES, state))
-    throw inputError(`\`state\` must be one of ${Object.keys(MARKET_STATES).join(", ")}, not ${show(state)}.`);
-  if (batchMs >>> 0 !== batchMs) throw inputError(`\`batchMs\` must be a whole number of ms, not ${show(batchMs)}.`);
-  return setMarketState({ market: await marketOf(client, market), state, ...(batchMs === 0 ? {} : { batchMs }) });
+  const catalog = await readCatalog(client);
+  const { market } = asInput(() => findMarket(catalog, change.market));
+  return setMarketState({ market, state: stateOf(change.state), ...auctionsOf(change, catalog) });
 }
 
 async function marketOf(client: Client, name: MarketName): Promise<number> {

@@ -1,18 +1,19 @@
 /** `sealstone margin buy`, `sell`, `close`, `stop`, `take-profit` and `cancel`. */
 
 import type { Command } from "commander";
-import { findMarket, type MarginOrderResult } from "../../../client/index.ts";
+import { findMarket, type IcebergRequest, type MarginOrderResult } from "../../../client/index.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
+import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
 import { asUsage, numberOf, readCatalog } from "../../markets/commands/options.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
 import { addOwn, MARKET, type Options, own, report, signerOf } from "./options.ts";
 import { describeTrigger } from "./text.ts";
 
-interface OrderOptions extends Options, Partial<Readonly<Record<"price" | "slippage" | "mode" | "id" | "size", string>>> {
+interface OrderOptions extends Options, Partial<Readonly<Record<"price" | "slippage" | "mode" | "id" | "size" | "visible", string>>> {
   readonly open?: true;
   readonly reduceOnly?: true;
 }
@@ -41,8 +42,10 @@ export function addOrders(margin: Command): void {
       .argument("<size>", "in the underlying, such as 0.5")
       .argument(...MARKET)
       .option("--reduce-only", "cut the order to the position, so that it never opens or reverses one")
+      .option(...VISIBLE)
       .action(async (size: string, market: string, options: OrderOptions) => {
         if (/[a-z]/i.test(size)) throw usageFailure(`the size comes first, as in: sealstone margin ${side} 0.5 BTC-PERP`);
+        if (options.visible !== undefined) return iceberg({ side, size, market, visible: options.visible }, options);
         const order = { ...termsOf(options), market, size, reduceOnly: options.reduceOnly };
         await reportOrder(options, async () => (await signerOf(options))[side](order));
       });
@@ -88,6 +91,14 @@ function termsOf(options: OrderOptions) {
   const mode = options.mode === undefined ? undefined : choiceOf(options.mode, { name: "--mode", allowed: MODES, fallback: "limit" });
   const id = options.id === undefined ? undefined : numberOf(options.id, "--id");
   return { ...own(options), price, slippage, mode, id, sealed: options.open === true ? false : undefined };
+}
+
+async function iceberg(order: Pick<IcebergRequest, "side" | "size" | "market" | "visible">, options: OrderOptions): Promise<void> {
+  if (options.reduceOnly === true) throw usageFailure("--visible takes no --reduce-only");
+  const request = { ...order, ...own(options), ...sliceTermsOf(options), sealed: termsOf(options).sealed };
+  const [client, catalog] = await Promise.all([signerOf(options), readCatalog(options)]);
+  const market = asUsage(() => findMarket(catalog, order.market));
+  await followIceberg((signal) => client.iceberg({ ...request, signal }), { market, side: order.side, json: options.json });
 }
 
 async function reportOrder(options: Options, place: () => Promise<MarginOrderResult>): Promise<void> {

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
-import type { Governed } from "../../../client/margin/govern.ts";
+import type { Governed } from "../../../client/venue/govern.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { withSigner } from "../../markets/commands/options.ts";

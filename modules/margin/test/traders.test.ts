@@ -2,7 +2,7 @@
  *  it decides who is liquidated. */
 
 import t, { type Test } from "tap";
-import { createClient, margin, testnetAccount, venue as venueKeys } from "../../../client/index.ts";
+import { createClient, margin, oracles, testnetAccount, venue as venueKeys } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { checkPages } from "./page_journey.ts";
@@ -71,6 +71,8 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
   t.match(await perps.provePosition({ market }), { side: "long", size: "0.200", entryPrice: "50050.0" });
   t.match(await perps.provePosition({ market, subaccount: 9 }), { side: "none", size: "0.000" });
 
+  await t.rejects(perps.trigger({ market, kind: "stop", triggerPrice: "45000", limit: "46000" }), refused(/must not be above its trigger/));
+  await t.rejects(perps.trigger({ market, kind: "stop", side: "buy", triggerPrice: "55000" }), refused(/cannot reduce a long position/));
   const [stop, profit] = await Promise.all([
     perps.trigger({ market, kind: "stop", triggerPrice: "45000", ...FAST }),
     perps.trigger({ market, kind: "takeProfit", triggerPrice: "50100", size: "0.05", ...FAST }),
@@ -83,21 +85,28 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
   await perps.sell({ market, size: "5", price: "60000", reduceOnly: true, ...FAST });
   t.match(await perps.orders(), [{ symbol: market, size: "0.150", price: "60000.0" }], "a reduce-only order is cut to the position");
   await Promise.all([perps.cancel(FAST), perps.move({ amount: "100", to: 2, mode: "isolated", ...FAST })]);
+  for await (const step of perps.iceberg({ market, side: "buy", size: "0.01", visible: "0.002", price: "49000", ...FAST })) {
+    t.match([step, await perps.orders()], [{ remaining: "0.010" }, [{ size: "0.002" }]], "X66: an iceberg shows one slice");
+    break;
+  }
   t.match(await perps.health({ subaccount: 2 }), { mode: "isolated", equity: "100" });
   t.equal((await perps.withdraw({ amount: "all", subaccount: 2, ...FAST })).amount, "100 USD");
   await perps.closeAccount({ subaccount: 2, ...FAST });
   t.equal(await perps.health({ subaccount: 2 }), undefined);
 }
 
-async function checkLies(t: Test, { net }: ServedVenue): Promise<void> {
-  function proveThrough(truth: RegExp, lie: string) {
+async function checkLies(t: Test, { net, clientOf }: ServedVenue): Promise<void> {
+  function clientThrough(truth: RegExp, lie: string, deadlineMs?: number) {
     const lying = async (url, init) => {
       const response = await fetch(url, init);
       return new Response((await response.text()).replace(truth, lie), response);
     };
-    const perps = createClient({ url: net.url, chainId: net.chainId, fetch: lying, deadlineMs: 1_000 }).use(margin).margin;
-    return perps.provePosition({ market: 1, owner: testnetAccount(TRADER).id });
+    return createClient({ url: net.url, chainId: net.chainId, account: testnetAccount(0), fetch: lying, deadlineMs })
+      .use(margin)
+      .use(oracles);
   }
+  const proveThrough = (truth: RegExp, lie: string) =>
+    clientThrough(truth, lie, 1_000).margin.provePosition({ market: 1, owner: testnetAccount(TRADER).id });
   t.match(await proveThrough(/"long":\d+/, '"long":1'), { size: "0.150" }, "the size is read from the proof");
   for (const [truth, lie] of [
     [/"sizeDecimals":3,"takerPpm"/, '"sizeDecimals":2,"takerPpm"'],
@@ -105,6 +114,14 @@ async function checkLies(t: Test, { net }: ServedVenue): Promise<void> {
     [/"grainDigits":0/, '"grainDigits":1'],
   ])
     await t.rejects(proveThrough(truth, lie), { reason: "wrongRoot", message: /no contract with the terms that the node lists/ }, lie);
+  const misled = clientThrough(/(?<="capUnits":\d+,"takerPpm":|"jumpPpm":)\d+/g, "2000");
+  const termsBy = async (client) => [(await client.margin.contract(market)).takerFee, (await client.oracles.list())[0].jumpLimit];
+  t.same(await termsBy(misled), ["0.2%", "0.2%"]);
+  await misled.margin.setTerms({ market, cap: "20000000", ...FAST });
+  const [{ reporters }] = await misled.oracles.list();
+  await t.rejects(misled.oracles.setFeed({ symbol: "BTC/USD" }), refused(/must list all reporters/));
+  await misled.oracles.setFeed({ symbol: "BTC/USD", reporters: reporters.map(({ reporter }) => reporter) }, FAST);
+  t.same(await termsBy(clientOf(0).use(oracles)), ["0.045%", "10%"], "the terms that the venue leaves out are not the node's to choose");
 }
 
 async function checkCommands(t: Test, { sealstone }: ServedVenue): Promise<void> {

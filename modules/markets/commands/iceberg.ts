@@ -1,13 +1,31 @@
-/** X66: runs an iceberg for `sealstone buy` and `sell`, and prints its progress. The first Ctrl-C cancels the open slice, the second ends
+/** X66: runs an iceberg for `sealstone buy` and `sell` and those of margin, and prints its progress. The first Ctrl-C cancels the open slice, the second ends
  *  the command. */
 
 import process from "node:process";
-import type { IcebergProgress, MarketInfo } from "../../../client/index.ts";
+import type { IcebergProgress, IcebergRequest, MarketInfo } from "../../../client/index.ts";
 import { sent } from "../../../node/cli/client.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { END_SIGNALS } from "../../../node/command/run.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { describeIceberg } from "./text.ts";
+
+export const VISIBLE = [
+  "--visible <size>",
+  "an iceberg: show only this size, and keep running to place the next slice; Ctrl-C cancels the rest",
+] as const;
+
+/** The options of an order that its slices take. Throws CommandFailure. */
+export function sliceTermsOf({
+  price,
+  slippage,
+  id,
+  mode,
+}: Partial<Readonly<Record<"price" | "slippage" | "id" | "mode", string | undefined>>>) {
+  if (price === undefined || slippage !== undefined || id !== undefined)
+    throw usageFailure("--visible needs a --price, and takes no --slippage or --id");
+  return { price, mode: mode as IcebergRequest["mode"] };
+}
 
 export async function followIceberg(
   start: (signal: AbortSignal) => AsyncIterator<IcebergProgress, void>,

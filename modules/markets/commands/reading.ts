@@ -73,7 +73,10 @@ async function book(name: string, options: Reading & { readonly depth?: string; 
 
 async function followBook(name: string, options: Reading & { readonly depth: number }): Promise<void> {
   if (options.raw === true) throw usageFailure("--follow prints decimals; for ticks and lots, read /v1/events?types=depth");
-  for await (const view of clientOf(options).use(markets).markets.depth(name, { depth: options.depth }))
+  // A reader such as `head` ends the command by closing the pipe.
+  const closed = new AbortController();
+  process.stdout.on("error", () => closed.abort());
+  for await (const view of clientOf(options).use(markets).markets.depth(name, { depth: options.depth, signal: closed.signal }))
     process.stdout.write(`${options.json === true ? JSON.stringify(view) : `${text.describeBook(view)}\n`}\n`);
 }
 

@@ -7,7 +7,6 @@ import {
   cancelOrder,
   deposit,
   findMarket,
-  type IcebergRequest,
   linked,
   markets,
   openSubaccount,
@@ -24,7 +23,7 @@ import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
-import { followIceberg } from "./iceberg.ts";
+import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
 import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "./options.ts";
 import { findSubaccount, send, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
@@ -76,7 +75,7 @@ export function addTrading(program: Command, ending: Ending): void {
       .argument("<market>", "a symbol such as ETH/USD, or a number")
       .option("--price <price>", "the limit price, such as 99.50; without it the order takes what the book has")
       .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%")
-      .option("--visible <size>", "an iceberg: show only this size, and keep running to place the next slice; Ctrl-C cancels the rest");
+      .option(...VISIBLE);
     withOrderOptions(command)
       .option("--no-deposit", "fail if the subaccount holds too little")
       .option("--dry-run", "show the cost and the fee, and send nothing")
@@ -133,9 +132,7 @@ async function trade(
   }
   const how = { deposit: options.deposit, prove: false, sealed: options.open === true ? false : undefined };
   if (options.visible !== undefined) {
-    if (price === undefined || slippage !== undefined || id !== undefined)
-      throw usageFailure("--visible needs a --price, and takes no --slippage or --id");
-    const slices = { side, price, visible: options.visible, mode: mode as IcebergRequest["mode"], subaccount: terms.subaccount };
+    const slices = { side, ...sliceTermsOf(options), visible: options.visible, subaccount: terms.subaccount };
     return followIceberg((signal) => client.markets.iceberg({ ...words, ...how, ...slices, signal }), { market, side, ...options });
   }
   const { receipt, ...order } = await sent(client.markets[side]({ ...terms, mode, id, ...how }));
@@ -177,8 +174,8 @@ async function move(
 async function limitOrders(amount: string, asset: string, options: Trading): Promise<void> {
   const client = clientOf(options, await readSigner(options)).use(markets);
   const { hash, height } = await sent(client.markets.limitOrders({ amount, asset, subaccount: subaccountOf(options), prove: false }));
-  const what = amount === "0" ? "orders have no limit" : `an order may be worth ${amount} ${asset.toUpperCase()}`;
-  print(options, { hash, height }, `Block ${height}: ${what}`);
+  const what = Number(amount) === 0 ? "has no limit" : `may be worth ${amount} ${asset.toUpperCase()}`;
+  print(options, { hash, height }, `Block ${height}: an order of subaccount ${subaccountOf(options)} ${what}`);
 }
 
 const howToMove = (direction: Direction): string =>

@@ -7,6 +7,8 @@ import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { unanswered } from "../../../client/modules/failures.ts";
 import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
 import { ALICE, ISSUER } from "../../../test/ledger/ledger_world.ts";
+import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { quoteOrderId } from "../../../types/markets/markets.ts";
 
 const assets = [
   { asset: 1, symbol: "USD", decimals: 6, issuer: ISSUER },
@@ -31,13 +33,13 @@ const reported = () => ({
   })),
 });
 
-function worldOf({ node = reported(), send = async () => RECEIPT, resume = async () => RECEIPT }) {
+function worldOf({ node = reported(), send = async () => RECEIPT, resume = async () => RECEIPT, held = undefined, watch = undefined }) {
   const answer = (value: unknown) => async () => ({ ok: true, value });
-  const listed = { markets: node.markets, assets: node.traded, feeLevels: [], orderUnitsMin: 10 };
+  const listed = { markets: node.markets, assets: node.traded, feeLevels: [], orderUnitsMin: 10, version: 2 };
   const rpc = {
     catalog: answer(catalogOf({ feeAsset: 1, assets: node.assets }, listed)),
     agent: answer(undefined),
-    subaccount: answer(undefined),
+    subaccount: answer(held),
     book: answer({ bids: [], asks: [] }),
     account: answer({ available: 10n ** 30n }),
     order: () => Promise.reject(new Error("no index")),
@@ -56,6 +58,7 @@ function worldOf({ node = reported(), send = async () => RECEIPT, resume = async
       return send();
     },
     resume,
+    watch,
   };
   return { signed, venue: markets.extend(client) };
 }
@@ -96,4 +99,32 @@ t.test("CL21: an order is signed again only after a proof that it failed", async
     const result = await venue.buy(ORDER).catch((error) => error);
     t.same([result.status ?? result.reason, signed.length], [outcome, count], name);
   }
+});
+
+const lastOf = (operations) => decodeMarketOperation(operations.at(-1));
+
+t.test("X17: a renewed quote is no larger than it was asked for, whatever size the node says is open", async (t) => {
+  const orders = [{ market: 1, id: quoteOrderId({ market: 1, layer: 0, side: "buy" }), side: "buy", price: 1, size: 1_000_000 }];
+  const { signed, venue } = worldOf({ held: { orders, holdings: [] } });
+  await venue.quote({ market: "ETH/USD", bid: { price: "100", size: "1" } });
+  t.equal(signed.length, 3);
+  t.same(signed.slice(1), [signed[0], signed[0]]);
+});
+
+t.test("X75: after a failed call, cancelAll still refuses the quotes that are on their way", async (t) => {
+  const failure = new ClientError("failed", { type: "executed", reason: "quoteTooOld", advice: "." });
+  const { signed, venue } = worldOf({ send: async () => (signed.length === 1 ? Promise.reject(failure) : RECEIPT) });
+  await t.rejects(venue.quote({ market: "ETH/USD" }), failure);
+  await venue.cancel();
+  t.equal(lastOf(signed[1]).number, lastOf(signed[0]).number + 1);
+});
+
+t.test("X66: fills that a node makes up do not make the slices exceed the iceberg's size", async (t) => {
+  async function* watch() {
+    const buyer = { owner: ALICE, subaccount: 0, id: lastOf(signed.at(-1)).id, fee: 0, left: 0 };
+    yield { type: "fill", price: 10_000, size: 100, buyer, seller: {} };
+  }
+  const { signed, venue } = worldOf({ watch });
+  const steps = await Array.fromAsync(venue.iceberg({ ...ORDER, side: "buy", size: "2", visible: "1" }));
+  t.same([signed.length, steps.at(-1).status], [1, "gone"]);
 });

@@ -157,7 +157,7 @@ async function checkMaking(t: Test, { maker, taker, refuses }: World): Promise<v
 async function checkAuctions(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
   await taker.markets.limitOrders({ amount: "8", asset: "EUR", ...FAST });
   await refuses(taker.markets.buy({ market, size: "0.1", price: "100", ...FAST }), "orderAboveLimit", /limit/);
-  await taker.markets.limitOrders({ amount: "0", asset: "EUR", ...FAST });
+  await Promise.all([0, 77].map((subaccount) => taker.markets.limitOrders({ amount: "0.00", asset: "EUR", subaccount, ...FAST })));
   const { conditions } = await venue.markets.setState({ market, state: "open", batchMs: 100, ...FAST });
   t.match(conditions, { auction: { batchMs: 100 }, band: { reference: "100.00" }, isHalted: false }, "X71");
   const steps = await Array.fromAsync(taker.markets.iceberg({ market, side: "buy", size: "0.1", visible: "0.1", price: "102", ...FAST }));

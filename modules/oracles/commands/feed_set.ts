@@ -8,14 +8,17 @@ import { integerOf } from "../../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { FEED_DECIMALS_MAX, REPORTERS_MAX, REPORTERS_MIN } from "../../../types/oracles/feeds.ts";
 
-type Options = TrustChoice & SignerChoice & JsonChoice & Readonly<Partial<Record<"decimals" | "reporters" | "jumpLimit", string>>>;
+type Options = TrustChoice &
+  SignerChoice &
+  JsonChoice &
+  Readonly<Partial<Record<"decimals" | "jumpLimit", string>>> & { readonly reporters: string };
 
 export function addFeedSet(program: Command): void {
   withTrustOptions(program.command("feed").description("for the venue: open a price feed, or change one").command("set"))
-    .description("announce a new feed, or other reporters or another jump limit for one")
+    .description("open a feed, or set its reporters or jump limit, or announce that")
     .argument("<feed>", "a symbol such as BTC/USD")
     .option("--decimals <digits>", `of its prices, from 0 to ${FEED_DECIMALS_MAX}; a new feed needs it`)
-    .option("--reporters <accounts>", `${REPORTERS_MIN} to ${REPORTERS_MAX} accounts with commas between them; default: the present ones`)
+    .requiredOption("--reporters <accounts>", `all ${REPORTERS_MIN} to ${REPORTERS_MAX} accounts, with commas between them`)
     .option("--jump-limit <percent>", "a larger move waits two seconds for confirmation; default: the present one, or 5%")
     .option("--seed-file <file>", "a key of the venue, as `sealstone keys` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption())
@@ -26,13 +29,13 @@ async function setFeed(symbol: string, options: Options): Promise<void> {
   const { node, jumpLimit, json } = options;
   const range = { name: "--decimals", min: 0, max: FEED_DECIMALS_MAX, fallback: 0 };
   const decimals = options.decimals === undefined ? undefined : integerOf(options.decimals, range);
-  const named = options.reporters?.split(",").map((text) => resolveAccount(text.trim(), { name: "--reporters", node }));
-  const reporters = named && (await Promise.all(named));
+  const named = options.reporters.split(",").map((text) => resolveAccount(text.trim(), { name: "--reporters", node }));
+  const reporters = await Promise.all(named);
   const client = clientOf(options, await readSigner(options)).use(oracles).oracles;
-  const { announcements, receipt } = await sent(client.setFeed({ symbol, decimals, reporters, jumpLimit }, { prove: false }));
-  const announcement = announcements[0]?.announcement;
-  const next =
-    announcement === undefined ? "It needed no delay" : `It is announcement ${announcement}; "sealstone venue" shows when it runs`;
-  const text = `Block ${receipt.height}: announced the feed ${symbol.toUpperCase()}. ${next}.`;
+  const { receipt, ...governed } = await sent(client.setFeed({ symbol, decimals, reporters, jumpLimit }, { prove: false }));
+  const announcement = governed.announcement?.announcement;
+  const feed = `the feed ${symbol.toUpperCase()}`;
+  const what = announcement === undefined ? `set ${feed}` : `announced ${feed} as number ${announcement}; see: sealstone venue show`;
+  const text = `Block ${receipt.height}: ${what}`;
   printResult({ announcement: announcement ?? null, hash: receipt.hash, height: receipt.height }, { json, text, pipe: "text" });
 }

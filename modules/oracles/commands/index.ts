@@ -14,7 +14,10 @@ export const commands: ModuleCommands = {
   examples: {
     feeds: ["feeds", "feeds BTC/USD", "feeds BTC/USD --prove"],
     feed: ["feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0"],
-    "feed set": ["feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0", "feed set BTC/USD --jump-limit 10% --seed-file venue.seed"],
+    "feed set": [
+      "feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0",
+      "feed set BTC/USD --reporters A,B,C,D --jump-limit 10% --seed-file venue.seed",
+    ],
     reporter: ["reporter sources.json --dry-run --duration 5", "reporter sources.json --seed-file reporter.seed"],
   },
 };

@@ -44,11 +44,14 @@ async function run(file: string, options: Options): Promise<boolean> {
   const stop = (): void => stopping.abort();
   const timer = durationMs === undefined ? undefined : setTimeout(stop, durationMs);
   process.once("SIGINT", stop).once("SIGTERM", stop);
+  // A reader such as `head` ends a dry run by closing the pipe.
+  process.stdout.on("error", stop);
   try {
     await runReporter({ config, signal: stopping.signal, log, publish });
   } finally {
     clearTimeout(timer);
     process.off("SIGINT", stop).off("SIGTERM", stop);
+    process.stdout.off("error", stop);
   }
   const text = `${counts.accepted} reports accepted, ${counts.failed} failed`;
   if (options.dryRun !== true) printResult(counts, { json: options.json, text, pipe: "text" });

@@ -8,17 +8,17 @@ import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../.
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
-import { choiceOf, integerOf } from "../../../node/command/options.ts";
+import { integerOf } from "../../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
+import { auctionsOf, BATCH, stateOf } from "../../markets/commands/venue.ts";
 import { venue as api } from "../api.ts";
 import { operationOf } from "./operation.ts";
 import { announcedText, announcementText, statusText } from "./text.ts";
 
 type Options = TrustChoice & SignerChoice & JsonChoice;
 
-const STATES = { open: "open", "post-only": "noTakers", "cancel-only": "cancelsOnly" } as const;
 const NO_PROOF = { prove: false } as const;
 
 export const commands: ModuleCommands = {
@@ -33,6 +33,7 @@ export const commands: ModuleCommands = {
     "venue show": ["venue show", "venue show 7"],
     "venue announce": ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
     "announce market": ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
+    "announce asset": ["venue announce asset ETH --minimum 0.005 --seed-file key1.seed"],
     "announce state": ["venue announce state ETH/USD open --seed-file key1.seed"],
     "announce signers": ["venue announce signers KEY1 KEY2 KEY3 --threshold 2 --guardian ACCOUNT --seed-file key1.seed"],
     "announce operation": ["venue announce operation margin settleContract market=3 --seed-file key1.seed"],
@@ -94,14 +95,18 @@ function addAnnounce(parent: Command): void {
       const { tick, lot, minimum } = options;
       return announce(options, (client) => client.announceMarket({ symbol, tick, lot, minimum }, NO_PROOF));
     });
+  signed(parent, "asset", "an asset before its first market, to choose the minimum order of markets that will be quoted in it")
+    .argument("<asset>", "a symbol or a number")
+    .requiredOption("--minimum <value>", "the least value of an order in that asset, such as 0.005")
+    .action((asset: string, options: Options & { readonly minimum: string }) =>
+      announce(options, (client) => client.announceAsset({ asset, minimum: options.minimum }, NO_PROOF)),
+    );
   signed(parent, "state", "a market's state")
     .argument("<market>", "a symbol such as ETH/USD, or a number")
     .argument("<state>", "open; post-only, in which orders only rest; or cancel-only")
-    .option("--auction-ms <ms>", "trade in auctions that are so many ms apart")
-    .action((market: string, word: string, options: Options & { readonly auctionMs?: string }) => {
-      const state =
-        STATES[choiceOf(word, { name: "the state", allowed: Object.keys(STATES) as (keyof typeof STATES)[], fallback: "open" })];
-      const batchMs = integerOf(options.auctionMs, { name: "--auction-ms", min: 1, max: 2 ** 32 - 1, fallback: 0 });
+    .option(...BATCH)
+    .action((market: string, word: string, options: Options & { readonly batchMs?: string }) => {
+      const [state, { batchMs }] = [stateOf(word), auctionsOf(options)];
       return announce(options, (client) => client.announceState({ market, state, batchMs }, NO_PROOF));
     });
   signed(parent, "signers", "other keys, threshold and guardian; when it runs, all other announcements end")

@@ -1,5 +1,6 @@
 /** A real validator whose markets are in version 1 takes the plan that `sealstone upgrade plan venue` drafts, and serves announcements. */
 
+import { Buffer } from "node:buffer";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -70,6 +71,10 @@ t.test("UP11, X64: a drafted plan upgrades the markets and gives the venue keys,
   await until("the plan's height is executed", async () => (await finalHeight()) > plan.height);
   t.equal((await jsonOf(node, "markets")).version, 2);
 
+  const seedPath = join(directory, "venue.seed");
+  writeFileSync(seedPath, Buffer.from(files.accounts[0].seed).toString("hex"), { mode: 0o600 });
+  const refusal = await runSealstone("market", "admit", "1", "--minimum", "10", "--seed-file", seedPath, "--node", node.rpcUrl);
+  t.match(refusal.stderr, /make it with: sealstone venue announce asset/);
   await clientOf(0).markets.createAsset({ decimals: 6, asset: 9, ...FAST });
   const { announcements } = await clientOf(0).venue.announceMarket({ symbol: `9/${FEE_ASSET}`, tick: "0.5", lot: "0.01" }, FAST);
   const opening = { announcement: 3, operation: "markets.marketOpen", terms: { tick: "0.5", lot: "0.01" } };

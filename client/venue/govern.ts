@@ -2,8 +2,8 @@
 
 import type { Client } from "../modules/client.ts";
 import type { ModuleOperation, OperationOptions, Receipt } from "../modules/interface.ts";
-import { venue } from "../venue/index.ts";
-import type { AnnouncementView } from "../venue/views.ts";
+import { venue } from "./index.ts";
+import type { AnnouncementView } from "./views.ts";
 
 export interface Governed {
   readonly receipt: Receipt;
