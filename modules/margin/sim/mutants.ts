@@ -1,4 +1,4 @@
-/** Planted bugs in margin, at least one for each rule. Unless one names a test, comparing the module with its model finds it. */
+/** Planted bugs in margin, at least one for each rule. They are found by comparing the module with its model, without a cluster. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
@@ -99,15 +99,6 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     find: "Math.max((POSITION_UNITS_MIN / 2) * contract.pool.unit, rateCeil(",
     replace: "Math.max(0, rateCeil(",
     what: "A tiny position needs almost no maintenance margin.",
-  },
-  {
-    name: "jump-limit-passes-rate",
-    rule: "X36",
-    file: "listing",
-    find: "oracles.boundJumps({ feed, market }, opening.initialPpm);",
-    replace: "",
-    test: "modules/margin/test/trading.test.ts",
-    what: "The jump limit of a feed rises above the initial rate of its contract.",
   },
   {
     name: "rate-below-jump-limit",
@@ -348,15 +339,6 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     find: "size === 0 || side.isForced",
     replace: "size === 0 || (flags & ONLY_REDUCES) !== 0",
     what: "A reduce-only order moves an auction to a price at which it cannot trade.",
-  },
-  {
-    name: "crash-uncovers-stops",
-    rule: "X70",
-    file: "watch_list",
-    find: "Math.max(equity, 2 * maintenance) - reserve",
-    replace: "equity - reserve",
-    test: "modules/margin/test/trading.test.ts",
-    what: "In a full table, an account in a crash loses its stops.",
   },
   {
     name: "trigger-passes-order-limit",

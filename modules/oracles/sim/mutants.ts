@@ -10,6 +10,15 @@ const REPORTER = { class: "oracles", test: "modules/oracles/test/reporter.test.t
 
 export const MUTANTS: readonly Mutant[] = [
   {
+    ...STORE,
+    name: "jump-limit-passes-rate",
+    rule: "X88",
+    test: "modules/margin/test/trading.test.ts",
+    find: "tables.bounds.word(slot, 0) < jumpPpm",
+    replace: "false",
+    what: "The jump limit of a feed rises above the initial rate of a contract on it.",
+  },
+  {
     ...MEDIAN,
     name: "index-from-two-thirds",
     rule: "X49",
