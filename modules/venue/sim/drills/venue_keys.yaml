@@ -1,5 +1,4 @@
-# The venue's keys and its guardian announce, approve and strike out while one validator is killed
-# and one is replaced. Every validator must agree with the venue's model on what runs, and when.
+# The venue's keys and its guardian act while a validator is killed and one is replaced: all agree on what runs, and when.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: venue_keys
