@@ -4,6 +4,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
   faucet: ["faucet ACCOUNT", "faucet ACCOUNT 12.5 ETH", "faucet --seed-file alice.seed"],
+  fix: [
+    "fix --data fix-data --from 5",
+    "fix --data fix-data --seed-file agent.seed --cancel-on-disconnect",
+    "fix --data fix-data --seed-file agent.seed --host 10.0.0.5 --password-file fix.password",
+  ],
   init: ["init", "init my-application"],
   keys: ["keys --out alice.seed"],
   module: [

@@ -13,6 +13,7 @@ import { addBalance } from "./balance.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
 import { addFaucet } from "./faucet.ts";
+import { addFix } from "./fix.ts";
 import { addInit } from "./init.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
@@ -73,6 +74,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   // The default for the commands of modules.
   program.commandsGroup(HELP_GROUPS.trading);
   for (const { add } of modules) add?.(program, ending);
+  addFix(program, ending);
   program.commandsGroup(HELP_GROUPS.other).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
