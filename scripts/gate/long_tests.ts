@@ -132,6 +132,8 @@ export const LONG_TESTS: readonly string[] = [
   "test/engine/replica/sealing/sealed_shares_ahead.test.ts",
   "test/scripts/bench_against.test.ts",
   "test/scripts/completion.test.ts",
+  "test/scripts/fix/quickfix.test.ts",
+  "test/scripts/fix/session.test.ts",
   "test/scripts/module_commands.test.ts",
   "test/scripts/processes.test.ts",
   "test/scripts/simulate.test.ts",

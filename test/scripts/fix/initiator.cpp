@@ -1,0 +1,53 @@
+// A QuickFIX initiator for tests. It sends each line of its input, such as "35=D|11=a|55=ETH/USD", and prints what passes its session
+// and its dictionary: "in" or "out", and the message with "|" between the fields.
+
+#include <algorithm>
+#include <iostream>
+#include <mutex>
+#include <sstream>
+
+#include <quickfix/Application.h>
+#include <quickfix/FileStore.h>
+#include <quickfix/Session.h>
+#include <quickfix/SocketInitiator.h>
+
+class Printer : public FIX::NullApplication {
+  std::mutex mutex;
+
+  void print(const char* direction, const FIX::Message& message) {
+    std::string text = message.toString();
+    std::replace(text.begin(), text.end(), '\x01', '|');
+    std::lock_guard<std::mutex> lock(mutex);
+    std::cout << direction << ' ' << text << std::endl;
+  }
+
+  void toAdmin(FIX::Message& message, const FIX::SessionID&) override {
+    if (message.getHeader().getField(35) == "A") message.setField(554, password);
+    print("out", message);
+  }
+  void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw() override { print("in", message); }
+  void fromApp(const FIX::Message& message, const FIX::SessionID&) throw() override { print("in", message); }
+
+ public:
+  std::string password;
+};
+
+// Arguments: the settings file and the password.
+int main(int, char** arguments) {
+  FIX::SessionSettings settings(arguments[1]);
+  FIX::FileStoreFactory stores(settings);
+  Printer printer;
+  printer.password = arguments[2];
+  FIX::SocketInitiator initiator(printer, stores, settings);
+  initiator.start();
+  for (std::string line; std::getline(std::cin, line);) {
+    FIX::Message message;
+    std::istringstream fields(line);
+    for (std::string tag, value; std::getline(fields, tag, '=') && std::getline(fields, value, '|');) {
+      if (tag == "35") message.getHeader().setField(35, value);
+      else message.setField(std::stoi(tag), value);
+    }
+    FIX::Session::sendToTarget(message, *settings.getSessions().begin());
+  }
+  initiator.stop(true);
+}

@@ -1,0 +1,100 @@
+/** A venue on the real ledger, without a node. A transaction's bytes are its number, and it is executed at most once. */
+
+import { setTimeout as pause } from "node:timers/promises";
+import { catalogOf, findMarket } from "../../../client/catalog.ts";
+import { ClientError } from "../../../client/index.ts";
+import { asInput } from "../../../client/modules/assets.ts";
+import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
+import { CASH, COIN, MarketWorld, TRADERS } from "../../../modules/markets/test/market_world.ts";
+import { ALICE } from "../../ledger/ledger_world.ts";
+
+export async function until(read) {
+  for (;;) {
+    const value = await read();
+    if (value) return value;
+    await pause(2);
+  }
+}
+
+export class LedgerVenue {
+  chainId = "test";
+  signer = ALICE;
+  owner = ALICE;
+  world = new MarketWorld().open();
+  /** No block is made unless the test calls `block`. */
+  isPaused = false;
+  /** Submissions reach no node. */
+  isCutOff = false;
+  signed = [];
+  #events = [];
+  #timer = setInterval(() => !this.isPaused && this.pending.length > 0 && this.block(), 2);
+
+  get pending() {
+    return this.signed.filter(({ isSubmitted, receipt }) => isSubmitted && receipt === undefined);
+  }
+
+  get openOrders() {
+    return this.world.markets.openOrders({ owner: this.owner, number: 0 });
+  }
+
+  /** Executes what is pending. */
+  block() {
+    const { pending } = this;
+    const { codes } = this.run({ open: pending.map(({ operations }) => [this.signer, ...operations]) });
+    for (const [at, each] of pending.entries()) each.receipt = { height: this.world.ledger.height, results: codes[at] };
+  }
+
+  /** Executes a block of other transactions. */
+  run(plan) {
+    const outcome = this.world.run(plan);
+    const block = { height: this.world.ledger.height, timeMs: this.world.timeMs, events: outcome.result.events?.bytes ?? new Uint8Array() };
+    const names = TRADERS.map((owner) => ({ owner, number: 0 }));
+    const nameOf = (slot) => names.find((name) => this.world.markets.subaccount(name)?.slot === slot);
+    this.#events.push(...streamedEvents(block, nameOf).map(typedEventJson), { type: "block", height: block.height });
+    return outcome;
+  }
+
+  height = async () => this.world.ledger.height;
+  served = async () => this.world.markets.agent(this.signer)?.serves;
+  bestPrices = async (market) => this.world.markets.book({ market, depth: 1 });
+
+  async market(name) {
+    const { markets } = this.world;
+    const assets = [COIN, CASH].map((asset) => ({ asset, decimals: 2, symbol: asset === COIN ? "ETH" : "USD" }));
+    const listed = markets.markets().map((terms) => ({ ...terms, orderValueMin: 100 }));
+    const catalog = catalogOf({ assets }, { ...markets.parameters, assets: markets.assets(), markets: listed });
+    return asInput(() => findMarket(catalog, name));
+  }
+
+  async send(operations, options) {
+    const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
+    this.signed.push({ operations, options });
+    await options.onSigned?.({ bytes });
+    return this.resume(bytes, options);
+  }
+
+  async resume(bytes, { signal }) {
+    const transaction = this.signed[256 * bytes[0] + bytes[1]];
+    transaction.isSubmitted ||= !this.isCutOff;
+    const unfinished = { type: "unfinished", reason: "unanswered", transaction: bytes, mayHappenUntil: this.world.ledger.height + 1 };
+    if (!transaction.isSubmitted) throw new ClientError("No node answers.", unfinished);
+    await until(() => transaction.receipt ?? signal.aborted);
+    signal.throwIfAborted();
+    const { receipt } = transaction;
+    const reason = receipt.results.find((code) => code !== "ok" && code !== "linkedOperationFailed");
+    if (reason !== undefined) throw new ClientError(reason, { type: "executed", reason, receipt });
+    return receipt;
+  }
+
+  async *watch({ from, signal }) {
+    for (let at = 0; ; at++) {
+      await until(() => this.#events[at] ?? signal.aborted);
+      if (signal.aborted) return;
+      if (this.#events[at].height >= from) yield this.#events[at];
+    }
+  }
+
+  stop() {
+    clearInterval(this.#timer);
+  }
+}
