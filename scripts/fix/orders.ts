@@ -214,7 +214,9 @@ export class Orders {
   }
 
   #queueReport(type: keyof typeof EXEC_TYPES, fields: Fields): void {
-    const execution = { ExecID: String(this.#store.nextId()), ExecType: EXEC_TYPES[type], TransactTime: formatTime(Date.now()) };
+    // FIX 4.4 gives a status report the ExecID 0.
+    const ExecID = type === "status" ? "0" : String(this.#store.nextId());
+    const execution = { ExecID, ExecType: EXEC_TYPES[type], TransactTime: formatTime(Date.now()) };
     this.#store.queue({ type: "8", fields: { ...execution, ...fields } });
   }
 

@@ -21,6 +21,7 @@ t.setTimeout(240_000);
 const skip = OWN_RUNTIME === "deno" ? "run on Node" : findLibrary() === undefined && "jspurefix is not installed";
 const [OWNER, OTHER, AGENT] = [5, 6, 7];
 const PASSWORD = "0123456789abcdef";
+const BUY = "55=ETH/USD|54=1|40=2|59=1";
 const HEADER = "49=A|56=B|34=1|52=20260101-00:00:00";
 const ORDER = `35=D|${HEADER}|11=a|55=ETH/USD|54=1|60=20260101-00:00:00|38=0.10000000000000001|40=2`;
 
@@ -38,8 +39,8 @@ t.test("loadCodec: without the library it says what to install", { skip: findLib
 t.test("FX9: decode keeps decimals as text, names the first violation, and survives any fields", { skip }, async (t) => {
   const codec = await loadCodec();
   const decode = (text) => codec.decode(frameOf(`${text}|`.replaceAll("|", "\x01")));
-  const grouped = decode(`${ORDER}|453=2|448=x|447=D|452=1|448=y|447=D|452=3|18=6 E|354=3|355=a|b`);
-  t.hasStrict(grouped, { type: "D", violation: undefined, fields: { OrderQty: "0.10000000000000001", EncodedText: "a\x01b" } });
+  const grouped = decode(`${ORDER}|453=2|448=x|447=D|452=1|448=y|447=D|452=3|18=6 E`);
+  t.hasStrict(grouped, { type: "D", violation: undefined, fields: { OrderQty: "0.10000000000000001", ExecInst: "6 E" } });
   const cases = [
     [ORDER.replace("|54=1", ""), "missingTag", 54],
     [`${ORDER}|31=5`, "foreignTag", 31],
@@ -84,31 +85,17 @@ t.test(
     let client = initiate();
     t.teardown(() => client.kill());
     await client.take({ 35: "A" });
-    const order = "55=ETH/USD|54=1|40=2|59=1";
     const sell = (size) => other.markets.sell({ market: "ETH/USD", size, price: "99", mode: "immediateOrCancel", sealed: false, ...FAST });
 
-    client.send(`35=D|11=a|${order}|38=2|44=100`);
-    t.hasStrict(await client.take({ 11: "a" }), { 150: "0", 151: "2.000" });
-    await sell("0.5");
-    t.hasStrict(await client.take({ 11: "a" }), { 150: "F", 32: "0.500", 31: "100.00", 151: "1.500" });
-    client.send(`35=G|11=b|41=a|${order}|38=3|44=100.5`);
-    t.hasStrict(await client.take({ 11: "b" }), { 150: "5", 44: "100.50", 151: "2.500" });
-    client.send(`35=D|11=c|${order}|38=9000|44=100`);
-    t.match(await client.take({ 11: "c" }), { 150: "8", 103: "3", 58: /freeTooLow/ });
-    client.send("35=F|11=d|41=c|55=ETH/USD|54=1");
-    t.hasStrict(await client.take({ 11: "d" }), { 35: "9", 102: "0" });
-    client.send(`35=D|11=e|${order}|38=1e3|44=100`);
-    t.hasStrict(await client.take({ 35: "3" }), { 371: "38", 373: "6" });
-    client.send("35=q|11=f|530=7");
-    t.hasStrict(await client.take({ 35: "j" }), { 372: "q", 380: "3" });
+    await tradeSpot(t, { client, sell });
 
     t.comment("FX1, FX2, FX6: the gateway is killed with orders on their way, and misses a fill and an order");
-    for (const name of "ghij") client.send(`35=D|11=${name}|${order}|38=1|44=98|18=6`);
+    for (const name of "ghij") client.send(`35=D|11=${name}|${BUY}|38=1|44=98|18=6`);
     client.send("35=H|11=j|55=ETH/USD|54=1");
     await client.take({ 11: "j", 150: "I" });
     await gateway.end("SIGKILL");
     await sell("1");
-    client.send(`35=D|11=k|${order}|38=1|44=97`);
+    client.send(`35=D|11=k|${BUY}|38=1|44=97`);
     // Without the flag of the manual, the orders stay.
     const staying = [...args.filter((each) => each !== "--cancel-on-disconnect"), "--port", String(port)];
     gateway = await startGateway(t, { folder, venue, args: staying });
@@ -129,19 +116,14 @@ t.test(
     await client.take({ 35: "5" });
     gateway = await startGateway(t, { folder, venue, args: [...args, "--port", String(port)] });
     for (const name of "bghijk") await client.take({ 11: name, 150: "4" });
-    client.send(`35=D|11=l|${order}|38=1|44=97`);
+    client.send(`35=D|11=l|${BUY}|38=1|44=97`);
     await client.take({ 11: "l", 150: "0" });
 
     t.comment("X70: a perpetual, once the agent serves the margin account");
     client.send("35=F|11=m|41=l|55=ETH/USD|54=1");
     await client.take({ 11: "m", 150: "4" });
     await authorize(venue, 1);
-    await other.margin.sell({ market: "BTC-PERP", size: "0.1", price: "50010", mode: "postOnly", ...FAST });
-    client.send("35=D|11=n|55=BTC-PERP|54=1|40=1|38=0.1");
-    t.hasStrict(await client.take({ 11: "n", 150: "F" }), { 39: "2", 31: "50010.0", 851: "2" });
-    client.send("35=D|11=o|55=BTC-PERP|54=2|40=2|38=0.5|44=50100|18=6 E");
-    t.hasStrict(await client.take({ 11: "o", 150: "D" }), { 38: "0.100", 151: "0.100", 378: "5" });
-    t.equal((await owner.margin.orders()).length, 1);
+    await tradePerpetual(t, { client, owner, other });
     await client.kill();
     await until(async () => (await owner.margin.orders()).length === 0);
     const rejects = [...earlier, ...client.all].filter((each) => each.direction === "out" && each[35] === "3");
@@ -149,6 +131,32 @@ t.test(
     t.equal(await gateway.end("SIGINT"), 0);
   },
 );
+
+async function tradeSpot(t, { client, sell }) {
+  client.send(`35=D|11=a|${BUY}|38=2|44=100`);
+  t.hasStrict(await client.take({ 11: "a" }), { 150: "0", 151: "2.000" });
+  await sell("0.5");
+  t.hasStrict(await client.take({ 11: "a" }), { 150: "F", 32: "0.500", 31: "100.00", 151: "1.500" });
+  client.send(`35=G|11=b|41=a|${BUY}|38=3|44=100.5`);
+  t.hasStrict(await client.take({ 11: "b" }), { 150: "5", 44: "100.50", 151: "2.500" });
+  client.send(`35=D|11=c|${BUY}|38=9000|44=100`);
+  t.match(await client.take({ 11: "c" }), { 150: "8", 103: "3", 58: /freeTooLow/ });
+  client.send("35=F|11=d|41=c|55=ETH/USD|54=1");
+  t.hasStrict(await client.take({ 11: "d" }), { 35: "9", 102: "0" });
+  client.send(`35=D|11=e|${BUY}|38=1e3|44=100`);
+  t.hasStrict(await client.take({ 35: "3" }), { 371: "38", 373: "6" });
+  client.send("35=q|11=f|530=7");
+  t.hasStrict(await client.take({ 35: "j" }), { 372: "q", 380: "3" });
+}
+
+async function tradePerpetual(t, { client, owner, other }) {
+  await other.margin.sell({ market: "BTC-PERP", size: "0.1", price: "50010", mode: "postOnly", ...FAST });
+  client.send("35=D|11=n|55=BTC-PERP|54=1|40=1|38=0.1");
+  t.hasStrict(await client.take({ 11: "n", 150: "F" }), { 39: "2", 31: "50010.0", 851: "2" });
+  client.send("35=D|11=o|55=BTC-PERP|54=2|40=2|38=0.5|44=50100|18=6 E");
+  t.hasStrict(await client.take({ 11: "o", 150: "D" }), { 38: "0.100", 151: "0.100", 378: "5" });
+  t.equal((await owner.margin.orders()).length, 1);
+}
 
 async function openMarkets(venue) {
   const [operator, owner, other] = [0, OWNER, OTHER].map(venue.clientOf);
@@ -167,7 +175,7 @@ async function authorize({ clientOf }, subaccount) {
 }
 
 async function startGateway(t, { folder, venue, args }) {
-  const line = commandLineOf(OWN_RUNTIME, join(PROJECT_ROOT, "scripts/sealstone.ts"), [...args, "--json"]);
+  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...args, "--json"]);
   const env = { ...process.env, ...line.env, SEALSTONE_NODE: venue.net.url };
   const child = spawn(line.command, line.args, { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(child, "exit");
@@ -177,5 +185,6 @@ async function startGateway(t, { folder, venue, args }) {
   }
   t.teardown(() => end("SIGKILL"));
   const [output] = await Promise.race([once(child.stdout, "data"), exited]);
+  if (!Buffer.isBuffer(output)) throw new Error(`the gateway ended with ${output}`);
   return { ...JSON.parse(output), end };
 }

@@ -34,7 +34,7 @@ export function startInitiator({ folder, settings, password }) {
   return {
     /** Messages by tag. */
     all,
-    send: (line: string) => child.stdin.write(`${line}|60=${formatTime(Date.now())}\n`),
+    send: (line: string) => child.stdin.write(line.startsWith("35=H") ? `${line}\n` : `${line}|60=${formatTime(Date.now())}\n`),
     /** Waits for the first received message with these fields that no earlier call has returned. */
     async take(fields) {
       const fits = (each) =>
