@@ -25,6 +25,20 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly auctionMs?: number | undefined;
   /** Plants a bug in all validators that makes the last market halt at its first trade. */
   readonly flaw?: boolean | undefined;
+  /** Perpetuals with automatic traders, liquidations and a backstop. */
+  readonly perps?: number | undefined;
+  /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
+  readonly feeds?: number | undefined;
+  /** So many reporters send wrong prices. */
+  readonly lying?: number | undefined;
+  /** The path of a CSV file that the feeds replay. Defaults to a random walk. */
+  readonly prices?: string | undefined;
+  /** Its columns, one for each feed, such as "BTC,ETH". */
+  readonly pricesColumns?: string | undefined;
+  /** How far into the file the replay begins, such as "45m". */
+  readonly pricesSkip?: string | undefined;
+  /** Seconds of the file for each second of the run. */
+  readonly pricesSpeed?: number | undefined;
 }
 
 /** Resolves when blocks are final, transactions can be sealed, and the markets are open. If it throws, nothing is left running. */
