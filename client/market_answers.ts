@@ -7,6 +7,7 @@ import {
   candlesRoute,
   depthEvent,
   fillsRoute,
+  latestFillsRoute,
   marketEvent,
   marketsRoute,
   orderRoute,
@@ -40,6 +41,7 @@ const subaccount = select(subaccountRoute.response, [
 const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?"]);
 const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks"]);
 const fillsPage = select(fillsRoute.response, ["toHeight", { fills: FILL }, "next?"]);
+const latestFills = select(latestFillsRoute.response, [{ fills: FILL }]);
 const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state"]);
 
 export type MarketList = Infer<typeof marketList>;
@@ -75,6 +77,7 @@ export const bookOf = book.read;
 export const candlesOf = (json: unknown): readonly Candle[] | undefined => candles.read(json)?.candles;
 export const orderStatusOf = orderStatus.read;
 export const fillsPageOf = fillsPage.read;
+export const latestFillsOf = (json: unknown): readonly Fill[] | undefined => latestFills.read(json)?.fills;
 /** The proof of an event, a receipt or an order. */
 export const marketProofOf = certifiedOf;
 /** An event of the stream. */

@@ -12,8 +12,10 @@ import {
   type Candle,
   type CandleSpan,
   candlesOf,
+  type Fill,
   type FillsPage,
   fillsPageOf,
+  latestFillsOf,
   type MarketList,
   marketListOf,
   marketProofOf,
@@ -56,6 +58,8 @@ export interface MarketRpc {
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
     options?: CallOptions,
   ): Promise<Answer<FillsPage>>;
+  /** Up to 1,000 trades of a market in the last 64 blocks, the oldest first. */
+  latestFills(query: { readonly market: number }, options?: CallOptions): Promise<Answer<readonly Fill[]>>;
   /** The proof for `verifyMarketEvent`. Fails with "busy" for a few blocks, until the validators have certified a state that contains the
    *  event. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
@@ -80,6 +84,7 @@ export function createMarketRpc(get: Get): MarketRpc {
     agent: (id, options) => get(pathOf(routes.agentRoute, { id }), routes.agentRoute.response.read, options),
     order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),
     fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
+    latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>
       get(pathOf(routes.marketEventRoute, { place: `${height}.${index}` }), marketProofOf, options),
     receiptProof: (hash, options) => get(pathOf(routes.receiptProofRoute, { hash }), marketProofOf, options),

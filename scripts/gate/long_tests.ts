@@ -18,6 +18,8 @@ export const LONG_TESTS: readonly string[] = [
   "test/client/account_proof.test.ts",
   "test/client/browser_globals.test.ts",
   "test/client/bundles.test.ts",
+  "test/client/ccxt/exchange.test.ts",
+  "test/client/ccxt/manual.test.ts",
   "test/client/events.test.ts",
   "test/client/example.test.ts",
   "test/client/gateway.test.ts",

@@ -18,6 +18,8 @@ const DEADLINE_MS = 240_000;
 const PROGRAM = `
 import { accountFromSeed, createRpc, generateSeed } from "sealstone";
 import { startTestnet } from "sealstone/testnet";
+const missing = await import("sealstone/ccxt").catch((error) => error);
+if (!String(missing.message).includes("npm install ccxt")) process.exit(1);
 const testnet = await startTestnet({ validators: 1 });
 const status = await createRpc({ baseUrl: testnet.urls[0], deadlineMs: 10000 }).status();
 await testnet.stop();

@@ -12,7 +12,10 @@ const ROOT = new URL("../../", import.meta.url);
 function entries(): (readonly [string, URL])[] {
   const { exports } = JSON.parse(readFileSync(new URL("package.json", ROOT), "utf8")) as { exports: Record<string, { default?: string }> };
   return Object.entries(exports).flatMap(([name, { default: file }]) =>
-    file === undefined ? [] : [[`sealstone${name.slice(1)}`, new URL(file.replace("dist/", "").replace(/\.js$/, ".ts"), ROOT)] as const],
+    // The release has no entry that needs an optional peer.
+    file === undefined || name === "./ccxt"
+      ? []
+      : [[`sealstone${name.slice(1)}`, new URL(file.replace("dist/", "").replace(/\.js$/, ".ts"), ROOT)] as const],
   );
 }
 

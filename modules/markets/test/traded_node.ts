@@ -4,6 +4,7 @@ import type { Test } from "tap";
 import { validatorsOf } from "../../../client/genesis.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
+import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
@@ -55,13 +56,17 @@ export class TradedNode {
 
   run(plan: BlockPlan, built?: BuiltBlock): Height {
     const block = { ...this.world.block(plan), built };
+    this.world.results.push(this.record(block, (each) => this.world.ledger.execute(each)));
+    return block.height;
+  }
+
+  record(block: ExecutableBlock, execute: (block: ExecutableBlock) => ExecutionResult): ExecutionResult {
     this.#recorder.prepare(block.height, () => this.world.ledger.query("historyEdge"));
-    const result = this.world.ledger.execute(block);
+    const result = execute(block);
     this.#recorder.note(block, result, marketsOf(this.world.ledger));
     this.depth.note(block, marketsOf(this.world.ledger));
-    this.world.results.push(result);
     this.#index.noteFinal();
-    return block.height;
+    return result;
   }
 
   /** Until all is written, and orders and trades of all blocks are found. */
@@ -75,6 +80,12 @@ export class TradedNode {
     while (this.#events.forgetSome(height));
   }
 
+  /** As the RPC sees it, without a certificate. */
+  reads(): Omit<CurrentMarkets, "certified"> {
+    const { ledger } = this.world;
+    return { reader: marketsOf(ledger), timeMs: ledger.query("timeMs"), depth: this.depth, history: this.history };
+  }
+
   /** As the RPC sees it, with a certificate over the newest state. */
   core(): CurrentMarkets {
     const { ledger } = this.world;
@@ -85,7 +96,7 @@ export class TradedNode {
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
     const certified = { frozen, markets, header: blockHeaderCodec.encode(named), certificate };
-    return { reader, timeMs: ledger.query("timeMs"), depth: this.depth, certified, history: this.history };
+    return { ...this.reads(), certified };
   }
 
   /** As `appOf` takes them. */

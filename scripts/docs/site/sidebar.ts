@@ -19,7 +19,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Build",
     pages: inFolder(
       "build",
-      "testnet client transfers events verify trading perpetuals fix bundles gateway modules applications http dashboard",
+      "testnet client transfers events verify trading perpetuals ccxt fix bundles gateway modules applications http dashboard",
     ),
   },
   { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals genesis keys") },
