@@ -5,8 +5,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, type Receipt } from "../../client/index.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import { cancelOrder } from "../../client/market_operations.ts";
+import { notSent } from "../../client/markets/orders.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
-import { isLive, type Order, type Refusal, type Request } from "./order.ts";
+import { isLive, type Order, type Placement, type Refusal, type Request } from "./order.ts";
 import type { Orders } from "./orders.ts";
 import type { Store } from "./store.ts";
 import { prepare } from "./terms.ts";
@@ -35,10 +36,18 @@ const CANCEL_RETRY_MS = 5_000;
 /** Reading so many blocks again after a crash is cheaper than a sync for each. */
 const UNSAVED_BLOCKS_MAX = 256;
 
+/** An order, and the version of it that a cancel names. */
+interface Cancel {
+  readonly order: Order;
+  readonly placement: Placement;
+}
+
 export class Trader {
   readonly #options: TraderOptions;
-  readonly #placing = new Set<Order>();
-  readonly #cancelling = new Set<Order>();
+  /** By OrderID. */
+  readonly #placing = new Set<number>();
+  /** By the id on the chain, so that the cancel of a replacement does not wait for that of the old order. */
+  readonly #cancelling = new Set<number>();
   #height: number;
   #nextBlock = Promise.withResolvers<void>();
 
@@ -69,27 +78,29 @@ export class Trader {
 
   /** Starts all that is due. Call it after each change. */
   advance(): void {
-    const due: Order[] = [];
+    const due: Cancel[] = [];
     for (const order of this.#options.orders.live.values()) {
-      const { request } = order;
-      if (request === undefined ? order.mustCancel : request.type === "cancel") {
-        if (!this.#cancelling.has(order)) due.push(order);
-      } else if (request !== undefined && !this.#placing.has(order) && this.#placing.size < PLACING_MAX)
-        this.#start(this.#placing, [order], () => this.#place(order, request));
+      const { request, placement } = order;
+      // FX6: a replacement can be stuck for hundreds of blocks, so the cancel does not wait for it.
+      const isDue = order.mustCancel || request?.type === "cancel";
+      if (isDue && placement !== undefined && !this.#cancelling.has(placement.id)) due.push({ order, placement });
+      if (request !== undefined && request.type !== "cancel" && !this.#placing.has(order.id) && this.#placing.size < PLACING_MAX)
+        this.#start(this.#placing, [order.id], () => this.#place(order, request));
     }
     for (let at = 0; at < due.length; at += CANCELS_MAX) {
-      const orders = due.slice(at, at + CANCELS_MAX);
-      this.#start(this.#cancelling, orders, () => this.#cancel(orders));
+      const cancels = due.slice(at, at + CANCELS_MAX);
+      const ids = cancels.map(({ placement }) => placement.id);
+      this.#start(this.#cancelling, ids, () => this.#cancel(cancels));
     }
   }
 
-  #start(busy: Set<Order>, orders: readonly Order[], task: () => Promise<void>): void {
-    for (const order of orders) busy.add(order);
+  #start(busy: Set<number>, ids: readonly number[], task: () => Promise<void>): void {
+    for (const id of ids) busy.add(id);
     // A task may commit at once, which must not happen within `advance`.
     Promise.resolve()
       .then(task)
       .then(() => {
-        for (const order of orders) busy.delete(order);
+        for (const id of ids) busy.delete(id);
         if (!this.#options.signal.aborted) this.advance();
       })
       .catch(this.#options.fail);
@@ -105,36 +116,35 @@ export class Trader {
     if (order.request === request) commit(() => ("reason" in outcome ? orders.refuse(order, outcome) : orders.accept(order, Date.now())));
   }
 
-  async #signAndSend(order: Order, request: Request): Promise<Receipt | Refusal> {
+  async #signAndSend(order: Order, request: Request): Promise<Receipt> {
     const { venue, store, commit, signal } = this.#options;
     // The counter is stored with the signed bytes.
     const id = store.nextId();
     const { operations, placement, canTake } = await prepare(venue, { order, request, id });
-    if (order.mustCancel) return { reason: "other", text: "The session ended before the request was sent." };
-    if (Date.now() - request.sentMs > REQUEST_AGE_MS_MAX)
-      return { reason: "stale", text: `The request is older than ${REQUEST_AGE_MS_MAX / 1_000} s, and was not sent.` };
-    const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): void =>
+    requireWanted(order, request);
+    const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): void => {
+      // A slow node may have taken long over the draft.
+      requireWanted(order, request);
       commit(() => {
         request.signed = { bytes: toHex(bytes), placement: { ...placement, id } };
-        if (isLive(order)) store.saveOrder(order);
+        store.saveOrder(order);
       });
+    };
     // Undefined seals it if the chain can.
     return venue.send(operations, { sealed: canTake ? undefined : false, prove: false, onSigned, signal });
   }
 
   /** A cancel can safely be signed twice, so its bytes are not stored. */
-  async #cancel(cancelled: readonly Order[]): Promise<void> {
+  async #cancel(cancels: readonly Cancel[]): Promise<void> {
     const { venue, orders, commit, log, signal } = this.#options;
-    const requests = cancelled.map(({ request }) => request);
-    const operations = cancelled.flatMap(({ placement }) =>
-      placement === undefined ? [] : [cancelOrder({ market: placement.market, subaccount: placement.subaccount, id: placement.id })],
-    );
+    const asked = new Set(cancels.map(({ order }) => order.request));
+    const operations = cancels.map(({ placement: { market, subaccount, id } }) => cancelOrder({ market, subaccount, id }));
     const outcome = await this.#outcomeOf(venue.send(operations, { urgent: true, prove: false, signal }));
-    const open = cancelled.filter(isLive);
+    const open = cancels.flatMap(({ order, placement }) => (isLive(order) && order.placement?.id === placement.id ? [order] : []));
     if (open.length === 0) return;
     const refusal = "reason" in outcome ? outcome : { reason: "other", text: "The order is still open." };
     commit(() => {
-      for (const [at, order] of cancelled.entries()) if (order.request === requests[at]) orders.refuse(order, refusal);
+      for (const order of open) if (order.request?.type === "cancel" && asked.has(order.request)) orders.refuse(order, refusal);
     });
     if (!open.some(({ mustCancel }) => mustCancel)) return;
     log(`${open.length} orders are still open after a cancel, which will be repeated: ${refusal.text}`);
@@ -142,13 +152,13 @@ export class Trader {
   }
 
   /** Waits, however long it takes, until the transaction is executed and its block reported, or can no longer be executed. */
-  async #outcomeOf(first: Promise<Receipt | Refusal>): Promise<Receipt | Refusal> {
+  async #outcomeOf(first: Promise<Receipt>): Promise<Receipt | Refusal> {
     const { venue, signal } = this.#options;
     for (let sending = first; ; ) {
       const result = await sending.catch((error: unknown) => (error instanceof ClientError ? error : Promise.reject(error)));
       signal.throwIfAborted();
       const receipt = result instanceof ClientError ? result.receipt : result;
-      while (receipt !== undefined && "height" in receipt && this.#height < receipt.height) await this.#nextBlock.promise;
+      while (receipt !== undefined && this.#height < receipt.height) await this.#nextBlock.promise;
       if (!(result instanceof ClientError)) return result;
       const { transaction, mayHappenUntil, reason, message } = result;
       if (transaction === undefined || mayHappenUntil === "never") return { reason, text: message };
@@ -157,4 +167,12 @@ export class Trader {
       sending = venue.resume(transaction, { prove: false, signal });
     }
   }
+}
+
+/** FX6, FX7. Throws ClientError "notSent". */
+function requireWanted(order: Order, request: Request): void {
+  if (order.request !== request) throw notSent("other", "The order has ended.");
+  if (order.mustCancel) throw notSent("other", "The order's session ended before the request was sent.");
+  if (Date.now() - request.sentMs > REQUEST_AGE_MS_MAX)
+    throw notSent("stale", `The request is older than ${REQUEST_AGE_MS_MAX / 1_000} s, and was not sent.`);
 }

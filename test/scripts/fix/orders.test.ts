@@ -79,6 +79,8 @@ t.test("FX7, FX9: an order that cannot be placed as it is written is rejected, a
     [{ Symbol: "DOGE/USD" }, "1", /DOGE/],
     [{ Price: "100.5" }, "99", /100.*101/],
     [{ OrderQty: "-1" }, "99", /size/],
+    [{ OrderQty: "9".repeat(30) }, "99", /size/],
+    [{ Price: "0" }, "99", /price/],
     [{ OrderQty: undefined }, "99", /OrderQty/],
     [{ Price: undefined }, "99", /needs a Price/],
     [{ OrdType: "1", Price: undefined }, "99", /empty/],
@@ -167,6 +169,38 @@ t.test("FX6: a disconnect, a crash and a stop cancel the session's orders, pendi
   t.hasStrict(await third.read(), { ClOrdID: "c", Text: "cancelled: It was cancelled on disconnect." });
   await third.ask("D", { ...LIMIT, ClOrdID: "d" });
   t.strictSame([await served.gateway.stop(), (await third.read()).type, venue.openOrders.length], [0, "5", 1]);
+});
+
+t.test("FX6: a replacement that is stuck does not delay the cancel, and one that gets through is cancelled too", async (t) => {
+  for (const isStuck of [true, false]) {
+    await t.test(isStuck ? "stuck" : "gets through", async (t) => {
+      const { served, client, venue } = await withOrder(t, { cancelOnDisconnect: true });
+      venue.isPaused = true;
+      client.send("G", { ...LIMIT, ...cancelOf("a", "b"), Price: "101" });
+      const replacement = await until(() => venue.pending[0]);
+      await client.hangUp();
+      const second = await served.logon();
+      t.equal(venue.pending.length, 2, "the cancel is on its way");
+      replacement.isSubmitted = !isStuck;
+      venue.isPaused = false;
+      const reports = [await second.read(), await second.read()].map(({ ClOrdID, ExecType = "9" }) => ClOrdID + ExecType);
+      t.strictSame([reports, venue.openOrders], [isStuck ? ["a4", "b9"] : ["b5", "b4"], []]);
+    });
+  }
+});
+
+t.test("FX6: an order whose session ends while a node drafts it is not sent", async (t) => {
+  const served = await serveGateway(t, { cancelOnDisconnect: true });
+  const { venue } = served;
+  const [send, asked] = [venue.send.bind(venue), Promise.withResolvers()];
+  venue.send = (...given) => new Promise(asked.resolve).then(() => send(...given));
+  const client = await served.logon();
+  client.send("D", { ...LIMIT, ClOrdID: "a" });
+  const answer = await asked.promise;
+  await client.hangUp();
+  answer();
+  t.match(await (await served.logon()).read(), { ExecType: "8", Text: /session ended/ });
+  t.strictSame([venue.pending, venue.openOrders], [[], []]);
 });
 
 t.test("X10: an agent's key trades for the subaccount that it serves, and for no other", async (t) => {
