@@ -162,7 +162,7 @@ function validate({ pairs, missing, error }: Parsed, definitions: Definitions): 
   // The dictionary also finds a message by its name.
   if (set?.msgType !== type) violations.push({ reason: "unknownType", tag: 35, text: "FIX 4.4 has no such MsgType." });
   const fields: Record<string, string> = {};
-  for (const [tag, value] of pairs) {
+  for (const [at, [tag, value]] of pairs.entries()) {
     const field = definitions.tagToSimple[tag];
     const name = `${field?.name ?? "The tag"} (${tag})`;
     const add = (reason: Violation["reason"], text: string) => violations.push({ reason, tag, text: `${name} ${text}.` });
@@ -170,6 +170,8 @@ function validate({ pairs, missing, error }: Parsed, definitions: Definitions): 
     if (field === undefined) continue;
     if (value === "") add("emptyValue", "has no value");
     if (FORMATS[field.type]?.test(value) === false) add("wrongFormat", `is no valid ${field.type}`);
+    // The parser ends a data field at its first SOH, and would take the rest for fields.
+    if (field.type === "DATA" && Number(pairs[at - 1]?.[1]) !== value.length) add("wrongFormat", "must follow its length, and have no SOH");
     const values = field.type === "MULTIPLEVALUESTRING" ? value.split(" ") : [value];
     if (values.some((each) => field.enums?.has(each) === false)) add("wrongValue", "has a value that FIX 4.4 does not define");
     if (set !== undefined && isInGroup(set, tag)) continue;

@@ -48,6 +48,8 @@ t.test("FX9: decode keeps decimals as text, names the first violation, and survi
     [`${ORDER}|44=`, "emptyValue", 44],
     [`${ORDER}|44=1e3`, "wrongFormat", 44],
     [`${ORDER}|44=1,5`, "wrongFormat", 44],
+    [`${ORDER}|354=3|355=abc`, undefined, undefined],
+    [`${ORDER}|354=6|355=a|44=5`, "wrongFormat", 355],
     [`${ORDER}|59=X`, "wrongValue", 59],
     [`${ORDER}|38=2`, "repeatedTag", 38],
     [`35=ZZ|${HEADER}`, "unknownType", 35],
