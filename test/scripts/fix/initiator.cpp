@@ -21,6 +21,8 @@ class Printer : public FIX::NullApplication {
     std::cout << direction << ' ' << text << std::endl;
   }
 
+  // A message that is sent after fromAdmin has seen the Logon, but before this, waits for the next heartbeat.
+  void onLogon(const FIX::SessionID&) override { print("logon", FIX::Message()); }
   void toAdmin(FIX::Message& message, const FIX::SessionID&) override {
     if (message.getHeader().getField(35) == "A") message.setField(554, password);
     print("out", message);

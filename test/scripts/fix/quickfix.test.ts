@@ -86,7 +86,7 @@ t.test(
     const initiate = () => startInitiator({ folder, password: PASSWORD, settings: settings.replace("9878", port) });
     let client = initiate();
     t.teardown(() => client.kill());
-    await client.take({ 35: "A" });
+    await client.take({ direction: "logon" });
     const sell = (size) => other.markets.sell({ market: "ETH/USD", size, price: "99", mode: "immediateOrCancel", sealed: false, ...FAST });
 
     await tradeSpot(t, { client, sell });
