@@ -28,6 +28,8 @@ import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { ModuleWorld, notes, notesState, PLANNED_NOTES } from "../../ledger/modules/module_world.ts";
 import { MODULES, STATES } from "../../support/modules.ts";
 
+/** The notes take the id of a module of the release. */
+const WITHOUT_NOTES = MODULES.filter(({ api }) => api.id !== notes.id);
 t.setTimeout(120_000);
 
 const NEAR_SNAPSHOTS = {
@@ -63,7 +65,7 @@ t.test("UP7: a node without a planned module warns, stops before the height, ref
   const log = pino({ level: "warn" }, { write: (line) => warnings.push(JSON.parse(line).msg) });
   const options = { ...PRODUCTION_PARTS, passphrase: TESTNET_PASSPHRASE, log, acceptMissingCounter: false, resumeSigning: false };
   const start = (modules): Promise<RunningNode> => startNode(config, { ...options, ...NEAR_SNAPSHOTS, modules });
-  const lacking = await start(MODULES);
+  const lacking = await start(WITHOUT_NOTES);
   t.teardown(() => lacking.stop());
 
   const chainId = chainIdOf(genesis);
@@ -83,16 +85,16 @@ t.test("UP7: a node without a planned module warns, stops before the height, ref
   const needs = new RegExp(`the upgrade plan "notes" at height ${plan.height} needs what this node lacks: module 7 in version 1`);
   t.match(await lacking.ended, { exitCode: EXIT_CODES.usage, reason: needs });
   t.equal(warnings.filter((line) => line.startsWith("this node will stop: ") && needs.test(line)).length, 1);
-  await t.rejects(start(MODULES), { code: "usage", message: needs });
+  await t.rejects(start(WITHOUT_NOTES), { code: "usage", message: needs });
 
-  const upgraded = await start([...MODULES, { api: notes, state: async () => ({ state: notesState }) }]);
+  const upgraded = await start([...WITHOUT_NOTES, { api: notes, state: async () => ({ state: notesState }) }]);
   t.teardown(() => upgraded.stop());
   t.equal(upgraded.height, plan.height - 1);
   while ((await get(upgraded, "/v1/status")).finalHeight <= plan.height + 48) await new Promise((resolve) => setTimeout(resolve, 20));
   t.match(await get(upgraded, "/v1/modules"), { lastPlan: { name: "notes", isApplied: true } });
 
   const guest = await readConfig(await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined }));
-  const joining = await startNode(guest, { ...options, ...NEAR_SNAPSHOTS, modules: MODULES, openNetwork: openWithoutBlocks });
+  const joining = await startNode(guest, { ...options, ...NEAR_SNAPSHOTS, modules: WITHOUT_NOTES, openNetwork: openWithoutBlocks });
   t.teardown(() => joining.stop());
   t.match(await joining.ended, { exitCode: EXIT_CODES.usage, reason: /^the state at height \d+ needs what this node lacks/ }, "state sync");
 });
