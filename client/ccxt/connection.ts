@@ -91,11 +91,13 @@ export class Connection {
   }
 
   /** X10: an agent has one subaccount for both types. */
-  account(type: MarketType, params: Params): Promise<SubaccountId> {
+  async account(type: MarketType, params: Params): Promise<SubaccountId> {
     if (this.client.account === undefined) throw new Refusal("AuthenticationError", "needs a seed as `secret` for this call.");
     const { spotSubaccount = 0, swapSubaccount = MARGIN_SUBACCOUNT } = this.exchange.options;
     const subaccount = params.subaccount ?? (type === "spot" ? spotSubaccount : swapSubaccount);
-    return this.markets.tradedFor({ subaccount: subaccount as number });
+    const account = await this.markets.tradedFor({ subaccount: subaccount as number });
+    if (account.number === (params.subaccount ?? account.number)) return account;
+    throw new Refusal("PermissionDenied", `has the key of an agent that serves subaccount ${account.number}, not ${show(subaccount)}.`);
   }
 
   /** The subaccount of the market, or without one those of both types. */

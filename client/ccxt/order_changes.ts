@@ -1,11 +1,11 @@
 /** Creates, edits and cancels orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
-import { ALL_MARKETS, type SubaccountId } from "../../types/markets/markets.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, SENT_ORDER_ID_FIRST, type SubaccountId } from "../../types/markets/markets.ts";
 import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../catalog.ts";
 import { termsFor, triggerOf } from "../margin/terms.ts";
 import { cancelAllOrders as cancelAllOperation, cancelOrder as cancelOperation, placeOrder } from "../market_operations.ts";
 import { previewOrder, priceBeyond } from "../market_preview.ts";
-import { ClientError } from "../modules/errors.ts";
+import { ClientError, show } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
 import { InputError } from "../units.ts";
 import { type Connection, typeOf } from "./connection.ts";
@@ -22,7 +22,9 @@ import {
   TIME_IN_FORCE,
   TRIGGER_PRICES,
 } from "./order_request.ts";
-import { awaitIndex, type Found, find, findNamed, listOpen, orderOf } from "./order_status.ts";
+import { awaitIndex, FIRED_ID_FIRST, type Found, find, findNamed, listOpen, orderOf } from "./order_status.ts";
+
+const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
 
 type Operations = Parameters<Connection["markets"]["send"]>[0];
 
@@ -69,13 +71,15 @@ export async function editOrder(
   const market = await connection.market(symbol);
   const { terms: old, outcome } = requireOpen(await findNamed(connection, { id, symbol, params }));
   const openSize = outcome?.openSize ?? old.size;
+  const isUnknown = market.isContract && old.isReduceOnly === undefined && !isGiven(params.reduceOnly);
+  const isReduceOnly = isUnknown ? await inferReduceOnly(connection, old) : old.isReduceOnly;
   const request = readOrder({
     type,
     side,
     amount: amount ?? (openSize === undefined ? undefined : formatSize(market, openSize)),
     price: price ?? (old.price === undefined ? undefined : formatPrice(market, old.price)),
     params: {
-      ...keptParamsOf(market, old, { type, params }),
+      ...keptParamsOf(market, { ...old, isReduceOnly }, { type, params }),
       ...Object.fromEntries(Object.entries(params).filter(([, each]) => isGiven(each))),
     },
   });
@@ -84,14 +88,27 @@ export async function editOrder(
   return orderOf(connection, await send(connection, prepared, { isSameId: idTextOf(terms) === idTextOf(old) }));
 }
 
+/** X70: the chain does not report the flag, but a position's `buys` and `sells` count only the orders without it. A guess could open a
+ *  position. The orders are read twice, since they may change between the reads. */
+async function inferReduceOnly(connection: Connection, old: Terms): Promise<boolean> {
+  const { account, market, side, id } = old;
+  const readOrders = async () =>
+    (await connection.markets.subaccount(account))?.orders.filter((each) => each.market === market && each.side === side) ?? [];
+  const [before, health, after] = [await readOrders(), await connection.health(account), await readOrders()];
+  const plainSize = health?.positions.find((each) => each.market === market)?.[side === "buy" ? "buys" : "sells"] ?? 0;
+  if (plainSize < (after.find((each) => each.id === id)?.size ?? 0)) return true;
+  if ([before, after].every((orders) => orders.reduce((sum, { size }) => sum + size, 0) === plainSize)) return false;
+  throw new Refusal("ArgumentsRequired", `cannot tell whether order ${id} is reduce-only. Pass \`reduceOnly\` as true or false.`);
+}
+
 /** What an edit leaves as it was, unless `params` says otherwise. */
 function keptParamsOf(market: MarketInfo, old: Terms, { type, params }: { readonly type: string; readonly params: Params }): Params {
-  const { trigger, side, mode, isReduceOnly: reduceOnly } = old;
+  const { trigger, side, mode, slippagePpm, isReduceOnly: reduceOnly } = old;
   const hasMode = isGiven(params.timeInForce) || isGiven(params.postOnly) || String(type).toLowerCase() !== "limit";
   if (trigger === undefined) return { reduceOnly, timeInForce: hasMode || mode === undefined ? undefined : TIME_IN_FORCE[mode] };
   const triggerDirection = (trigger.kind === "stop") === (side === "buy") ? "ascending" : "descending";
   const triggerPrice = TRIGGER_PRICES.some((key) => isGiven(params[key])) ? undefined : formatPrice(market, trigger.price);
-  return { reduceOnly, triggerDirection, triggerPrice };
+  return { reduceOnly, triggerDirection, triggerPrice, slippage: slippagePpm ? slippagePpm / 1_000_000 : undefined };
 }
 
 export async function cancelOrder(connection: Connection, id: string, symbol?: string, params: Params = {}): Promise<Structure> {
@@ -100,8 +117,11 @@ export async function cancelOrder(connection: Connection, id: string, symbol?: s
   return orderOf(connection, await afterCancel(connection, found, height));
 }
 
-/** Cancels what `fetchOpenOrders` lists for the same arguments. */
+/** Cancels what `fetchOpenOrders` lists for the same arguments. A filter that was ignored would cancel more than the bot means. */
 export async function cancelAllOrders(connection: Connection, symbol?: string, params: Params = {}): Promise<Structure[]> {
+  const unknown = Object.keys(params).find((key) => isGiven(params[key]) && !CANCEL_ALL_PARAMS.includes(key));
+  if (unknown !== undefined)
+    throw new Refusal("NotSupported", `has no parameter ${show(unknown)} for cancelAllOrders. It has ${CANCEL_ALL_PARAMS.join(", ")}.`);
   const market = await connection.filter(symbol);
   const accounts = await connection.accounts(market, params);
   const all = (await Promise.all(accounts.map((account) => cancelAllOf(connection, account, { market, params })))).flat();
@@ -112,7 +132,9 @@ export async function cancelAllOrders(connection: Connection, symbol?: string, p
 }
 
 async function cancelAllOf(connection: Connection, account: SubaccountId, wanted: Parameters<typeof listOpen>[2]): Promise<Found[]> {
-  const listed = await listOpen(connection, account, wanted);
+  // X65: the order of a liquidation cannot be cancelled.
+  const isForced = ({ id }: Terms): boolean => id >= SENT_ORDER_ID_FIRST && id < FIRED_ID_FIRST;
+  const listed = (await listOpen(connection, account, wanted)).filter(({ terms }) => !isForced(terms));
   const first = listed.find(({ terms, state }) => !terms.isTrigger && state === "open");
   const all = cancelAllOperation({ subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS });
   // An order may have been filled since it was listed, which the node says once it has indexed the block.
@@ -141,6 +163,9 @@ function requireOpen(found: Found): Found {
   // CL23: OrderNotFound would say that the order is gone.
   if (found.state === "pending") throw new Refusal("CancelPending", `order ${id} has no result yet, and may still arrive. Try again.`);
   if (found.state !== "open") throw new Refusal("OrderNotFound", `order ${id} is not open: it is ${found.state}.`);
+  // Quotes and the orders that the chain sends have ids that no operation can name.
+  if (found.why === "fired" || found.terms.id >= ORDER_ID_MAX)
+    throw new Refusal("OperationRejected", `cannot change order ${id} by its id, and it may still trade. Use \`cancelAllOrders\`.`);
   return found;
 }
 
@@ -180,10 +205,11 @@ function roundedOf(connection: Connection, { market, request: { amount, price, t
   return { size: exchange.amountToPrecision(symbol, amount), price: round(price), triggerPrice: round(trigger?.price) ?? "" };
 }
 
-function commonTermsOf({ market, account, request: { side, type, mode, isReduceOnly, clientOrderId, trigger } }: Placing) {
+function commonTermsOf({ market, account, request }: Placing) {
+  const { side, type, mode, isReduceOnly, slippagePpm, clientOrderId, trigger } = request;
   const isTrigger = trigger !== undefined;
   const name = { account, isTrigger, id: chainIdOf(clientOrderId, { isTrigger }) };
-  return { ...name, market: market.market, side, type, mode, isReduceOnly, clientOrderId, sentMs: Date.now() };
+  return { ...name, market: market.market, side, type, mode, isReduceOnly, slippagePpm, clientOrderId, sentMs: Date.now() };
 }
 
 async function prepareOrder(connection: Connection, placing: Placing): Promise<Prepared> {
@@ -226,7 +252,7 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
 async function send(connection: Connection, { terms, operations }: Prepared, { isSameId } = { isSameId: false }): Promise<Found> {
   const { memory, prove } = connection;
   const context = await contextOf(connection, terms);
-  memory.requireRoomFor(terms);
+  const release = memory.reserve(terms);
   try {
     const sealed = terms.mode === "postOnly" || terms.isTrigger ? false : undefined;
     memory.remember({ ...terms, height: (await context.send(operations, { sealed, prove })).height });
@@ -234,6 +260,8 @@ async function send(connection: Connection, { terms, operations }: Prepared, { i
     if (!(error instanceof ClientError) || !isUndecided(error)) throw error;
     memory.addPending({ terms, retry: (options) => error.retry(options), isSameId });
     return { terms, state: "pending" };
+  } finally {
+    release();
   }
   return (await find(connection, terms).catch(() => undefined)) ?? { terms, state: "open" };
 }

@@ -23,6 +23,7 @@ export interface Terms extends OrderName {
   readonly type?: "limit" | "market" | undefined;
   readonly mode?: OrderMode | undefined;
   readonly isReduceOnly?: boolean | undefined;
+  readonly slippagePpm?: number | undefined;
   readonly trigger?: { readonly kind: "stop" | "takeProfit"; readonly price: number } | undefined;
   readonly clientOrderId?: string | undefined;
   readonly sentMs?: number | undefined;
@@ -48,6 +49,7 @@ const keyOf = ({ account, isTrigger, id }: OrderName): string => `${account.owne
 export class OrderMemory {
   readonly #known = new Map<string, Terms>();
   readonly #pending = new Map<string, Pending>();
+  readonly #sending = new Set<string>();
 
   known(name: OrderName): Terms | undefined {
     return this.#known.get(keyOf(name));
@@ -60,11 +62,15 @@ export class OrderMemory {
     if (this.#known.size > KNOWN_MAX) this.#known.delete(this.#known.keys().next().value as string);
   }
 
-  /** Throws unless the order could be kept as pending. */
-  requireRoomFor(name: OrderName): void {
-    if (this.#pending.has(keyOf(name))) throw new Refusal("DuplicateOrderId", "has an order with this id on its way. Use `fetchOrder`.");
+  /** Takes the id until the returned function is called. Throws unless the order could be kept as pending. */
+  reserve(name: OrderName): () => void {
+    const key = keyOf(name);
+    if (this.#pending.has(key) || this.#sending.has(key))
+      throw new Refusal("DuplicateOrderId", "has an order with this id on its way. Use `fetchOrder`.");
     if (this.#pending.size >= PENDING_MAX)
       throw new Refusal("ExchangeNotAvailable", `has ${PENDING_MAX} orders without a result, and sends no more. Use \`fetchOpenOrders\`.`);
+    this.#sending.add(key);
+    return () => void this.#sending.delete(key);
   }
 
   addPending(pending: Pending): void {

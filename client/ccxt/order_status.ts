@@ -4,6 +4,7 @@ import { SENT_ORDER_ID_FIRST, type SubaccountId } from "../../types/markets/mark
 import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
 import { PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../catalog.ts";
+import { flagOf } from "../margin/context.ts";
 import type { Output } from "../margin/views.ts";
 import type { Fill, OrderStatus, SubaccountAnswer } from "../market_answers.ts";
 import { orUndefined } from "../markets/context.ts";
@@ -141,7 +142,7 @@ async function findFired(connection: Connection, terms: Terms, fired: Readonly<R
   const { account, side, size = 0 } = terms;
   const held = await connection.markets.subaccount(account);
   // X71: it waits for an auction.
-  if (held?.orders.some(({ id }) => id === fired.id)) return { terms, state: "open" };
+  if (held?.orders.some(({ id }) => id === fired.id)) return { terms, state: "open", why: "fired" };
   if (!(await awaitIndex(connection, account, Math.max(fired.height, held?.height ?? 0)))) throw notIndexed(terms);
   const { fills, isComplete } = await readFills(connection, account, (page) => (page.at(-1)?.height ?? 0) < fired.height);
   if (!isComplete) throw new Refusal("ExchangeError", `${idTextOf(terms)} has fired, more than ${fills.length} trades ago.`);
@@ -199,7 +200,7 @@ export async function listOpen(
   account: SubaccountId,
   { market: only, params }: { readonly market: MarketInfo | undefined; readonly params: Params },
 ): Promise<readonly Found[]> {
-  const wantsTriggers = params.trigger ?? params.stop;
+  const wantsTriggers = flagOf((params.trigger ?? params.stop ?? undefined) as boolean | undefined, "trigger");
   const isWanted = ({ market, isTrigger }: Pick<Terms, "market" | "isTrigger">): boolean =>
     market === (only?.market ?? market) && isTrigger === (wantsTriggers ?? isTrigger);
   const pending = await connection.memory.settle(account, isWanted, settleMsOf(connection));

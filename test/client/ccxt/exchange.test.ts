@@ -41,6 +41,8 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X10: an agent trades for the subaccount that it serves": checkAgent,
     "CL23: an order without a result is open until its result is known": checkPending,
     "a node that fails gives network errors": checkNetwork,
+    "X70: an edit keeps reduce-only after a restart, and the slippage of a trigger": checkKeptTerms,
+    "X71: a trigger that has fired and waits for an auction is not reported as gone": checkAuction,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...world, fails: failing(t) }));
   await t.test("all these answers pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
@@ -115,6 +117,8 @@ async function checkSpot(t: Test, { maker, bot, open, fails }): Promise<void> {
   await fails(restarted.cancelOrder(ask.id, SPOT), "OrderNotFound", /it is canceled/);
   await fails(restarted.cancelOrder(undefined, SPOT), "ArgumentsRequired");
   for (const id of ["7", "abc", "trigger-7"]) await fails(restarted.fetchOrder(id), "OrderNotFound");
+  await fails(maker.cancelAllOrders(SPOT, { side: "sell" }), "NotSupported", /"side"/);
+  await fails(maker.cancelAllOrders(SPOT, { trigger: "false" }), "BadRequest", /true or false/);
   t.hasStrict(await maker.cancelAllOrders(), [{ side: "buy", status: "canceled" }]);
   t.strictSame(await maker.fetchOpenOrders(), []);
 }
@@ -210,6 +214,7 @@ async function checkAgent(t: Test, { clientOf, open, bot, fails }): Promise<void
   const stop = await agent.createStopMarketOrder(PERP, "buy", 1, 104);
   t.strictSame((await bot.fetchOpenOrders(PERP)).map(({ id }) => id).sort(), [order.id, stop.id]);
   await fails(agent.createLimitBuyOrder(SPOT, 1, 97), "PermissionDenied");
+  await fails(agent.createLimitBuyOrder(PERP, 1, 97, { subaccount: 2 }), "PermissionDenied", /serves subaccount 1/);
   await fails(agent.setMarginMode("cross"), "PermissionDenied");
   await allow("cancel", 1);
   await fails(agent.createLimitBuyOrder(PERP, 1, 97), "PermissionDenied");
@@ -238,7 +243,9 @@ async function checkPending(t: Test, { open, faults, release, fails }): Promise<
   t.equal((await bot.fetchBalance()).ETH.free, 2.3, "it traded once");
 
   faults.held = [];
-  const late = await bot.createLimitBuyOrder(SPOT, 1, 95);
+  const twice = await Promise.allSettled([1, 2].map(() => bot.createLimitBuyOrder(SPOT, 1, 95, { clientOrderId: "late" })));
+  t.strictSame([twice.flatMap(({ reason }) => reason?.name ?? []), faults.held.length], [["DuplicateOrderId"], 1]);
+  const late = twice.find(({ value }) => value).value;
   t.hasStrict(await bot.fetchOpenOrders(SPOT), [{ id: late.id, status: "open", info: { isPending: true } }]);
   await fails(bot.cancelOrder(late.id), "CancelPending");
   await fails(bot.cancelAllOrders(), "CancelPending");
@@ -271,4 +278,32 @@ async function checkNetwork(t: Test, { open, faults, fails }): Promise<void> {
   }
   faults.answer = undefined;
   t.equal((await bot.fetchTicker(SPOT)).last, 100.5, "the markets are loaded at the next call");
+}
+
+async function checkKeptTerms(t: Test, { bot, open, fails }): Promise<void> {
+  const move = ({ id, side, price }, params?: object) => open(BOT).editOrder(id, PERP, "limit", side, undefined, price + 0.01, params);
+  const exit = await move(await bot.createReduceOnlyOrder(PERP, "limit", "sell", 2, 103));
+  t.hasStrict(exit, { amount: 2, reduceOnly: true });
+  t.hasStrict(await move(await bot.createLimitBuyOrder(PERP, 2, 96)), { amount: 2, reduceOnly: false });
+  await bot.createLimitSellOrder(PERP, 2, 104);
+  await fails(move(exit), "ArgumentsRequired", /`reduceOnly`/);
+  t.hasStrict(await move(exit, { reduceOnly: true }), { price: 103.02, reduceOnly: true });
+  const flat = await open(MAKER).createLimitBuyOrder("ETH/USD:USD", 1, 96);
+  t.hasStrict(await open(MAKER).editOrder(flat.id, flat.symbol, "limit", "buy", 1, 97), { reduceOnly: false }, "without a position");
+
+  const stop = await bot.createStopLossOrder(PERP, "market", "sell", 1, undefined, 95, { slippage: 0.01 });
+  const moved = await bot.editOrder(stop.id, PERP, "market", "sell", undefined, undefined, { stopLossPrice: 90 });
+  t.equal((await open(BOT).fetchOrder(moved.id)).price, 89.1);
+  await bot.cancelAllOrders(PERP);
+}
+
+async function checkAuction(t: Test, { world, bot, fails }): Promise<void> {
+  const stop = await bot.createStopLossOrder(PERP, "market", "sell", 1, undefined, 97.5);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: world.timeMs + 60_000 }]);
+  world.second({ [BTC]: 9_740 });
+  world.second();
+  const [waiting] = await bot.fetchOpenOrders(PERP);
+  for (const { id } of [stop, waiting]) await fails(bot.cancelOrder(id, PERP), "OperationRejected", /may still trade/);
+  t.hasStrict(await bot.cancelAllOrders(PERP), [{ id: waiting.id, status: "canceled" }]);
+  t.hasStrict(await bot.fetchOrder(stop.id), { status: "canceled", filled: 0 });
 }

@@ -72,8 +72,8 @@ t.test("CL23: the memory of orders has limits, and never forgets a pending one",
   for (let id = 0; id < PENDING_MAX; id++) memory.addPending({ terms: termsOf(-1 - id) });
   for (let id = 0; id <= KNOWN_MAX; id++) memory.remember(termsOf(id));
   t.strictSame([memory.known(termsOf(0)), memory.known(termsOf(1))], [undefined, termsOf(1)]);
-  t.throws(() => memory.requireRoomFor(termsOf(-1)), { kind: "DuplicateOrderId" });
-  t.throws(() => memory.requireRoomFor(termsOf(0)), { kind: "ExchangeNotAvailable" });
+  t.throws(() => memory.reserve(termsOf(-1)), { kind: "DuplicateOrderId" });
+  t.throws(() => memory.reserve(termsOf(0)), { kind: "ExchangeNotAvailable" });
 });
 
 const SPANS_MS = { "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 };
