@@ -83,7 +83,7 @@ export class UrgentPool {
   /** Undefined if `add` would not make the transaction urgent. Changes nothing. */
   roomFor({ sender }: ParsedTransaction, claims: readonly UrgentClaim[], part: UrgentPart): UrgentRoom | undefined {
     const room = this.#roomOf(sender, groupOf(claims), part);
-    return room.ofSender > 0 && claims.every((claim) => this.#rivalOf(claim, sender) !== "taken") ? room : undefined;
+    return room.ofSender > 0 && claims.every((claim) => this.#displacedBy(claim, sender) !== "taken") ? room : undefined;
   }
 
   /** Adds a transaction to the open pool through `addToPool`, and makes it urgent if there is room. */
@@ -108,8 +108,8 @@ export class UrgentPool {
     this.#bySender.set(sender, (this.#bySender.get(sender) ?? new Set<Entry>()).add(entry));
     this.#tally(entry, 1);
     for (const claim of entry.claims) {
-      const rival = this.#rivalOf(claim, sender);
-      if (typeof rival === "object") this.#demote(rival);
+      const displaced = this.#displacedBy(claim, sender);
+      if (typeof displaced === "object") this.#demote(displaced);
       this.#holders.set(claim.key, [...(this.#holders.get(claim.key) ?? []), { entry, rank: claim.rank }]);
     }
     if (!hasKeys) return;
@@ -175,12 +175,12 @@ export class UrgentPool {
   }
 
   /** The holder that a new claim would displace: the sender's own, or else the lowest of a full key. */
-  #rivalOf({ key, rank }: UrgentClaim, sender: string): Entry | "free" | "taken" {
+  #displacedBy({ key, rank }: UrgentClaim, sender: string): Entry | "free" | "taken" {
     const holders = this.#holders.get(key) ?? [];
     const own = holders.find(({ entry }) => entry.transaction.sender === sender);
     if (own === undefined && holders.length < KEY_HOLDERS_MAX) return "free";
-    const rival = own ?? holders.reduce((lowest, holder) => (holder.rank <= lowest.rank ? holder : lowest));
-    return rank > rival.rank ? rival.entry : "taken";
+    const displaced = own ?? holders.reduce((lowest, holder) => (holder.rank <= lowest.rank ? holder : lowest));
+    return rank > displaced.rank ? displaced.entry : "taken";
   }
 
   #demote(entry: Entry): void {
