@@ -224,7 +224,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "fund-sells-below-floor",
     rule: "X45",
     file: "takeovers",
-    find: "Math.max(0, equityOf(fund) - contract.floor) / lotDiscount",
+    find: "Math.max(0, equityOf(fund) - contract.perpetual.floor) / lotDiscount",
     replace: "equityOf(fund) / lotDiscount",
     what: "A fund sells at a discount until it is empty.",
   },

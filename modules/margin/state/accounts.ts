@@ -101,14 +101,16 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
 
 /** X35, X50, X55. */
 export function withdrawableOf(account: Account, nowMs: number): number {
-  return hasUnknownMark(account) ? 0 : Math.min(releasableOf(account), account.paidIn + allowanceOf(account.pool, nowMs));
+  return account.isVault || hasUnknownMark(account)
+    ? 0
+    : Math.min(releasableOf(account), account.paidIn + allowanceOf(account.pool, nowMs));
 }
 
 /** The slot of the sender's subaccount; 0 if there is none. */
 export const ownSlotOf = ({ context }: Store, subaccount: number): number =>
   context.markets.findSubaccount(context.sender.words, 0, subaccount);
 
-function whyNotReleased(account: Account, grains: number): MarginError | undefined {
+export function whyNotReleased(account: Account, grains: number): MarginError | undefined {
   if (grains === 0) return "badAmount";
   if (hasUnknownMark(account)) return "indexNotValid";
   return grains > releasableOf(account) ? "marginTooLow" : undefined;
@@ -119,14 +121,16 @@ const hasUnknownMark = ({ positions }: Account): boolean =>
 
 function releasableOf(account: Account): number {
   const forTriggers = account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
-  return Math.max(0, equityOf(account) - Math.max(initialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers));
+  const forSeries = account.rules?.reserveOf(account) ?? 0;
+  return Math.max(0, equityOf(account) - Math.max(initialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers, forSeries));
 }
 
 /** X30: the margin account of a subaccount of the sender, which exists. */
-function openAccount(store: Store, subaccount: number, pool: Pool): Account | MarginError {
+export function openAccount(store: Store, subaccount: number, pool: Pool): Account | MarginError {
   const { markets, tables, sender } = store.context;
   const slot = ownSlotOf(store, subaccount);
   const account = store.accounts[slot];
+  if (account?.isVault) return "noRight";
   if (account !== undefined) return account.pool === pool ? account : "wrongAsset";
   if (tables.accounts.count >= store.limits.accountsMax) return "noRoom";
   if (!markets.claim(slot)) return "subaccountInUse";

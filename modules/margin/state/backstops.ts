@@ -2,6 +2,7 @@
 
 import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract, Pool } from "./records.ts";
+import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import { lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
 import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf } from "./valuation.ts";
@@ -47,9 +48,9 @@ export class Backstops {
   relieveFund(contract: Contract): void {
     const store = this.#store;
     const isDue = (): boolean => lotsForSale(store, contract) > 0;
-    this.#ask(contract.pool, isDue, (taker, grains) => {
-      const covered = mulDivFloor(freeMarginOf(taker), PPM, initialPpmAt(contract, contract.longs));
-      const sale = planFundSale(store, taker, contract, Math.floor(Math.min(grains, covered) / contract.price.lotValue));
+    this.#ask(contract, isDue, (taker, grains) => {
+      const covered = mulDivFloor(freeMarginOf(taker), PPM, contract.rules === undefined ? initialPpmAt(contract, contract.longs) : PPM);
+      const sale = planFundSale(store, taker, contract, Math.floor(Math.min(grains, covered) / contract.notional));
       if (typeof sale === "string") return 0;
       sellFromFund(store, sale);
       return sale.value;
@@ -59,14 +60,15 @@ export class Backstops {
   relieveAccount(account: Account): void {
     const store = this.#store;
     const isDue = (): boolean => isOpenToTakeover(account);
-    this.#ask(account.pool, isDue, (taker, grains) => {
+    this.#ask(account, isDue, (taker, grains) => {
       let value = 0;
       let need = 0;
       for (const { contract, size } of account.positions) {
         if (!contract.isActive) continue;
-        value += Math.abs(size) * contract.price.lotValue;
+        value += Math.abs(size) * contract.notional;
         need += needOf(contract, Math.abs(size));
       }
+      if (account.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
       const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need));
       const takeover = planTakeover(store, { taker, account }, sharePpm);
       if (typeof takeover === "string") return 0;
@@ -76,11 +78,16 @@ export class Backstops {
   }
 
   /** `take` returns the value that the backstop took. One that takes nothing leaves the line, which bounds the work done in vain. */
-  #ask(pool: Pool, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
+  #ask({ pool, rules }: Account | Contract, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
     const store = this.#store;
     const line = this.#lines.get(pool) ?? [];
     for (let left = line.length; left > 0 && isDue(); left--) {
       const taker = line.shift() as Account;
+      // X98: an offer covers series only while its account has some.
+      if (rules !== undefined && taker.rules === undefined) {
+        line.push(taker);
+        continue;
+      }
       const grains = store.offers.get(taker.slot) ?? 0;
       const value = take(taker, grains);
       if (value === 0) continue;

@@ -3,18 +3,18 @@
 import type { Clearing } from "../../markets/state/service.ts";
 import { Fills } from "./fills.ts";
 import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
-import { acceptedLots, addOpen } from "./orders.ts";
+import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { chooseTriggers, fireTrigger } from "./triggers.ts";
-import { equityOf } from "./valuation.ts";
+import { bandPpmOf, equityOf } from "./valuation.ts";
 
 export function createClearing(store: Store): Clearing {
   const fills = new Fills(store);
   /** Undefined for a market that was settled, about which the markets may still ask. */
   const listed = (market: number): Contract | undefined => {
     store.sync();
-    return store.contract(market);
+    return store.cleared(market);
   };
   const contractOf = (market: number): Contract => listed(market) as Contract;
   const accountAt = (slot: number): Account => store.accounts[slot] as Account;
@@ -26,8 +26,10 @@ export function createClearing(store: Store): Clearing {
     store.flush();
   };
   return {
-    accept(slot, market, flags, _price, size, replaced) {
+    accept(slot, market, flags, price, size, replaced) {
       const contract = contractOf(market);
+      const refusal = refusalOf(accountAt(slot), contract, flags, price);
+      if (refusal !== 0) return -refusal;
       return acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
     },
     reserve: (slot, market, flags, size, isNew) => changeOpen(slot, market, flags, size, isNew ? 1 : 0),
@@ -46,7 +48,7 @@ export function createClearing(store: Store): Clearing {
       return fills.covered(accountAt(slot), contract, flags, price, size);
     },
     reference: (market) => listed(market)?.price.mark ?? 0,
-    bandPpm: (market) => listed(market)?.listing.initialPpm ?? 0,
+    bandPpm: (market) => (listed(market) === undefined ? 0 : bandPpmOf(contractOf(market))),
     isTrading: (market) => listed(market)?.status !== STATUS.grace,
     check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
     ...createSenders(store),
@@ -55,7 +57,8 @@ export function createClearing(store: Store): Clearing {
 
 /** Ends a step outside the markets' own. It throws, so that a failure reaches the node's log (MK8). */
 export function checkStep(store: Store, step: string): true {
-  if (!isSound(store, store.contracts)) throw new Error(`MC1, MC4, MC5: a check failed after ${step}`);
+  if (!isSound(store, store.contracts) || !store.isBalanced(store.series.all))
+    throw new Error(`MC1, MC4, MC5: a check failed after ${step}`);
   return true;
 }
 
@@ -83,7 +86,7 @@ function createSenders(store: Store): Pick<Clearing, "beforeTrading" | "forcedOr
     forcedOrders(market, send) {
       for (const slot of forced.get(market) ?? []) {
         store.sync();
-        sendForced(store, store.contract(market) as Contract, slot, send);
+        sendForced(store, store.cleared(market) as Contract, slot, send);
       }
     },
     triggeredOrders(market, send) {

@@ -6,6 +6,7 @@ import { addCash, changePosition } from "./bookings.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen } from "./orders.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
+import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import { capLotsOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf } from "./valuation.ts";
 
@@ -24,6 +25,7 @@ class Side {
   held = 0;
   equity = 0;
   fee = 0;
+  isAuction = false;
 
   constructor(isSell: boolean) {
     this.isSell = isSell;
@@ -81,6 +83,11 @@ export class Fills {
     if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
     this.#setFees(contract, size, price, taker);
     const longs = contract.longs + Math.max(0, size - buyer.reducible) - Math.min(size, seller.reducible);
+    // X97: X35 looks at each side alone, and a portfolio's margin need not cover the other fee.
+    const { account } = buyer;
+    const rules = account === seller.account ? (contract.rules ?? account.rules) : undefined;
+    if (rules !== undefined && buyer.equity - buyer.fee - seller.fee < rules.initialOf(account, NO_LEGS, "withoutOrders"))
+      return CANCEL.both;
     if (!stands(first, contract, size, price, longs)) return first.cancel;
     return stands(second, contract, size, price, longs) ? size : second.cancel;
   }
@@ -113,12 +120,16 @@ export class Fills {
     if (size === 0 || side.isForced) return size;
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
+    side.isAuction = true;
     return stands(side, contract, size, price, contract.longs) ? size : 0;
   }
 
   #load(trade: Trade): Contract {
     const { accounts } = this.#store;
-    const contract = this.#store.contract(trade.market) as Contract;
+    const contract = this.#store.cleared(trade.market) as Contract;
+    const { taker } = trade;
+    this.#buyer.isAuction = taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell && taker !== EVENT_TAKERS.both;
+    this.#seller.isAuction = this.#buyer.isAuction;
     this.#buyer.load(accounts[trade.buyer] as Account, contract, trade.buyerFlags);
     this.#seller.load(accounts[trade.seller] as Account, contract, trade.sellerFlags);
     return contract;
@@ -158,8 +169,13 @@ export class Fills {
   }
 }
 
-/** Negative for a rebate. */
+/** Negative for a rebate. X97: an option's fee is a share of its forward, but at most an eighth of the premium. */
 function feeOf(side: Side, contract: Contract, size: number, price: number, taker: number): number {
+  if (!contract.isOption) return feeAt(side, contract, size, price, taker);
+  return Math.min(feeAt(side, contract, size, contract.forward, taker), Math.floor((size * price * contract.listing.tickValue) / 8));
+}
+
+function feeAt(side: Side, contract: Contract, size: number, price: number, taker: number): number {
   if (side.account.mode === MODE.fund) return 0;
   const { takerPpm, makerPpm, rebatePpm, tickValue } = contract.listing;
   const value = size * price * tickValue;
@@ -176,7 +192,13 @@ function feeOf(side: Side, contract: Contract, size: number, price: number, take
 function stands(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
   const { account, held } = side;
   const equity = side.equityAfter(contract, size, price) - side.fee;
-  if (side.isForced) return equity >= (account.mode === MODE.fund ? contract.floor : 0);
+  const rules = contract.rules ?? account.rules;
+  if (rules !== undefined && !account.isFund) {
+    const { isForced, isAuction } = side;
+    const lots = side.isSell ? -size : size;
+    return rules.stands({ account, contract, lots, longs, price, equity: side.equity, equityAfter: equity, isForced, isAuction });
+  }
+  if (side.isForced) return equity >= (account.mode === MODE.fund ? contract.perpetual.floor : 0);
   const after = held + (side.isSell ? -size : size);
   let initial = needOf(contract, Math.abs(after), longs);
   for (const position of account.positions) {

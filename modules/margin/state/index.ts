@@ -9,6 +9,7 @@ import type { MarginContext } from "./context.ts";
 import { openListed } from "./listing.ts";
 import { createOperations, createUrgency } from "./operations.ts";
 import { createQueries } from "./queries.ts";
+import type { MarginService } from "./service.ts";
 import { Store } from "./store.ts";
 
 /** The module's own limits bound its work. The kernel's count (MK7) must never end a call: X45 has to reach every account, and what a call
@@ -35,6 +36,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       urgent: createUrgency(store),
       queries: createQueries(store),
       callbacks: { clearing: createClearing(store) },
+      service: { store } satisfies MarginService,
       activate() {
         store.rebuild();
         openListed(store);

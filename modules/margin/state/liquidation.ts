@@ -34,12 +34,14 @@ export function chooseForced(store: Store): ForcedQueues {
   for (const contract of store.contracts) {
     const fund = store.fundOf(contract);
     if (fund.forcedSecond === second || !hasActiveLots(fund)) continue;
-    choose(fund).relieveFund(contract);
-    enqueue(contract, fund);
+    for (const { contract: held } of fund.positions.filter(({ size, contract: { isActive } }) => size !== 0 && isActive)) {
+      choose(fund).relieveFund(held);
+      enqueue(held, fund);
+    }
   }
   for (const account of lowestOf(store, store.limits.forcedMax, (slot) => store.watch.forcedSecondAt(slot) !== second).accounts) {
     choose(account).relieveAccount(account);
-    const contract = isUnsafe(account) ? largestOf(account) : undefined;
+    const contract = isUnsafe(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
   }
   return queues;
@@ -65,13 +67,31 @@ export function sendForced(store: Store, contract: Contract, slot: number, send:
   const held = account.positionIn(contract)?.size ?? 0;
   const isFund = account.mode === MODE.fund;
   if (held === 0 || !(isFund || isUnsafe(account))) return;
-  const { market, price, pool, listing } = contract;
+  const { market, price, listing } = contract;
   const lots = Math.abs(held);
-  const size = Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / price.lotValue)));
-  const spare = Math.max(0, equityOf(account) - (isFund ? contract.floor : 0));
+  const size = forcedSizeOf(contract, lots);
+  const spare = Math.max(0, equityOf(account) - (isFund ? contract.perpetual.floor : 0));
   const limit = price.mark - Math.sign(held) * Math.min(discountOf(contract), Math.floor(spare / (lots * listing.tickValue)));
   emitLiquidating(store, account, { market, lots: -Math.sign(held) * size, limit });
   send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, market);
+}
+
+const forcedSizeOf = ({ pool, notional }: Contract, lots: number): number =>
+  Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
+
+/** X98: the active perpetual or future whose forced order lowers the portfolio's maintenance margin the most, if any does. */
+function mostRelievingOf(account: Account): Contract | undefined {
+  let chosen: Contract | undefined;
+  let least = maintenanceOf(account);
+  for (const { contract, size } of account.positions) {
+    if (size === 0 || !contract.isActive || contract.isOption) continue;
+    const lots = -Math.sign(size) * forcedSizeOf(contract, Math.abs(size));
+    const maintenance = account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? least;
+    if (maintenance >= least) continue;
+    least = maintenance;
+    chosen = contract;
+  }
+  return chosen;
 }
 
 const isUnsafe = (account: Account): boolean => equityOf(account) < maintenanceOf(account);

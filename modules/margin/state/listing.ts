@@ -85,7 +85,7 @@ export function lowerCap(store: Store, { market, listing }: Contract, capUnits: 
 
 export function settleContract(store: Store, contract: Contract): Outcome {
   const { markets } = store.context;
-  if (contract.status === STATUS.settling) return "contractNotActive";
+  if (contract.status === STATUS.settling || store.series.of(contract).length > 0) return "contractNotActive";
   if (markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) return "notHalted";
   markets.endMarketOrders(contract.market, GONE_REASONS.marketClosed);
   setStatus(store, contract, STATUS.settling);

@@ -7,9 +7,9 @@ import { HELD_MAX } from "../limits.ts";
 import { addCash, changePosition, payIn } from "./bookings.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor } from "./numbers.ts";
-import type { Account, Contract, Position } from "./records.ts";
+import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, worthOf } from "./valuation.ts";
+import { equityOf, watchedEquityOf, worthOf } from "./valuation.ts";
 
 /** Returns false if the rounds did not suffice, so that the marks of these contracts have to wait. */
 export function absorbLosses(store: Store, contracts: readonly Contract[]): boolean {
@@ -22,9 +22,13 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
     let isStable = true;
     for (const contract of contracts) {
       const fund = store.fundOf(contract);
+      if (fund.rules !== undefined) {
+        if (deleveragePortfolio(store, fund, contract.floor)) isStable = false;
+        continue;
+      }
       const position = fund.positionIn(contract) as Position;
       if (position.size === 0 || fund.cash + worthOf(position, contract.watched) >= contract.floor) continue;
-      deleverage(store, position);
+      deleverage(store, position, Math.max(0, equityOf(fund) - contract.floor));
       isStable = false;
     }
     if (isStable) return true;
@@ -60,7 +64,7 @@ function passToFunds(store: Store, account: Account): void {
   const deficit = -store.watch.equityAt(slot);
   endOrders(store, account);
   const positions = account.positions.filter(({ size }) => size !== 0);
-  const losses = positions.map((each) => Math.max(0, worthOf(each, each.contract.price) - worthOf(each, each.contract.watched)));
+  const losses = positions.map(lossOf);
   const equity = equityOf(account);
   const loss = sumOf(losses);
   const parts = losses.map((each) => mulDivFloor(equity, each, loss));
@@ -89,13 +93,28 @@ export function endOrders(store: Store, { slot }: Account): void {
   markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
 }
 
-/** X46: closes a fund's position against the other side. */
-function deleverage(store: Store, { account: fund, contract, size: held }: Position): void {
+const lossOf = (position: Position): number =>
+  Math.max(0, worthOf(position, position.contract.price) - worthOf(position, position.contract.watched));
+
+/** X99: X46 for a fund that holds series. Returns whether it has closed anything. */
+function deleveragePortfolio(store: Store, fund: Account, floor: number): boolean {
+  if (watchedEquityOf(fund) >= floor) return false;
+  const positions = fund.positions.filter(({ size, contract }) => size !== 0 && contract.status !== STATUS.settling);
+  const losses = positions.map(lossOf);
+  const loss = sumOf(losses);
+  const spare = Math.max(0, equityOf(fund) - floor);
+  for (const [index, position] of positions.entries()) {
+    deleverage(store, position, loss === 0 ? 0 : mulDivFloor(spare, losses[index] as number, loss));
+  }
+  return positions.length > 0;
+}
+
+/** X46: closes a fund's position against the other side, which shares `spare`. */
+function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number): void {
   const { market, pool } = contract;
   const { mark } = contract.price;
   const sign = Math.sign(held);
   const total = Math.abs(held);
-  const spare = Math.max(0, equityOf(fund) - contract.floor);
   const holders = store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0));
   const sizes = Float64Array.from(holders, (account) => Math.abs(account.positionIn(contract)?.size ?? 0));
   const shares = sharesOf(sizes, total);

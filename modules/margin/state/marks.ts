@@ -43,6 +43,7 @@ export function advanceSecond(store: Store): void {
     const waiting = block.timeMs < contract.graceUntilMs ? STATUS.grace : STATUS.stale;
     setStatus(store, contract, results.get(contract) === "moved" ? STATUS.live : waiting);
   }
+  store.series.rules?.endSecond();
   for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
   tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
   cancelOrdersOfUnsafe(store);
@@ -104,7 +105,8 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   let result: MoveResult = "failed";
   store.flush();
   const isKept = store.context.attempt(() => {
-    for (const { contract, price } of moves) contract.watched = price;
+    const dated = store.series.rules?.planMoves(moves);
+    for (const { contract, price } of [...moves, ...(dated?.moves ?? [])]) contract.watched = price;
     store.watch.notePrices();
     const contracts = moves.map(({ contract }) => contract);
     result = absorbLosses(store, contracts) ? "moved" : "waiting";
@@ -113,6 +115,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
       contract.price = price;
       contract.fundingPpm = fundingPpm;
     }
+    if (result === "moved") dated?.commit();
     watchPresentPrices(store);
     return checkStep(store, "new marks");
   });
@@ -121,8 +124,8 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   return isKept ? result : "failed";
 }
 
-function watchPresentPrices({ contracts, watch }: Store): void {
-  for (const contract of contracts) contract.watched = contract.price;
+function watchPresentPrices({ contracts, series, watch }: Store): void {
+  for (const contract of [...contracts, ...series.all]) contract.watched = contract.price;
   watch.notePrices();
 }
 

@@ -26,12 +26,13 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     decoded(context, name, (input) => {
       store.sync();
       const outcome = handler(input);
-      if (outcome === "ok" && !store.isBalanced(store.contracts)) throw new Error(`MC1, MC4: ${name} failed a check`);
+      if (outcome === "ok" && !(store.isBalanced(store.contracts) && store.isBalanced(store.series.all)))
+        throw new Error(`MC1, MC4: ${name} failed a check`);
       return outcome;
     });
   const own = (subaccount: number): Account | MarginError => {
     const slot = ownSlotOf(store, subaccount);
-    return slot === 0 ? "subaccountNotFound" : (store.accounts[slot] ?? "noMarginAccount");
+    return slot === 0 ? "subaccountNotFound" : ownersAt(store, slot);
   };
   const ownSettled = (subaccount: number): Account | MarginError => settled(store, own(subaccount));
   const contractOf = (market: number): Contract | MarginError => store.contract(market) ?? "contractNotFound";
@@ -44,7 +45,7 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     closeAccount: handle("closeAccount", ({ subaccount }) => onto(ownSettled(subaccount), (account) => closeAccount(store, account))),
     setTopUp: handle("setTopUp", (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input))),
     placeTrigger: handle("placeTrigger", (input) =>
-      onto(withContract(store, authorized(store, input, AGENT_RIGHTS.trade), input.market), ({ account, contract }) =>
+      onto(withContract(authorized(store, input, AGENT_RIGHTS.trade), store.contract(input.market)), ({ account, contract }) =>
         placeTrigger(store, account, contract, input),
       ),
     ),
@@ -103,7 +104,13 @@ function authorized(
   const { markets, sender } = store.context;
   const slot = markets.authorize(sender.words, subaccount, market, right);
   if (slot < 0) return slot === -MARKET_CODES.noRight ? "noRight" : "subaccountNotFound";
-  return store.accounts[slot] ?? "noMarginAccount";
+  return ownersAt(store, slot);
+}
+
+/** X67: the money of a vault is not its owner's. */
+function ownersAt(store: Store, slot: number): Account | MarginError {
+  const account = store.accounts[slot];
+  return account?.isVault ? "noRight" : (account ?? "noMarginAccount");
 }
 
 /** X76: ends the orders that a `cancelAll` has only marked, so that they keep no margin. */
@@ -113,12 +120,10 @@ function settled(store: Store, account: Account | MarginError): Account | Margin
 }
 
 function withContract(
-  store: Store,
   account: Account | MarginError,
-  market: number,
+  contract: Contract | undefined,
 ): { readonly account: Account; readonly contract: Contract } | MarginError {
   if (typeof account === "string") return account;
-  const contract = store.contract(market);
   if (contract === undefined) return "contractNotFound";
   return account.pool === contract.pool ? { account, contract } : "wrongAsset";
 }
@@ -130,7 +135,7 @@ function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigge
 }
 
 function fundSaleOf(store: Store, input: Input<"takeFromFund">): FundSale | MarginError {
-  const found = withContract(store, settled(store, authorized(store, input, AGENT_RIGHTS.trade)), input.market);
+  const found = withContract(settled(store, authorized(store, input, AGENT_RIGHTS.trade)), store.cleared(input.market));
   if (typeof found === "string") return found;
   store.noteActivity();
   if (!found.contract.isActive) return "contractNotActive";

@@ -6,7 +6,12 @@ import { POSITION_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
+import { equityOf, initialOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
+
+/** X67, X93: 0, or the code of the markets that refuses an order whatever its size. */
+export function refusalOf(account: Account, contract: Contract, flags: number, price: number): number {
+  return contract.rules?.refusalOf(account, contract, flags, price) ?? (account.isVault ? MARKET_CODES.noRight : 0);
+}
 
 /** How many of an order's lots may be accepted, or minus a code of the markets. `replaced` lots no longer count as open. */
 export function acceptedLots(store: Store, account: Account, contract: Contract, flags: number, size: number, replaced: number): number {
@@ -30,6 +35,8 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
     const left = Math.max(0, reducibleOf(held, isSell) - (isSell ? sells : buys));
     return isQuote || size <= left ? Math.min(size, left) : -MARKET_CODES.marketClosed;
   }
+  const covered = (contract.rules ?? account.rules)?.coveredLots(account, contract, { isSell, size, buys, sells });
+  if (covered !== undefined) return covered;
   const reach = isSell ? sells - held : held + buys;
   const worst = Math.max(held + buys, sells - held);
   if (reach + size <= worst) return size;
@@ -38,14 +45,23 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
 
 /** The largest position in this contract, up to `wanted` lots, whose margin the account has beside that of its other positions. */
 function coveredLots(account: Account, contract: Contract, wanted: number): number {
-  let spare = equityOf(account);
-  for (const position of account.positions) {
-    if (position.contract !== contract) spare -= needOf(position.contract, worstOf(position));
-  }
+  const spare = spareBeside(account, contract);
   const lots = Math.min(wanted, lotsMaxOf(contract));
   if (needOf(contract, lots) <= spare) return lots;
   if (spare < POSITION_UNITS_MIN * contract.pool.unit) return 0;
   return Math.floor(mulDivFloor(spare, PPM, initialPpmAt(contract, contract.longs)) / contract.price.lotValue);
+}
+
+function spareBeside(account: Account, contract: Contract): number {
+  let spare = equityOf(account);
+  if (account.rules !== undefined) {
+    const own = account.positionIn(contract);
+    return spare - initialOf(account) + (own === undefined ? 0 : needOf(contract, worstOf(own)));
+  }
+  for (const position of account.positions) {
+    if (position.contract !== contract) spare -= needOf(position.contract, worstOf(position));
+  }
+  return spare;
 }
 
 /** Adds open lots and whole orders to a position that is being edited. Both are negative where they end. */

@@ -101,7 +101,7 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     topUpSource,
     topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
-    positions: account.positions.map(positionView),
+    positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
     triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => trigger),
   };
 }
@@ -129,7 +129,7 @@ function positionView(position: Position): Output<"health">["positions"][number]
 
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. */
 function liquidationPriceOf({ account, contract, size }: Position): number {
-  if (size === 0 || account.mode === MODE.fund) return 0;
+  if (size === 0 || account.mode === MODE.fund || account.rules !== undefined) return 0;
   const others = valuation.maintenanceOf(account) - valuation.keepOf(contract, size);
   const rest = valuation.equityOf(account) - size * contract.price.lotValue - others;
   const isUnsafeAt = (mark: number): boolean => {

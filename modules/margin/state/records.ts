@@ -5,6 +5,7 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
 import { WORD } from "./numbers.ts";
+import type { SeriesRules } from "./series.ts";
 
 /** The indices of CONTRACT_STATUSES and ACCOUNT_MODES. */
 export const STATUS = { stale: 0, live: 1, grace: 2, settling: 3 } as const;
@@ -95,6 +96,10 @@ export class Contract implements Row {
   /** The positions in it, also the fund's and those without lots; and its triggers. */
   readonly holders = new Set<Position>();
   readonly triggers = new Set<Trigger>();
+  /** X93: a series has rules of its own, and shares the terms, the fund and the floor of its perpetual. */
+  rules: SeriesRules | undefined = undefined;
+  perpetual: Contract = this;
+  isOption = false;
   listing: Listing;
   entry = 0;
   isPending = false;
@@ -122,6 +127,16 @@ export class Contract implements Row {
     this.pool = pool;
     this.fundSlot = fundSlot;
     this.listing = listing;
+  }
+
+  /** The price of the underlying in ticks, which differs from the mark only for an option. */
+  get forward(): number {
+    return this.price.mark;
+  }
+
+  /** What one lot counts for in caps, shares and offers. */
+  get notional(): number {
+    return this.price.lotValue;
   }
 
   /** X36. */
@@ -179,10 +194,23 @@ export class Account implements Row {
   forcedSecond = 0;
   mode: number = MODE.cross;
   isCalled = false;
+  /** Set while it has lots or orders in a series. */
+  rules: SeriesRules | undefined = undefined;
+  /** X67: its owner only trades with it. */
+  isVault = false;
 
   constructor(slot: number, pool: Pool) {
     this.slot = slot;
     this.pool = pool;
+  }
+
+  get isFund(): boolean {
+    return this.mode === MODE.fund;
+  }
+
+  /** X41: no bound on the prices of its perpetuals tells when something is due, so it is valued at every change of a price. */
+  get isScanned(): boolean {
+    return this.rules !== undefined;
   }
 
   positionIn(contract: Contract): Position | undefined {

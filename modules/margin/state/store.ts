@@ -2,25 +2,19 @@
  *  back is read from them again. So call `sync` before any use, `edit` before any change, and `flush` before an undo scope begins or ends. */
 
 import type { ValuesOf, WordTable } from "../../../ledger/modules/interface.ts";
-import { idText } from "../../../ledger/tables/record_layout.ts";
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
-import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_STATES, type MarketAsset } from "../../../types/markets/markets.ts";
 import type { MarginLimits } from "../limits.ts";
 import type { MarginContext } from "./context.ts";
+import { type AccountKey, Keys } from "./keys.ts";
 import { Account, Contract, type Listing, MODE, Pool, Position, type Row, STATUS, type Trigger } from "./records.ts";
+import { SeriesList, type SeriesRules } from "./series.ts";
 import { WatchList } from "./watch_list.ts";
 
 /** In the order in which they are read again, since each refers to those before it. */
 const KIND = { pool: 0, contract: 1, account: 2 } as const;
-/** A key of an account is the owner and the number. That of a position or a trigger has one more word. */
-const NUMBER_WORD = 8;
-const ACCOUNT_KEY_WORDS = 9;
 
-export interface AccountKey {
-  readonly owner: AccountId;
-  readonly subaccount: number;
-}
+export type { AccountKey };
 
 export class Store implements Undoable {
   readonly context: MarginContext;
@@ -31,7 +25,8 @@ export class Store implements Undoable {
   /** X44: by the slot of the subaccount, what its standing offer still takes. */
   readonly offers = new Map<number, number>();
   readonly watch: WatchList = new WatchList(this);
-  /** By market. */
+  readonly series = new SeriesList();
+  /** The perpetuals, by market. */
   contracts: readonly Contract[] = [];
   /** MC1: the grains that the flushed edits since the last check have created. */
   imbalance = 0;
@@ -40,17 +35,38 @@ export class Store implements Undoable {
   #isUndone = false;
   #isBuilt = false;
   readonly #pending: (Pool | Contract | Account | Position)[] = [];
-  readonly #key = new Uint32Array(ACCOUNT_KEY_WORDS + 1);
-  readonly #other = new Uint32Array(ACCOUNT_KEY_WORDS + 1);
+  readonly #keys: Keys;
   readonly #value = new Uint32Array(32);
 
   constructor(context: MarginContext, limits: MarginLimits) {
     this.context = context;
     this.limits = limits;
+    this.#keys = new Keys(context);
   }
 
   contract(market: number): Contract | undefined {
     return this.#byMarket.get(market);
+  }
+
+  /** A perpetual or a series. */
+  cleared(market: number): Contract | undefined {
+    return this.#byMarket.get(market) ?? this.series.get(market);
+  }
+
+  /** X93: reads the series, and again the accounts that hold them or are vaults. Margin is built before the module that lists them. */
+  addSeries(rules: SeriesRules): void {
+    const { series } = this;
+    this.sync();
+    series.rules = rules;
+    for (const market of rules.markets()) series.load(market);
+    for (const slot of [...series.unread, ...rules.vaultSlots()]) this.#reloadAccount(slot);
+    series.unread.clear();
+  }
+
+  /** Call when the record of a series has been added or removed, with the store flushed. */
+  loadSeries(market: number): void {
+    this.context.undo.saveAction(this, KIND.contract, market);
+    this.series.load(market);
   }
 
   clock(): ValuesOf<MarginContext["api"]["tables"]["clock"]["value"]> {
@@ -67,16 +83,17 @@ export class Store implements Undoable {
   }
 
   keyOf(account: Account): AccountKey {
-    this.context.tables.accounts.readKey(account.entry, this.#other, 0);
-    return { owner: idText<AccountId>(this.#other, 0), subaccount: this.#other[NUMBER_WORD] as number };
+    return this.#keys.of(account);
   }
 
   /** Sets `isActive` of all contracts. The state of a market can change with any operation. */
   noteActivity(): void {
     const { markets } = this.context;
-    for (const contract of this.contracts) {
+    const note = (contract: Contract): void => {
       contract.isActive = contract.status === STATUS.live && markets.stateOf(contract.market) === MARKET_STATES.open;
-    }
+    };
+    this.contracts.forEach(note);
+    this.series.all.forEach(note);
   }
 
   editPool(pool: Pool): void {
@@ -110,7 +127,8 @@ export class Store implements Undoable {
         this.imbalance += row.fees - row.held - row.savedBalance;
         row.savedBalance = row.fees - row.held;
         this.#save(pools, row);
-      } else this.#save(marks, row);
+      } else if (row.rules === undefined) this.#save(marks, row);
+      else row.rules.save(row);
     }
   }
 
@@ -144,12 +162,8 @@ export class Store implements Undoable {
     if (this.#isBuilt) return;
     this.#isBuilt = true;
     const { pools, marks, accounts } = this.context.tables;
-    const firstWordOf = (table: WordTable, entry: number): number => {
-      table.readKey(entry, this.#key, 0);
-      return this.#key[0] as number;
-    };
-    for (let entry = pools.next(0); entry !== 0; entry = pools.next(entry)) this.#loadPool(firstWordOf(pools, entry));
-    for (let entry = marks.next(0); entry !== 0; entry = marks.next(entry)) this.#loadContract(firstWordOf(marks, entry));
+    for (let entry = pools.next(0); entry !== 0; entry = pools.next(entry)) this.#loadPool(this.#keys.firstWordOf(pools, entry));
+    for (let entry = marks.next(0); entry !== 0; entry = marks.next(entry)) this.#loadContract(this.#keys.firstWordOf(marks, entry));
     // In the order of the slots, so that accounts that are valued one after the other lie close in memory.
     const entries = new Map<number, number>();
     for (let entry = accounts.next(0); entry !== 0; entry = accounts.next(entry)) {
@@ -194,7 +208,7 @@ export class Store implements Undoable {
     const account = new Account(slot, pool);
     this.editAccount(account);
     account.mode = mode;
-    account.entry = accounts.insert(this.#wordsOf({ owner, subaccount }), 0);
+    account.entry = accounts.insert(this.#keys.wordsOf({ owner, subaccount }), 0);
     this.#place(account);
     return account;
   }
@@ -224,10 +238,11 @@ export class Store implements Undoable {
     const position = account.positionIn(contract) ?? new Position(account, contract);
     this.editPosition(position);
     if (position.entry !== 0) return position;
-    position.entry = this.context.tables.positions.insert(this.#keyBelow(account, contract.market), 0);
+    position.entry = this.context.tables.positions.insert(this.#keys.below(account, contract.market), 0);
     const before = account.positions.findLastIndex((other) => other.contract.market < contract.market);
     account.positions = account.positions.toSpliced(before + 1, 0, position);
     contract.holders.add(position);
+    if (contract.rules !== undefined) this.series.noteHolder(account);
     return position;
   }
 
@@ -238,10 +253,12 @@ export class Store implements Undoable {
     position.entry = 0;
     account.positions = account.positions.toSpliced(account.positions.indexOf(position), 1);
     contract.holders.delete(position);
+    if (contract.rules !== undefined) this.series.noteHolder(account);
   }
 
   removeIfEmpty(position: Position): void {
-    if (position.size === 0 && !position.hasOrders && position.account.mode !== MODE.fund) this.removePosition(position);
+    if (position.size !== 0 || position.hasOrders) return;
+    if (!position.account.isFund || position.contract.rules !== undefined) this.removePosition(position);
   }
 
   addTrigger(account: Account, trigger: Trigger): void {
@@ -253,7 +270,7 @@ export class Store implements Undoable {
   removeTrigger(account: Account, trigger: Trigger): void {
     const { tables, undo } = this.context;
     undo.saveAction(this, KIND.account, account.slot);
-    tables.triggers.remove(tables.triggers.find(this.#keyBelow(account, trigger.id), 0));
+    tables.triggers.remove(tables.triggers.find(this.#keys.below(account, trigger.id), 0));
     account.triggers = account.triggers.filter((other) => other !== trigger);
     this.contract(trigger.market)?.triggers.delete(trigger);
     this.watch.noteAccount(account.slot);
@@ -285,18 +302,6 @@ export class Store implements Undoable {
     table.writeValue(row.entry, this.#value, 0);
   }
 
-  #wordsOf(key: AccountKey): Uint32Array {
-    this.#key[NUMBER_WORD] = 0;
-    this.context.api.tables.accounts.key.encode(key, new Uint8Array(this.#key.buffer), 0);
-    return this.#key;
-  }
-
-  #keyBelow(account: Account, last: number): Uint32Array {
-    this.context.tables.accounts.readKey(account.entry, this.#key, 0);
-    this.#key[ACCOUNT_KEY_WORDS] = last;
-    return this.#key;
-  }
-
   #place(account: Account): void {
     while (this.accounts.length < account.slot) this.accounts.push(undefined);
     this.accounts[account.slot] = account;
@@ -324,12 +329,14 @@ export class Store implements Undoable {
     const { tables, markets, bank } = this.context;
     const listing = tables.listings.get({ market });
     const count = this.#byMarket.size;
-    if (listing === undefined) this.#byMarket.delete(market);
-    else {
+    if (listing === undefined) {
+      this.#byMarket.delete(market);
+      this.series.load(market);
+    } else {
       const pool = this.pools.get(listing.asset) as Pool;
       const contract =
         this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
-      contract.listing = listing;
+      for (const each of [contract, ...this.series.of(contract)]) each.listing = listing;
       this.#byMarket.set(market, contract);
       this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));
     }
@@ -350,9 +357,10 @@ export class Store implements Undoable {
     for (const trigger of this.accounts[slot]?.triggers ?? []) this.contract(trigger.market)?.triggers.delete(trigger);
     if (slot < this.accounts.length) this.accounts[slot] = undefined;
     this.offers.delete(slot);
+    this.series.holders.delete(slot);
     this.watch.noteAccount(slot);
     const id = markets.subaccountAt(slot);
-    const entry = id === undefined ? 0 : tables.accounts.find(this.#wordsOf({ owner: id.owner, subaccount: id.number }), 0);
+    const entry = id === undefined ? 0 : tables.accounts.find(this.#keys.wordsOf({ owner: id.owner, subaccount: id.number }), 0);
     if (entry !== 0) this.#loadAccount(entry);
   }
 
@@ -363,28 +371,21 @@ export class Store implements Undoable {
     this.#read(accounts, account, entry);
     this.#place(account);
     this.watch.noteAccount(account.slot);
-    account.positions = this.#entriesBelow(positions, account).map(([at, market]) => {
-      const position = new Position(account, this.contract(market) as Contract);
+    account.positions = this.#keys.entriesBelow(positions, account).flatMap(([at, market]) => {
+      const contract = this.cleared(market);
+      if (contract === undefined) this.series.unread.add(account.slot);
+      if (contract === undefined) return [];
+      const position = new Position(account, contract);
       this.#read(positions, position, at);
       position.contract.holders.add(position);
       return position;
     });
-    for (const [, id] of this.#entriesBelow(triggers, account)) {
+    this.series.noteHolder(account);
+    account.isVault = this.series.rules?.isVault(account.slot) ?? false;
+    for (const [, id] of this.#keys.entriesBelow(triggers, account)) {
       this.#attach(account, { ...(triggers.get({ ...this.keyOf(account), id }) as Trigger), id, slot: account.slot });
     }
-    if (offers.find(this.#keyBelow(account, 0), 0) !== 0) this.offers.set(account.slot, offers.get(this.keyOf(account))?.grains ?? 0);
-  }
-
-  /** The entries whose key begins with the account's, each with the last word of its key. */
-  #entriesBelow(table: WordTable, account: Account): (readonly [number, number])[] {
-    const key = this.#keyBelow(account, 0);
-    const found: (readonly [number, number])[] = [];
-    for (let entry = table.seek(key, 0); entry !== 0; entry = table.next(entry)) {
-      table.readKey(entry, this.#other, 0);
-      if (this.#other.some((word, index) => index < ACCOUNT_KEY_WORDS && word !== key[index])) break;
-      found.push([entry, this.#other[ACCOUNT_KEY_WORDS] as number]);
-    }
-    return found;
+    if (offers.find(this.#keys.below(account, 0), 0) !== 0) this.offers.set(account.slot, offers.get(this.keyOf(account))?.grains ?? 0);
   }
 }
 

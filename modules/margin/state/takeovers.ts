@@ -8,18 +8,14 @@ import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract } from "./records.ts";
+import type { Leg } from "./series.ts";
 import type { Store } from "./store.ts";
 import { discountOf, equityOf, initialOf, isOpenToTakeover, keepOf, maintenanceOf, needOf, worstOf } from "./valuation.ts";
-
-/** The taker buys `lots`, or sells if they are negative. */
-interface Leg {
-  readonly contract: Contract;
-  readonly lots: number;
-}
 
 export interface Takeover {
   readonly taker: Account;
   readonly account: Account;
+  /** As the taker trades them. */
   readonly legs: readonly Leg[];
   /** Of the legs at the marks. */
   readonly value: number;
@@ -48,10 +44,16 @@ export function planTakeover(
     const lots = contract.isActive ? Math.sign(size) * mulDivFloor(Math.abs(size), sharePpm, PPM) : 0;
     if (lots === 0) continue;
     legs.push({ contract, lots });
-    value += Math.abs(lots) * contract.price.lotValue;
+    value += Math.abs(lots) * contract.notional;
     relief += keepOf(contract, size) - keepOf(contract, size - lots);
   }
   if (sharePpm !== WHOLE_SHARE_PPM && value < SHARE_UNITS_MIN * account.pool.unit) return "badShare";
+  if (account.rules !== undefined) {
+    const given = legs.map(({ contract, lots }) => ({ contract, lots: -lots }));
+    relief = maintenanceOf(account) - account.rules.maintenanceOf(account, given, "price");
+    // X98: the share would only remove a hedge.
+    if (relief <= 0) return "notOpenToTakeover";
+  }
   const equity = mulDivFloor(equityOf(account), relief, maintenanceOf(account));
   return whyNotTaken(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
 }
@@ -77,7 +79,7 @@ export function lotsForSale(store: Store, contract: Contract): number {
   const fund = store.fundOf(contract);
   const lots = Math.abs(fund.positionIn(contract)?.size ?? 0);
   const lotDiscount = discountOf(contract) * contract.listing.tickValue;
-  return lotDiscount === 0 ? lots : Math.min(lots, Math.floor(Math.max(0, equityOf(fund) - contract.floor) / lotDiscount));
+  return lotDiscount === 0 ? lots : Math.min(lots, Math.floor(Math.max(0, equityOf(fund) - contract.perpetual.floor) / lotDiscount));
 }
 
 export function planFundSale(store: Store, taker: Account, contract: Contract, sizeMax: number): FundSale | MarginError {
@@ -85,8 +87,8 @@ export function planFundSale(store: Store, taker: Account, contract: Contract, s
   if (size === 0) return "fundCannotSell";
   const sign = Math.sign(store.fundOf(contract).positionIn(contract)?.size ?? 0);
   const discount = discountOf(contract);
-  const { mark, lotValue } = contract.price;
-  const sale = { taker, contract, lots: sign * size, price: mark - sign * discount, value: size * lotValue };
+  const { mark } = contract.price;
+  const sale = { taker, contract, lots: sign * size, price: mark - sign * discount, value: size * contract.notional };
   return whyNotTaken(store, taker, [sale], size * discount * contract.listing.tickValue) ?? sale;
 }
 
@@ -99,6 +101,12 @@ export function sellFromFund(store: Store, sale: FundSale): void {
 
 /** `gain` is the equity that comes with the legs. */
 function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
+  const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
+  if (rules !== undefined) {
+    const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;
+    const isCovered = equityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders");
+    return store.whyNoPositions(taker, opened) ?? rules.whyNotHeld(taker) ?? (isCovered ? undefined : "marginTooLow");
+  }
   let initial = initialOf(taker);
   let opened = 0;
   for (const { contract, lots } of legs) {

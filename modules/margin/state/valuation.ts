@@ -3,6 +3,7 @@
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price } from "./records.ts";
+import { NO_LEGS } from "./series.ts";
 
 /** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 grains. */
 export const owedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
@@ -18,6 +19,20 @@ export function equityOf({ cash, positions }: Account): number {
   let equity = cash;
   for (const position of positions) equity += worthOf(position, position.contract.price);
   return equity;
+}
+
+/** At the `watched` prices. */
+export function watchedEquityOf({ cash, positions }: Account): number {
+  let equity = cash;
+  for (const position of positions) equity += worthOf(position, position.contract.watched);
+  return equity;
+}
+
+export function watchedMaintenanceOf(account: Account): number {
+  if (account.rules !== undefined) return account.rules.maintenanceOf(account, NO_LEGS, "watched");
+  let maintenance = 0;
+  for (const { contract, size } of account.positions) maintenance += keepOf(contract, size, contract.watched.lotValue);
+  return maintenance;
 }
 
 /** Of all its positions at the marks, whatever their side. */
@@ -36,12 +51,14 @@ export function initialPpmAt({ listing, price, pool }: Contract, longs: number):
 }
 
 /** X37: the cap on open interest in lots. */
-export function capLotsOf({ listing, price, pool }: Contract): number {
+export function capLotsOf(contract: Contract): number {
+  const { listing, price, pool, rules } = contract;
+  if (rules !== undefined) return rules.capLotsOf(contract);
   return price.mark === 0 ? 0 : Math.min(LOTS_MAX, Math.floor((listing.capUnits * pool.unit) / price.lotValue));
 }
 
 /** X90: the largest position that orders may lead to. */
-export const lotsMaxOf = ({ price }: Contract): number => Math.min(LOTS_MAX, Math.floor(CAPS_MAX / price.lotValue));
+export const lotsMaxOf = ({ notional }: Contract): number => Math.min(LOTS_MAX, Math.floor(CAPS_MAX / notional));
 
 /** X36: the initial margin of so many lots. */
 export function needOf(contract: Contract, lots: number, longs = contract.longs): number {
@@ -59,13 +76,17 @@ export function keepOf(contract: Contract, size: number, lotValue = contract.pri
 export const worstOf = ({ size, buys, sells }: Position, lots = 0): number => Math.max(size + lots + buys, sells - size - lots);
 
 /** X35: with open orders. */
-export function initialOf({ positions }: Account): number {
+export function initialOf(account: Account): number {
+  const { positions, rules } = account;
+  if (rules !== undefined) return rules.initialOf(account, NO_LEGS, "withOrders");
   let initial = 0;
   for (const position of positions) initial += needOf(position.contract, worstOf(position));
   return initial;
 }
 
-export function maintenanceOf({ positions }: Account): number {
+export function maintenanceOf(account: Account): number {
+  const { positions, rules } = account;
+  if (rules !== undefined) return rules.maintenanceOf(account, NO_LEGS, "price");
   let maintenance = 0;
   for (const { contract, size } of positions) maintenance += keepOf(contract, size);
   return maintenance;
@@ -76,8 +97,15 @@ export const freeMarginOf = (account: Account): number => Math.max(0, equityOf(a
 /** How many lots of a position of this size an order can close. */
 export const reducibleOf = (size: number, isSell: boolean): number => Math.max(0, isSell ? size : -size);
 
-/** X43, X45: m/2 of the mark, in ticks. */
-export const discountOf = (contract: Contract): number => Math.floor((contract.price.mark * contract.maintenancePpm) / (2 * PPM));
+/** X43, X45: m/2 of the mark, in ticks. X99: a quarter of an option's mark, but at most 0.25 % of its forward. */
+export function discountOf({ price, maintenancePpm, isOption, forward }: Contract): number {
+  return Math.floor(isOption ? Math.min(price.mark / 4, forward / 400) : (price.mark * maintenancePpm) / (2 * PPM));
+}
+
+/** X54: the initial rate, which for an option is a share of its forward. */
+export function bandPpmOf({ price, listing, isOption, forward }: Contract): number {
+  return isOption && price.mark !== 0 ? Math.floor((forward * listing.initialPpm) / price.mark) : listing.initialPpm;
+}
 
 /** X43: h in steps of 1/1,024. */
 export const rankOf = (equity: number, maintenance: number): number => mulDivFloor(equity, 1_024, maintenance);

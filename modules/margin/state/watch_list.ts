@@ -12,7 +12,7 @@ import { POSITION_UNITS_MIN } from "../limits.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
-import { keepOf, owedFor } from "./valuation.ts";
+import { hasActiveLots, keepOf, owedFor, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
 
 /** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation.
  *  `reserve` is what its triggers need (X70). */
@@ -23,7 +23,7 @@ const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, length:
 /** The sets that an account is in. */
 const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8, uncovered: 16, all: 31 } as const;
 /** `isDue`: it waits for a valuation. `isChanged`: its copy is out of date. */
-const FLAG = { isDue: 32, isChanged: 64, isCalled: 128, hasTopUp: 256 } as const;
+const FLAG = { isDue: 32, isChanged: 64, isCalled: 128, hasTopUp: 256, isScanned: 512 } as const;
 const CONTRACT_ENTRIES = 512;
 /** More than rounding can add to the equity and margin of one position. */
 const ROUNDING_GRAINS = 4;
@@ -44,6 +44,8 @@ export class WatchList {
   readonly uncovered = new SlotSet();
   readonly #store: Watched;
   readonly #due: number[] = [];
+  /** The accounts that have neither bounds nor a copy of their lots. */
+  readonly #scanned = new SlotSet();
   #isPriceNoted = false;
   /** By slot. */
   #flags = new Uint16Array(0);
@@ -77,6 +79,7 @@ export class WatchList {
 
   /** Call `Store.noteActivity` first. */
   hasActiveLots(slot: number): boolean {
+    if (((this.#flags[slot] as number) & FLAG.isScanned) !== 0) return hasActiveLots(this.#store.accounts[slot] as Account);
     let entry = this.#accounts[ACCOUNT.length * slot + ACCOUNT.first] as number;
     while (entry !== 0 && !this.#contractOf(entry).isActive) entry = this.#lots[LOTS.length * entry + LOTS.next] as number;
     return entry !== 0;
@@ -97,12 +100,14 @@ export class WatchList {
   }
 
   refresh(): void {
+    if (this.#isPriceNoted) for (const slot of this.#scanned.slots()) this.#enqueue(slot, 0);
     if (this.#isPriceNoted && this.#readPrices()) this.#compareBounds();
     const due = this.#due;
     for (let index = 0; index < due.length; index++) {
       const slot = due[index] as number;
       if (((this.#flags[slot] as number) & FLAG.isChanged) !== 0) this.#copy(slot);
-      this.#value(slot);
+      if (((this.#flags[slot] as number) & FLAG.isScanned) === 0) this.#value(slot);
+      else this.#scan(slot);
     }
     due.length = 0;
   }
@@ -148,8 +153,10 @@ export class WatchList {
   #copy(slot: number): void {
     const found = this.#store.accounts[slot];
     const account = found?.mode === MODE.fund ? undefined : found;
+    const scanned = account?.isScanned ? FLAG.isScanned : 0;
+    if (scanned !== ((this.#flags[slot] as number) & FLAG.isScanned)) this.#scanned.toggle(slot);
     let first = 0;
-    for (const { entry, size, whole, fraction, contract } of account?.positions ?? []) {
+    for (const { entry, size, whole, fraction, contract } of scanned === 0 ? (account?.positions ?? []) : []) {
       if (size === 0) continue;
       if (BOUND.length * entry >= this.#boundsEnd) this.#extendTo(entry);
       const at = LOTS.length * entry;
@@ -167,7 +174,18 @@ export class WatchList {
     this.#accounts[at + ACCOUNT.forcedSecond] = account?.forcedSecond ?? 0;
     this.#accounts[at + ACCOUNT.reserve] = account === undefined ? 0 : account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
     const terms = (account?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
-    this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms;
+    this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms | scanned;
+  }
+
+  #scan(slot: number): void {
+    const account = this.#store.accounts[slot] as Account;
+    const at = ACCOUNT.length * slot;
+    const equity = watchedEquityOf(account);
+    const maintenance = watchedMaintenanceOf(account);
+    const reserve = this.#accounts[at + ACCOUNT.reserve] as number;
+    this.#accounts[at + ACCOUNT.equity] = equity;
+    this.#accounts[at + ACCOUNT.maintenance] = maintenance;
+    this.#setZones(slot, equity, maintenance, reserve === 0 ? 0 : Math.max(equity, 2 * maintenance) - reserve);
   }
 
   #value(slot: number): void {
@@ -217,7 +235,7 @@ export class WatchList {
   #setZones(slot: number, equity: number, maintenance: number, cover: number): number {
     const before = this.#flags[slot] as number;
     const isLow = 4 * equity < 5 * maintenance;
-    let flags = before & (FLAG.isCalled | FLAG.hasTopUp);
+    let flags = before & (FLAG.isCalled | FLAG.hasTopUp | FLAG.isScanned);
     if (equity < 0) flags |= ZONE.negative;
     if (equity < maintenance) flags |= ZONE.unsafe;
     if ((flags & FLAG.isCalled) !== 0 ? 2 * equity >= 3 * maintenance : isLow) flags |= ZONE.call;

@@ -1,0 +1,21 @@
+/** What margin offers to later modules, which find a `MarginService` in their context. They work on margin's own objects, so the rules of
+ *  store.ts hold for them too: `sync` before any use, `edit` before any change, and `flush` before an undo scope begins or ends. Margin is
+ *  built before they are created, so they register in their hook `rebuild`. */
+
+import type { Store } from "./store.ts";
+
+export interface MarginService {
+  readonly store: Store;
+}
+
+export { LOT_VALUE_MAX, LOTS_MAX, MARK_MAX, POSITION_UNITS_MIN } from "../limits.ts";
+export { openAccount, ownSlotOf, whyNotReleased } from "./accounts.ts";
+export { addCash, changePosition } from "./bookings.ts";
+export { checkStep } from "./clearing.ts";
+export { emitClosed } from "./events.ts";
+export { holdersOf } from "./losses.ts";
+export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
+export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
+export { type Fill, type Leg, type NewPrice, NO_LEGS, type Order, type SeriesRules } from "./series.ts";
+export * from "./valuation.ts";
+export type { Store };
