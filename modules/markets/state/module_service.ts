@@ -114,6 +114,10 @@ export class ModuleService implements MarketsService {
     return this.isInAuction(market) ? this.#state.markets.get(market, MARKET.batchMs) : 0;
   }
 
+  auctionAtMsOf(market: number): number {
+    return this.#state.markets.getInteger(this.#read(market), MARKET.auctionAtMs);
+  }
+
   setAuction(market: number, batchMs: number): void {
     this.#beforeChange(1);
     if (batchMs >>> 0 !== batchMs) throw new TypeError("batchMs: expected a whole number below 2^32");

@@ -96,6 +96,8 @@ export interface MarketsService {
   isInAuction(market: number): boolean;
   /** The time between auctions; 0: none is repeated, 1: one in every block. */
   batchMsOf(market: number): number;
+  /** When the next auction is due; 0: there is none. */
+  auctionAtMsOf(market: number): number;
   setAuction(market: number, batchMs: number): void;
 
   /** The book as it was before the block, until the markets trade. A price of 0 means none. */

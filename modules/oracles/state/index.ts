@@ -73,7 +73,8 @@ export const state = implement(oracles, (context: Context) => {
   };
 });
 
-function serviceOf({ tables: { terms, numbers, indices, bounds } }: Context): OracleService {
+function serviceOf(context: Context): OracleService {
+  const { terms, numbers, indices, bounds, reports } = context.tables;
   const { offsets, fields } = oracles.tables.indices.value;
   const valid = new Uint8Array(1);
   fields.status.encode("valid", valid, 0);
@@ -87,6 +88,8 @@ function serviceOf({ tables: { terms, numbers, indices, bounds } }: Context): Or
   return {
     feed: (feed) => terms.get({ feed }),
     feedOf: (symbol) => (isFeedSymbol(symbol) ? (numbers.get({ symbol })?.feed ?? 0) : 0),
+    reportersOf: (feed) => reportsOf(context, feed).map(({ reporter }) => reporter),
+    isReporter: (feed, account) => reports.find(Uint32Array.of(feed, ...account), 0) !== 0,
     boundJumps(key, jumpPpm) {
       if (jumpPpm === undefined) bounds.delete(key);
       else bounds.put(key, { jumpPpm });

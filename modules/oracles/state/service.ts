@@ -1,6 +1,8 @@
 /** What later modules find in their context as `oracles`. Only `boundJumps` writes. Its results change only in the first block of a second, before
  *  the hooks of later modules (X49), and when a feed is set (X88). */
 
+import type { AccountId } from "../../../types/ids.ts";
+
 export interface FeedTerms {
   /** Such as "BTC/USD". It never changes. */
   readonly symbol: string;
@@ -15,6 +17,10 @@ export interface OracleService {
   feed(feed: number): FeedTerms | undefined;
   /** The number of the feed with this symbol, or 0. */
   feedOf(symbol: string): number;
+  /** By ascending id. */
+  reportersOf(feed: number): readonly AccountId[];
+  /** `account` is an id as eight words. */
+  isReporter(feed: number, account: Uint32Array): boolean;
   /** X88: keeps the feed's jump limit from rising above this, for the sake of one market. Undefined ends that. */
   boundJumps(key: { readonly feed: number; readonly market: number }, jumpPpm: number | undefined): void;
   /** The last valid index, below 2^48. It is 0 if there has been none, or if the feed does not exist. */

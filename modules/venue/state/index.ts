@@ -22,6 +22,7 @@ export const state = implement(venue, (context: Context) => {
   const announcements = new Announcements(context);
   const service: VenueService = {
     isApproved: () => signers.isApproved(sender.words, 0),
+    isKey: () => signers.positionOf(sender.id) >= 0,
     isGuardian: () => signers.isGuardian(sender.id),
     overtake(wouldUndo) {
       for (const found of announcements.all()) if (wouldUndo(found)) announcements.drop(found.announcement, "overtaken");

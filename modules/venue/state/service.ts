@@ -6,6 +6,8 @@ export interface VenueService {
   /** Has the venue approved the running operation? An announcement runs by itself when it is due, once, with the account of the venue module
    *  as its sender. A venue with a threshold of 1 and no delay needs no announcement: its keys may also send the operation themselves. */
   isApproved(): boolean;
+  /** Is the sender one of the keys? A module lets one key do at once what changes nothing for anybody who stays away from it. */
+  isKey(): boolean;
   /** Is the sender the guardian? A module lets it do at once what only lowers risk, such as lowering a cap. */
   isGuardian(): boolean;
   /** Ends the waiting announcements that would undo what the guardian has just done. It reads all of them. */

@@ -1,0 +1,48 @@
+/** The bounds and constants of the options module (SPEC.md). Validators must agree on them, because they decide result codes and margins. */
+
+import { assert } from "../../types/assert.ts";
+import { EXPIRIES_MAX, SERIES_MAX } from "../../types/options/series.ts";
+import { options } from "./api.ts";
+
+export interface OptionsLimits {
+  /** X93: on the chain at one time, and series that are listed on one day. */
+  readonly seriesMax: number;
+  readonly expiriesMax: number;
+  readonly dailySeriesMax: number;
+  /** X96: the accounts that have lots or orders in series. */
+  readonly portfoliosMax: number;
+  /** X95: the positions and series that one block settles. */
+  readonly settledMax: number;
+  /** X67: on the chain. */
+  readonly vaultsMax: number;
+  readonly shareholdingsMax: number;
+}
+
+export const OPTIONS_LIMITS: OptionsLimits = {
+  seriesMax: SERIES_MAX,
+  expiriesMax: EXPIRIES_MAX,
+  dailySeriesMax: SERIES_MAX,
+  portfoliosMax: 8_192,
+  settledMax: 8_192,
+  vaultsMax: 2 ** 20,
+  shareholdingsMax: 2 ** 23,
+};
+
+/** X96: the open interest in the series of one asset, in grains: what fills may reach, and what new forwards may. */
+export const NOTIONAL_MAX = 2 ** 48;
+export const EXPOSURE_MAX = 3 * 2 ** 48;
+/** X95: the seconds for which one index counts at most. */
+export const SAMPLE_SECONDS_MAX = 5;
+/** X40: the least move, the largest fall, and the margin of a sold option as a share of its forward. */
+export const MOVE_PPM_MIN = 150_000;
+export const FALL_PPM_MAX = 900_000;
+export const SOLD_PPM = 10_000;
+/** X100. */
+export const SHARES_MAX = 2 ** 52;
+export const DAY_MS = 86_400_000;
+
+const { tables } = options;
+assert(SERIES_MAX < 2 ** tables.series.depth, "series fit their table");
+assert(EXPIRIES_MAX < 2 ** tables.surfaces.depth, "expiries fit their table");
+assert(OPTIONS_LIMITS.vaultsMax < 2 ** tables.vaultTerms.depth, "vaults fit their table");
+assert(OPTIONS_LIMITS.shareholdingsMax < 2 ** tables.shares.depth, "shareholdings fit their table");

@@ -1,0 +1,82 @@
+/** X93: the venue lists series, and settles an expiry early. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { decodeWords, STRIKE_BYTES, TENOR_DAYS_MAX } from "../../../types/options/series.ts";
+import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
+import { DAY_MS } from "../limits.ts";
+import type { ExpiryKey, ExpiryRecord, Input, Outcome, Parts } from "./context.ts";
+import { putExpiry } from "./marks.ts";
+import { allSeries, expiriesOf, type Series } from "./series.ts";
+
+const UNMARKED: ExpiryRecord = {
+  status: "stale",
+  forward: 0,
+  markedMs: 0,
+  reportedForward: 0,
+  reportedIndex: 0,
+  sum: 0,
+  sampled: 0,
+  volatilities: new Uint8Array(),
+};
+const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
+
+type Wanted = Pick<Series, "kind" | "strike">;
+
+export function list(parts: Parts, input: Input<"list">): Outcome {
+  const { context, store, limits } = parts;
+  const { tables, venue, block, parameters } = context;
+  const { perpetual, expiryMs, batchMs } = input;
+  const key = { perpetual, expiryMs };
+  if (!venue.isKey() && !venue.isApproved()) return "notVenueKey";
+  const contract = store.contract(perpetual);
+  if (contract === undefined || contract.status === STATUS.settling) return "perpetualNotFound";
+  const aheadMs = expiryMs - block.timeMs;
+  if (expiryMs % 1_000 !== 0 || aheadMs <= 1_000 * parameters.windowSeconds || aheadMs > TENOR_DAYS_MAX * DAY_MS) return "badExpiry";
+  const record = tables.surfaces.get(key);
+  if (record?.status === "settling") return "badExpiry";
+  const wanted = wantedOf(contract, input);
+  if (wanted === undefined) return "badStrikes";
+  const listed = allSeries(parts).filter((series) => series.perpetual === contract && series.expiryMs === expiryMs);
+  const added = wanted.filter(({ kind, strike }) => !listed.some((series) => series.kind === kind && series.strike === strike));
+  if (added.length === 0) return "seriesExists";
+  const day = Math.floor(block.timeMs / DAY_MS);
+  const before = tables.listed.get({});
+  const count = (before?.day === day ? before.count : 0) + added.length;
+  if (count > limits.dailySeriesMax || tables.series.count + added.length > limits.seriesMax) return "noRoom";
+  if (record === undefined && tables.surfaces.count >= limits.expiriesMax) return "noRoom";
+  tables.listed.put({}, { day, count });
+  if (record === undefined) tables.surfaces.put(key, UNMARKED);
+  return added.every((each) => addSeries(parts, contract, { ...key, ...each, batchMs })) ? "ok" : "noRoom";
+}
+
+export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): Outcome {
+  const { venue } = parts.context;
+  const expiry = expiriesOf(parts).find(({ key }) => key.perpetual === perpetual && key.expiryMs === expiryMs);
+  if (expiry === undefined || expiry.record.status === "settling") return "expiryNotFound";
+  if (!venue.isApproved() && !(venue.isGuardian() && expiry.series.every(({ longs }) => longs === 0))) return "notApproved";
+  for (const { market } of expiry.series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
+  putExpiry(parts, expiry, { ...expiry.record, status: "settling" });
+  return "ok";
+}
+
+/** In the order of their markets. Undefined if there is none, or if a strike is out of order or range. */
+function wantedOf({ listing }: Contract, { hasFuture, kinds, strikes: bytes }: Input<"list">): Wanted[] | undefined {
+  const strikes = decodeWords(bytes);
+  const isValid = (strike: number, at: number): boolean =>
+    strike > (strikes[at - 1] ?? 0) && strike < MARK_MAX && strike * listing.tickValue < LOT_VALUE_MAX;
+  if (bytes.length % STRIKE_BYTES !== 0 || !strikes.every(isValid) || (!hasFuture && strikes.length === 0)) return undefined;
+  const listedOptions = strikes.flatMap((strike) => KINDS[kinds].map((kind) => ({ kind, strike })));
+  return hasFuture ? [{ kind: "future", strike: 0 }, ...listedOptions] : listedOptions;
+}
+
+/** Returns false if the markets have no room. */
+function addSeries({ context, store }: Parts, { listing }: Contract, terms: ExpiryKey & Wanted & { readonly batchMs: number }): boolean {
+  const { markets } = store.context;
+  const market = markets.openContract({ quote: listing.asset, lot: listing.lot, tickValue: listing.tickValue });
+  if (market < 0) return false;
+  context.tables.series.put({ market }, { ...terms, mark: 0, longs: 0, shorts: 0 });
+  store.loadSeries(market);
+  if (terms.batchMs !== 0) markets.setAuction(market, terms.batchMs);
+  context.emit.seriesListed({ market, ...terms });
+  return true;
+}

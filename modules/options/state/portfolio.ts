@@ -1,0 +1,159 @@
+/** X40: the margin of an account with series, and the orders and fills that it allows (X97). Nothing here changes anything. */
+
+import type { Account, Contract, Fill, Leg, Order, Price } from "../../margin/state/service.ts";
+import * as margin from "../../margin/state/service.ts";
+import { SOLD_PPM } from "../limits.ts";
+import { lotLossesOf, SCENARIOS, worstLossOf } from "./scenarios.ts";
+import type { SeriesPrice } from "./series.ts";
+
+const { NO_LEGS, STATUS } = margin;
+
+type Prices = "price" | "watched";
+
+/** A position, or what it would be after a leg. */
+interface Held {
+  readonly contract: Contract;
+  readonly size: number;
+  readonly buys: number;
+  readonly sells: number;
+}
+
+const sums = new Float64Array(SCENARIOS);
+
+export function maintenanceOf(account: Account, legs: readonly Leg[], prices: Prices): number {
+  const positions = heldAfter(account, legs);
+  const underlyings = underlyingsOf(positions);
+  let maintenance = 0;
+  for (const perpetual of underlyings) maintenance += portfolioMarginOf(positions, perpetual, prices);
+  for (const { contract, size } of positions) {
+    if (isAlone(contract, underlyings)) maintenance += margin.keepOf(contract, size, contract[prices].lotValue);
+  }
+  return maintenance;
+}
+
+export function initialOf(account: Account, legs: readonly Leg[], orders: "withOrders" | "withoutOrders"): number {
+  const positions = heldAfter(account, legs);
+  const underlyings = underlyingsOf(positions);
+  let initial = 0;
+  for (const perpetual of underlyings) initial += initialFor(portfolioMarginOf(positions, perpetual, "price"));
+  for (const position of positions) {
+    const { contract, size } = position;
+    if (isFixed(contract)) continue;
+    const longs = legs.find((leg) => leg.contract === contract)?.longs ?? contract.longs;
+    const { buys, sells } = orders === "withOrders" ? position : { buys: 0, sells: 0 };
+    if (isAlone(contract, underlyings)) initial += margin.needOf(contract, Math.max(size + buys, sells - size), longs);
+    else initial += surchargeOf(contract, Math.abs(size), longs) + orderMarginOf({ contract, size, buys, sells });
+  }
+  return initial;
+}
+
+/** Undefined for a perpetual or future of an underlying on which the account has no options. */
+export function coveredLots(account: Account, contract: Contract, { isSell, size, buys, sells }: Order): number | undefined {
+  if (isAlone(contract, underlyingsOf(account.positions))) return undefined;
+  const position = account.positionIn(contract);
+  const held = position?.size ?? 0;
+  const others = initialOf(account, NO_LEGS, "withOrders") - (position === undefined ? 0 : orderMarginOf(position));
+  const available = Math.max(margin.equityOf(account) - others, orderMarginOf({ contract, size: held, buys, sells }));
+  const adding = Math.min(margin.lotsMaxOf(contract), Math.floor(available / lotMarginOf(contract, isSell)));
+  return Math.max(0, Math.min(size, margin.reducibleOf(held, isSell) + adding - (isSell ? sells : buys)));
+}
+
+export function stands(fill: Fill): boolean {
+  const { account, contract, lots, equity, equityAfter, isForced } = fill;
+  if (equityAfter < 0) return false;
+  if (isForced && isAlone(contract, underlyingsOf(account.positions))) return true;
+  if (!isForced && equityAfter >= initialOf(account, [fill], "withoutOrders")) return true;
+  if (Math.abs(lots) > margin.reducibleOf(account.positionIn(contract)?.size ?? 0, lots < 0)) return false;
+  const [before, after] = [maintenanceOf(account, NO_LEGS, "price"), maintenanceOf(account, [fill], "price")];
+  // Without equity h is 0 and cannot fall, so the margin must not rise either.
+  return after <= before && !margin.isProductBelow(equityAfter, before, equity, after);
+}
+
+/** The account's loss on one underlying in each scenario. Empty unless it has options there. */
+export function scenarioLossesOf({ positions }: Account, perpetual: Contract): number[] {
+  return underlyingsOf(positions).includes(perpetual) ? Array.from(sumLosses(positions, perpetual, "price"), (loss) => loss + 0) : [];
+}
+
+/** A series that is settling has its last price, and so no risk. */
+const isFixed = (contract: Contract): boolean => contract.status === STATUS.settling && contract.rules !== undefined;
+
+/** Is its margin that of X36? */
+const isAlone = (contract: Contract, underlyings: readonly Contract[]): boolean =>
+  !contract.isOption && !isFixed(contract) && !underlyings.includes(contract.perpetual);
+
+const initialFor = (maintenance: number): number => maintenance + Math.ceil(maintenance / 4);
+
+function heldAfter(account: Account, legs: readonly Leg[]): readonly Held[] {
+  if (legs.length === 0) return account.positions;
+  const positions: Held[] = [...account.positions];
+  for (const { contract, lots } of legs) {
+    const at = positions.findIndex((position) => position.contract === contract);
+    const { size = 0, buys = 0, sells = 0 } = at < 0 ? {} : (positions[at] as Held);
+    positions[at < 0 ? positions.length : at] = { contract, size: size + lots, buys, sells };
+  }
+  return positions;
+}
+
+/** The perpetuals on which there are options with lots. */
+function underlyingsOf(positions: readonly Held[]): Contract[] {
+  const underlyings: Contract[] = [];
+  for (const { contract, size } of positions) {
+    if (contract.isOption && size !== 0 && !isFixed(contract) && !underlyings.includes(contract.perpetual))
+      underlyings.push(contract.perpetual);
+  }
+  return underlyings;
+}
+
+const counts = ({ contract, size }: Held, perpetual: Contract): boolean =>
+  contract.perpetual === perpetual && size !== 0 && !isFixed(contract);
+
+/** The result holds until the next call. */
+function sumLosses(positions: readonly Held[], perpetual: Contract, prices: Prices): Float64Array {
+  sums.fill(0);
+  for (const position of positions) {
+    if (!counts(position, perpetual)) continue;
+    const { contract, size } = position;
+    const losses = lotLossesOf(contract, priceOf(contract, prices));
+    for (let at = 0; at < SCENARIOS; at++) sums[at] = (sums[at] as number) + size * (losses[at] as number);
+  }
+  return sums;
+}
+
+function portfolioMarginOf(positions: readonly Held[], perpetual: Contract, prices: Prices): number {
+  const least = (margin.POSITION_UNITS_MIN / 2) * perpetual.pool.unit;
+  let maintenance = worstLossOf(sumLosses(positions, perpetual, prices), 1);
+  for (const position of positions) {
+    const { contract, size } = position;
+    if (!counts(position, perpetual) || (contract.isOption && size > 0)) continue;
+    maintenance += Math.max(least, additionOf(contract, size, priceOf(contract, prices)));
+  }
+  return maintenance;
+}
+
+const priceOf = (contract: Contract, prices: Prices): Price => (prices === "price" ? contract.price : contract.watched);
+
+/** For what the scenarios miss: 1 % of the forward of sold options, and m/4 of futures and perpetuals. */
+function additionOf(contract: Contract, size: number, price: Price): number {
+  if (!contract.isOption) return margin.rateCeil(Math.abs(size) * price.lotValue, contract.maintenancePpm >>> 2);
+  return margin.rateCeil(Math.max(0, -size) * (price as SeriesPrice).forward * contract.listing.tickValue, SOLD_PPM);
+}
+
+/** X37: the rise of the initial rate holds in a portfolio too. */
+function surchargeOf(contract: Contract, lots: number, longs: number): number {
+  if (contract.isOption) return 0;
+  return margin.rateCeil(lots * contract.price.lotValue, margin.initialPpmAt(contract, longs) - contract.listing.initialPpm);
+}
+
+/** The initial margin of one lot without any hedge. */
+function lotMarginOf(contract: Contract, isSell: boolean): number {
+  const sign = isSell ? -1 : 1;
+  const maintenance = worstLossOf(lotLossesOf(contract, contract.price), sign) + additionOf(contract, sign, contract.price);
+  return Math.max(1, initialFor(maintenance) + surchargeOf(contract, 1, contract.longs));
+}
+
+/** Of the open buys or the open sells, without the lots that would only close the position. */
+function orderMarginOf({ contract, size, buys, sells }: Held): number {
+  const bought = buys - margin.reducibleOf(size, false);
+  const sold = sells - margin.reducibleOf(size, true);
+  return Math.max(bought > 0 ? bought * lotMarginOf(contract, false) : 0, sold > 0 ? sold * lotMarginOf(contract, true) : 0);
+}

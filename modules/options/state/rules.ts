@@ -1,0 +1,80 @@
+/** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). */
+
+import type { WordTable } from "../../../ledger/modules/interface.ts";
+import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
+import { type Account, type Contract, equityOf, LOTS_MAX, type SeriesRules, STATUS } from "../../margin/state/service.ts";
+import { NOTIONAL_MAX } from "../limits.ts";
+import type { Parts } from "./context.ts";
+import { endSecond, planMoves } from "./marks.ts";
+import * as portfolio from "./portfolio.ts";
+import { readSeries, type Series, saveSeries } from "./series.ts";
+import { vaultAt, vaultLots, vaultRefusalOf, vaultStands } from "./vaults.ts";
+
+export function createRules(parts: Parts): SeriesRules {
+  const { tables } = parts.context;
+  const rules: SeriesRules = {
+    markets: () => keysOf(tables.series),
+    vaultSlots: () => keysOf(tables.vaultTerms).map((vault) => tables.vaultTerms.get({ vault })?.slot as number),
+    isVault: (slot) => vaultAt(parts, slot) !== 0,
+    read: (market, known) => readSeries(parts, rules, market, known as Series | undefined),
+    save: (series) => saveSeries(parts, series),
+    planMoves: (perpetuals) => planMoves(parts, perpetuals),
+    endSecond: () => endSecond(parts),
+    // X67: a vault's cash covers all that it can lose.
+    maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
+    initialOf: (account, legs, orders) => (account.isVault ? 0 : portfolio.initialOf(account, legs, orders)),
+    reserveOf,
+    whyNotHeld: (account) => whyNotHeld(parts, account),
+    refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
+    coveredLots: (account, contract, order) =>
+      account.isVault ? vaultLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
+    stands: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill)),
+    capLotsOf: (series) => capLotsOf(parts, series),
+  };
+  return rules;
+}
+
+function refusalOf(parts: Parts, account: Account, series: Series, order: { readonly flags: number; readonly price: number }): number {
+  if (series.price.mark === 0 || series.status === STATUS.settling) return MARKET_CODES.marketClosed;
+  if (account.pool !== series.pool) return MARKET_CODES.freeTooLow;
+  const reason = whyNotHeld(parts, account);
+  if (reason !== undefined) return reason === "noRoom" ? MARKET_CODES.noRoom : MARKET_CODES.freeTooLow;
+  return account.isVault ? vaultRefusalOf(parts, account, series, order) : 0;
+}
+
+function whyNotHeld({ store, limits }: Parts, account: Account): "noRoom" | "marginTooLow" | undefined {
+  if (account.rules !== undefined) return undefined;
+  if (store.series.holders.size >= limits.portfoliosMax) return "noRoom";
+  return equityOf(account) < PORTFOLIO_UNITS_MIN * account.pool.unit ? "marginTooLow" : undefined;
+}
+
+/** X97: the mark of an option comes from a model, and nobody has paid it. */
+function reserveOf({ positions, pool }: Account): number {
+  let value = 0;
+  for (const { contract, size } of positions) if (contract.isOption) value += size * contract.price.lotValue;
+  return Math.max(value, PORTFOLIO_UNITS_MIN * pool.unit);
+}
+
+function capLotsOf({ store }: Parts, { perpetual, pool, listing, longs, notional }: Contract): number {
+  let ownRoom = listing.capUnits * pool.unit;
+  let assetRoom = NOTIONAL_MAX;
+  for (const other of store.series.all) {
+    if (other.longs === 0 || other.pool !== pool) continue;
+    const used = other.longs * other.notional;
+    assetRoom -= used;
+    if (other.perpetual === perpetual) ownRoom -= used;
+  }
+  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownRoom, assetRoom) / notional)));
+}
+
+/** Of an ordered table whose key is one word. */
+function keysOf(table: WordTable): number[] {
+  const key = new Uint32Array(1);
+  const keys: number[] = [];
+  for (let entry = table.next(0); entry !== 0; entry = table.next(entry)) {
+    table.readKey(entry, key, 0);
+    keys.push(key[0] as number);
+  }
+  return keys;
+}

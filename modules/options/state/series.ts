@@ -1,0 +1,143 @@
+/** A series as margin's store holds it, its record, and its mark (X31, X33). All that memory has beyond the records follows from them. */
+
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import { price as blackPrice } from "../../../types/options/black.ts";
+import { decodeWords, EXPIRIES_MAX } from "../../../types/options/series.ts";
+import { volatilityPpmAt, yearsUntil } from "../../../types/options/surface.ts";
+import { Contract, PPM, type Price, type SeriesRules, STATUS, wordsOf } from "../../margin/state/service.ts";
+import { options } from "../api.ts";
+import type { ExpiryKey, ExpiryRecord, Parts } from "./context.ts";
+
+const WORD = wordsOf(options.tables.series.value);
+
+type Terms = Pick<ValuesOf<typeof options.tables.series.value>, "expiryMs" | "kind" | "strike">;
+
+/** A mark with what it was computed from. */
+export interface SeriesPrice extends Price {
+  readonly forward: number;
+  readonly volatilityPpm: number;
+  readonly years: number;
+  /** X40: what one lot loses in each scenario with this move. Computed when it is first needed. */
+  scenarios: { readonly movePpm: number; readonly losses: Float64Array } | undefined;
+}
+
+/** What the marks of one expiry are computed from. */
+export interface Marking {
+  readonly forward: number;
+  readonly volatilities: readonly number[];
+  readonly years: number;
+}
+
+export interface Expiry {
+  readonly key: ExpiryKey;
+  readonly record: ExpiryRecord;
+  /** By market. There is at least one. */
+  readonly series: readonly Series[];
+}
+
+export class Series extends Contract {
+  declare price: SeriesPrice;
+  declare watched: SeriesPrice;
+  readonly expiryMs: number;
+  readonly kind: Terms["kind"];
+  readonly strike: number;
+
+  constructor(market: number, { perpetual, rules }: { readonly perpetual: Contract; readonly rules: SeriesRules }, terms: Terms) {
+    super({ market, pool: perpetual.pool, fundSlot: perpetual.fundSlot, listing: perpetual.listing });
+    this.perpetual = perpetual;
+    this.rules = rules;
+    this.isOption = terms.kind !== "future";
+    this.expiryMs = terms.expiryMs;
+    this.kind = terms.kind;
+    this.strike = terms.strike;
+  }
+
+  override get forward(): number {
+    return this.price.forward;
+  }
+
+  override get notional(): number {
+    return this.notionalAt(this.price.forward);
+  }
+
+  /** X96: no mark exceeds the greater of forward and strike. */
+  notionalAt(forward: number): number {
+    return Math.max(forward, this.strike) * this.listing.tickValue;
+  }
+
+  intrinsicAt(forward: number): number {
+    return Math.max(0, this.kind === "put" ? this.strike - forward : forward - this.strike);
+  }
+
+  /** Until it is final an option is worth a tick at least, since a market without a reference has no band. */
+  newPrice(marking: Marking, { isFinal }: { readonly isFinal: boolean }): SeriesPrice {
+    const { kind, strike } = this;
+    const { forward, years } = marking;
+    const volatilityPpm = this.#volatilityPpmOf(marking);
+    if (isFinal || kind === "future") return this.#priceOf(this.intrinsicAt(forward), marking, volatilityPpm);
+    const mark = Math.floor(blackPrice({ kind, forward, strike, volatility: volatilityPpm / PPM, years }) + 0.5);
+    return this.#priceOf(Math.max(1, mark), marking, volatilityPpm);
+  }
+
+  storedPrice(mark: number, marking: Marking): SeriesPrice {
+    return this.#priceOf(mark, marking, this.#volatilityPpmOf(marking));
+  }
+
+  /** One that was listed after its expiry was last marked has no mark yet. */
+  followStatus(status: ExpiryRecord["status"]): void {
+    this.status = this.price.mark === 0 && status !== "settling" ? STATUS.stale : STATUS[status];
+  }
+
+  #volatilityPpmOf({ forward, volatilities, years }: Marking): number {
+    return this.isOption && forward !== 0 ? volatilityPpmAt(volatilities, { forward, strike: this.strike, years }) : 0;
+  }
+
+  #priceOf(mark: number, { forward, years }: Marking, volatilityPpm: number): SeriesPrice {
+    return { mark, lotValue: mark * this.listing.tickValue, whole: 0, fraction: 0, forward, volatilityPpm, years, scenarios: undefined };
+  }
+}
+
+export const allSeries = ({ store }: Pick<Parts, "store">): readonly Series[] => store.series.all as readonly Series[];
+
+export const expiryKeyOf = ({ perpetual, expiryMs }: Series): ExpiryKey => ({ perpetual: perpetual.market, expiryMs });
+
+export function markingOf({ expiryMs }: ExpiryKey, { forward, volatilities, markedMs }: ExpiryRecord): Marking {
+  return { forward, volatilities: decodeWords(volatilities), years: yearsUntil(expiryMs, markedMs) };
+}
+
+/** By perpetual and time. */
+export function expiriesOf(parts: Parts): Expiry[] {
+  const { entries } = parts.context.tables.surfaces.list({ limit: EXPIRIES_MAX });
+  const byPerpetual = Map.groupBy(allSeries(parts), ({ perpetual }) => perpetual.market);
+  return entries.map(({ key, value }) => {
+    const series = (byPerpetual.get(key.perpetual) ?? []).filter(({ expiryMs }) => expiryMs === key.expiryMs);
+    return { key, record: value, series };
+  });
+}
+
+export function readSeries({ context, store }: Parts, rules: SeriesRules, market: number, known: Series | undefined): Series | undefined {
+  const { tables } = context;
+  const stored = tables.series.get({ market });
+  if (stored === undefined) return undefined;
+  const series = known ?? new Series(market, { perpetual: store.contract(stored.perpetual) as Contract, rules }, stored);
+  const key = expiryKeyOf(series);
+  const record = tables.surfaces.get(key) as ExpiryRecord;
+  series.entry = tables.series.find(Uint32Array.of(market), 0);
+  series.isPending = false;
+  series.longs = stored.longs;
+  series.shorts = stored.shorts;
+  series.price = series.storedPrice(stored.mark, markingOf(key, record));
+  series.watched = series.price;
+  series.followStatus(record.status);
+  return series;
+}
+
+/** Writes only what has changed, since the mark of most series stays from one second to the next. */
+export function saveSeries({ context }: Parts, series: Contract): void {
+  const table = context.tables.series;
+  const { entry, price, longs, shorts } = series;
+  series.isPending = false;
+  if (table.word(entry, WORD.mark) !== price.mark) table.setWord(entry, WORD.mark, price.mark);
+  if (table.word(entry, WORD.longs) !== longs) table.setWord(entry, WORD.longs, longs);
+  if (table.word(entry, WORD.shorts) !== shorts) table.setWord(entry, WORD.shorts, shorts);
+}
