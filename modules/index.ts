@@ -9,6 +9,7 @@ import { builders } from "./builders/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
+import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
@@ -69,5 +70,9 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./margin/node/index.ts"),
     testnet: () => import("./margin/sim/testnet/index.ts"),
     commands: () => import("./margin/commands/index.ts"),
+  },
+  {
+    api: options,
+    state: () => import("./options/state/index.ts"),
   },
 ];

@@ -27,9 +27,11 @@ export function violationsOf({ tables, ledger }: MarginWorld): readonly string[]
   const sizes = new Map<unknown, bigint>();
   for (const position of rowsOf(tables.positions)) {
     const { market } = position;
-    const mark = tables.marks?.get({ market });
+    // A series has its mark in the options module, the terms of its perpetual, and no funding.
+    const series = ledger.modules.active.find(({ api }) => api.name === "options")?.tables.series?.get({ market });
+    const mark = series === undefined ? tables.marks?.get({ market }) : { ...series, fundingSum: 0 };
     const size = big(position, "long") - big(position, "short");
-    const lotValue = big(mark, "mark") * big(tables.listings?.get({ market }), "tickValue");
+    const lotValue = big(mark, "mark") * big(tables.listings?.get({ market: series?.perpetual ?? market }), "tickValue");
     const worth = size * ((lotValue << 32n) - BigInt.asIntN(128, big(mark, "fundingSum") - big(position, "fundingSum")));
     equities.set(keyOf(position), (equities.get(keyOf(position)) as bigint) + worth);
     sizes.set(market, (sizes.get(market) ?? 0n) + size);

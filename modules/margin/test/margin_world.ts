@@ -44,7 +44,7 @@ export const START_PRICE = 10_000;
 /** A whole hour. */
 export const START_MS = 1_699_999_200_000;
 export const TRADERS = ["alice", "bob", "carol", "dave", "erin"] as const;
-const REPORTERS = ["reporter 1", "reporter 2", "reporter 3", "reporter 4"];
+export const REPORTERS = ["reporter 1", "reporter 2", "reporter 3", "reporter 4"];
 
 export interface WorldOptions {
   readonly limits?: Partial<MarginLimits>;
@@ -60,6 +60,8 @@ export interface WorldOptions {
   readonly traders?: readonly string[];
   /** In place of the module's own handlers. */
   readonly state?: ModuleState;
+  /** Modules that need margin. Genesis activates those that have `parameters`. */
+  readonly later?: readonly { readonly state: ModuleState; readonly parameters?: Values }[];
   readonly hasher?: Parameters<typeof createLedger>[0]["hasher"];
 }
 
@@ -119,8 +121,8 @@ export class MarginWorld {
 
   /** Another ledger of this chain, at its beginning. */
   create(): Ledger {
-    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher } = this.#options;
-    const modules = [marketsState, venueState, oraclesState, state];
+    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher, later = [] } = this.#options;
+    const modules = [marketsState, venueState, oraclesState, state, ...later.map((each) => each.state)];
     return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, ...(hasher && { hasher }) });
   }
 
@@ -160,13 +162,11 @@ export class MarginWorld {
     for (const twin of this.twins) {
       if (twin.execute(block).stateRoot !== result.stateRoot) throw new Error(`a twin has another root at height ${block.height}`);
     }
+    const apis = [margin, oracles, venue, ...(this.#options.later ?? []).map(({ state }) => state.api)];
     const codes = result.receipts.map(({ code, operationCodes }, index) => {
       const at = operationCodes.findIndex((each) => each !== 0);
       const slots = (plans[index] as Plan).slice(1).flatMap((each) => encoded(each as Plan[1]));
-      return (
-        localErrorsOf(slots, [...operationCodes], [margin, oracles, venue])[at]?.name ??
-        this.ledger.describeCode(operationCodes[at] ?? code)
-      );
+      return localErrorsOf(slots, [...operationCodes], apis)[at]?.name ?? this.ledger.describeCode(operationCodes[at] ?? code);
     });
     const layouts = Object.values(margin.events) as readonly Layout[];
     const events = (result.moduleEvents ?? []).flatMap(({ module, event, payload }) =>
@@ -221,13 +221,13 @@ export class MarginWorld {
   }
 
   query<K extends keyof Queries>(name: K, input: Values<Queries[K]["input"]>, ledger = this.ledger): Output<K> {
-    const result = (ledger.modules.active.at(-1) as ActiveModule).query(name, input);
+    const result = activeOf(ledger, margin).query(name, input);
     if (!result.ok) throw new Error(`${name} failed: ${result.message}`);
     return result.output as Output<K>;
   }
 
   get tables(): ActiveModule["tables"] {
-    return (this.ledger.modules.active.at(-1) as ActiveModule).tables;
+    return activeOf(this.ledger, margin).tables;
   }
 
   health(name: string, subaccount = 0): Output<"health"> {
@@ -243,9 +243,12 @@ export class MarginWorld {
   }
 }
 
+export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =>
+  modules.active.find(({ api }) => api.id === id) as ActiveModule;
+
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, signers, jump = "10%", traders = [] }: WorldOptions): Genesis {
+function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [] }: WorldOptions): Genesis {
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
@@ -253,6 +256,7 @@ function genesisOf({ terms, fees, signers, jump = "10%", traders = [] }: WorldOp
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: `BTC/USD:2:${jump},ETH/USD:2:${jump}` }),
     plannedModuleOf(margin, { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
+    ...later.flatMap(({ state, parameters }) => (parameters === undefined ? [] : [plannedModuleOf(state.api, parameters)])),
   ];
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   const names = ["venue", "guardian", ...REPORTERS, ...TRADERS, ...traders];
