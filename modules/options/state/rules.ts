@@ -1,4 +1,5 @@
-/** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). */
+/** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). Margin itself liquidates
+ *  them (X98) and passes them to its funds (X99). */
 
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";

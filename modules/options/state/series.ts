@@ -1,4 +1,4 @@
-/** A series as margin's store holds it, its record, and its mark (X31, X33). All that memory has beyond the records follows from them. */
+/** A series as margin's store holds it, its record, and its mark (X31, X33, X34). All that memory has beyond the records follows from them. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { price as blackPrice } from "../../../types/options/black.ts";
