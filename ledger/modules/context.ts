@@ -87,6 +87,13 @@ export interface ObjectBank {
   balanceOf(query: { readonly account: AccountId; readonly asset?: number }): bigint;
 }
 
+/** MK21: who has an asset. The asset must exist. */
+export interface HolderBank {
+  issuerOf(asset: number): AccountId;
+  /** The accounts with a posted balance above 0, in the order of their slots. It reads the whole table of accounts. */
+  holdersOf(asset: number): readonly { readonly account: AccountId; readonly amount: bigint }[];
+}
+
 /** An amount is four words, and an account id eight. */
 export interface WordBank {
   takeWords(asset: number, amount: Uint32Array, at: number): void;
@@ -120,7 +127,7 @@ export interface EncodedOperation {
 export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
-  readonly bank: ObjectBank & WordBank;
+  readonly bank: ObjectBank & WordBank & HolderBank;
   readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>) => void };
   readonly emitWords: { readonly [K in keyof A["events"]]: (words: Uint32Array, at: number) => void };
   /** From the plan that activated this version. */

@@ -10,7 +10,8 @@ import { copyWords, isAmountZero } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { decodeAccountRecord } from "../proofs/account_proof.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
-import type { BankCodeName, ObjectBank, WordBank } from "./context.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import type { BankCodeName, HolderBank, ObjectBank, WordBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
 import { LayoutWords } from "./layout_words.ts";
 
@@ -38,7 +39,7 @@ export interface BankOptions {
   readonly sender: Uint32Array;
 }
 
-export function createBank(id: number, { state, frame, feeAsset, sender }: BankOptions): ObjectBank & WordBank {
+export function createBank(id: number, { state, frame, feeAsset, sender }: BankOptions): ObjectBank & WordBank & HolderBank {
   const { accounts, assets } = state;
   const account = moduleAccountOf(id);
   const ownId = idWords(account);
@@ -97,6 +98,7 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
   }
 
   return {
+    ...createHolderBank(state, frame),
     account,
     feeAsset,
     open({ asset }) {
@@ -119,6 +121,27 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
       frame.spend(BANK_WORK);
       const slot = find(words, 0, asset);
       return slot === 0 ? 0n : decodeAccountRecord(accounts.table.record(slot)).available;
+    },
+  };
+}
+
+function createHolderBank({ accounts: { table }, assets }: LedgerState, frame: Frame): HolderBank {
+  return {
+    issuerOf(asset) {
+      frame.spend(BANK_WORK);
+      if (!assets.has(asset)) frame.abort(CODES.assetNotFound);
+      return assets.describe(asset).issuer;
+    },
+    holdersOf(asset) {
+      frame.spend(BANK_WORK + (table.count >> 6));
+      const holders = [];
+      for (let slot = 1; slot < table.count; slot++) {
+        if (table.words(slot)[recordOffset(slot) + ACCOUNT.asset] !== asset) continue;
+        frame.spend(1);
+        const { account, creditsPosted, debitsPosted } = decodeAccountRecord(table.record(slot));
+        if (creditsPosted > debitsPosted) holders.push({ account, amount: creditsPosted - debitsPosted });
+      }
+      return holders;
     },
   };
 }

@@ -10,6 +10,8 @@ import { HOLDING, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
 
 export class HoldingStore {
   readonly records: RecordStore;
+  /** X115: set for a block in which a module has marked assets. It hears before the sum of free and reserved changes. */
+  listener: ((slot: number) => void) | undefined;
   readonly #subaccounts: RecordStore;
   readonly #key = new Uint32Array(HOLDING.keyWords);
 
@@ -57,6 +59,7 @@ export class HoldingStore {
 
   /** Adds to the free and the reserved balance. Negative amounts subtract. */
   change(slot: number, free: number, reserved: number): void {
+    if (this.listener !== undefined && free + reserved !== 0) this.listener(slot);
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
     writeInteger(words, at + HOLDING.free, readInteger(words, at + HOLDING.free) + free);

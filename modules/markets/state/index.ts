@@ -16,6 +16,7 @@ import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
+import { holdingListenerOf } from "./holders.ts";
 import { MarketBlock } from "./market_block.ts";
 import { MarketExecutor } from "./market_executor.ts";
 import { FIELD } from "./market_layout.ts";
@@ -139,7 +140,10 @@ function start(
       new ModuleService(id, { ledger, state: markets, reader: service, declared, executeAsVenue, forget: () => executor.forget() }),
     reservedAccount: MARKETS_ACCOUNT,
     operations: executor,
-    beginBlock: (context) => block.begin(context),
+    beginBlock(context) {
+      markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
+      block.begin(context);
+    },
     setContext(context) {
       markets.marks.beginBlock(context.timeMs);
       executor.setContext(context);

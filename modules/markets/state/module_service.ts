@@ -24,12 +24,13 @@ import {
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
+import { holdingsOf } from "./holders.ts";
 import { writeGrains } from "./integers.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
-import type { MarketsService } from "./service.ts";
+import type { Custodian, MarketsService } from "./service.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -208,9 +209,39 @@ export class ModuleService implements MarketsService {
   }
 
   endMarketOrders(market: number, reason: number): void {
+    this.#endAll(this.#own(market), reason);
+  }
+
+  endSpotOrders(market: number, reason: number): void {
+    if (this.#state.isContract(this.#read(market))) throw new TypeError(`market ${market} is no spot market`);
+    this.#endAll(market, reason);
+  }
+
+  spotMarketsOf(base: number): readonly Market[] {
+    const all = Array.from({ length: this.#state.markets.count }, (_, at) => this.market(at + 1) as Market);
+    return all.filter((market) => market.base === base && market.quote !== base);
+  }
+
+  holdingsEnd(): number {
+    this.#frame.spend(1);
+    return this.#state.holdings.records.table.count;
+  }
+
+  holdingsOf(...[asset, range]: Parameters<MarketsService["holdingsOf"]>): ReturnType<MarketsService["holdingsOf"]> {
+    const page = holdingsOf(this.#state, asset, range);
+    this.#frame.spend(1 + page.found.length + ((page.next - range.from) >> 6));
+    return page;
+  }
+
+  ownersIn(module: number, asset: number): ReturnType<Custodian["ownersOf"]> {
+    this.#frame.spend(1);
+    return this.#parts.declared.calleeOf<Custodian>("custodian", module)?.callbacks.ownersOf(asset) ?? [];
+  }
+
+  #endAll(market: number, reason: number): void {
     const { orders, book } = this.#state;
     const { dirty, count } = orders.records.table;
-    this.#beforeChange(1 + book.countOf(this.#own(market), false) + book.countOf(market, true));
+    this.#beforeChange(1 + book.countOf(market, false) + book.countOf(market, true));
     // The book lacks the orders of this block. Their records have changed.
     const slots = new Set(dirty.items.subarray(0, dirty.count));
     for (const isSell of [false, true]) for (let slot = book.last(market, isSell); slot !== 0; slot = book.ahead(slot)) slots.add(slot);

@@ -74,6 +74,27 @@ export interface Governor {
   isApproved(sender: Uint32Array, at: number): boolean;
 }
 
+/** One holding, with its free and reserved grains together. */
+export interface HeldGrains extends SubaccountId {
+  readonly slot: number;
+  readonly asset: number;
+  readonly grains: number;
+}
+
+/** X115: a module offers this as `callbacks: { holdings }`. */
+export interface HoldingListener {
+  /** Asked before each block, which has this time. It must not write or fail. */
+  markedAssets(timeMs: number): readonly number[];
+  /** A holding of a marked asset is about to grow or shrink. It must not fail, or call the markets. */
+  beforeChange(holding: HeldGrains): void;
+}
+
+/** X115: a module that keeps others' assets in its own account offers this as `callbacks: { custodian }`. */
+export interface Custodian {
+  /** For whom it keeps how much of an asset, in smallest units. It must not write, and its order must follow from the state. */
+  ownersOf(asset: number): readonly { readonly account: AccountId; readonly amount: bigint }[];
+}
+
 /** X83: what a module that needs the markets finds in its context. Each call costs work (MK7). One that ends orders, or opens, closes or sets
  *  a market, throws once the markets of the block have begun to trade: in a market's step, and in the hook `endBlock`. */
 export interface MarketsService {
@@ -137,6 +158,17 @@ export interface MarketsService {
   takeFree(subaccount: number, asset: number, grains: number): boolean;
   /** The reverse. Returns false, and moves nothing, if the caller's account has too little or the markets have no room for it. */
   giveFree(subaccount: number, asset: number, grains: number): boolean;
+
+  /** X115: every holding has a slot below this. */
+  holdingsEnd(): number;
+  /** Up to `limit` holdings of an asset with slots from `from` and below `until`, and the slot at which to go on. */
+  holdingsOf(asset: number, range: Readonly<Record<"from" | "until" | "limit", number>>): { found: readonly HeldGrains[]; next: number };
+  /** What the `Custodian` of the module with this id says; nothing if it has none. */
+  ownersIn(module: number, asset: number): ReturnType<Custodian["ownersOf"]>;
+  /** The spot markets in which this asset is bought and sold. */
+  spotMarketsOf(base: number): readonly Market[];
+  /** Ends all orders of a spot market. */
+  endSpotOrders(market: number, reason: number): void;
 
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;
