@@ -30,8 +30,8 @@ import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
-import { operationCountOf, parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
-import { feeOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
+import { parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
+import { feeOfOpen, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
 
 export interface LedgerOptions {
   readonly genesis: Genesis;
@@ -72,7 +72,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   if (genesis.plan !== undefined) executor.upgrades.applyGenesisPlan(genesis.plan);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  const reads = createLedgerQueries(() => ({ state, root }), parameters.feeAsset);
+  const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter }), parameters.feeAsset);
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
 
   /** By the first byte. Key generation messages are parsed by the engine. */
@@ -106,12 +106,12 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     takesCandidates: executor.dispatch.queries.candidates !== undefined,
     parse,
-    check: (transaction, promised = 0n) => executor.transactions.check(transaction, promised),
+    check: (transaction, promised = 0n, rule = "present") => executor.transactions.check(transaction, promised, rule),
     plain: {
       read: readOpen,
       signatureOf: signatureOfOpen,
-      check: (bytes, start, end, promised = 0n) => executor.transactions.checkOpen(bytes, start, end, promised),
-      fee: (_bytes, start, end) => feeOf(operationCountOf(end - start), executor.terms),
+      check: (bytes, start, end, promised = 0n) => executor.transactions.checkOpen(bytes, start, end, promised, "present"),
+      fee: (bytes, start, end) => feeOfOpen(bytes, start, end, executor.terms),
       spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
       hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
       urgentClaims: (bytes, start, end) => executor.urgency.claimsOf(bytes, start, end),

@@ -2,6 +2,8 @@
 
 import type { GenesisAsset } from "../types/genesis.ts";
 import type { AccountId, StateRoot } from "../types/ids.ts";
+import type { FeeMeter } from "./fees/fee_meter.ts";
+import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
@@ -25,12 +27,14 @@ export interface LedgerQueries {
   isNonceFree(account: AccountId, nonce: number): boolean;
   /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
   historyEdge(): readonly Uint8Array[] | undefined;
+  /** FE2: the prices of the next block, and the use of the last. Undefined on a chain with fixed fees. */
+  tariff(): TariffReading | undefined;
   tableSizes(): readonly TableSize[];
 }
 
 /** `current` returns the state after the last executed block, which a restore replaces. */
 export function createLedgerQueries(
-  current: () => { readonly state: LedgerState; readonly root: StateRoot },
+  current: () => { readonly state: LedgerState; readonly root: StateRoot; readonly meter: FeeMeter },
   feeAsset: number,
 ): LedgerQueries {
   return {
@@ -52,6 +56,7 @@ export function createLedgerQueries(
       return nonces.judge(accounts.senderOf(accounts.find(accountKey(account, feeAsset))), nonce) === "fresh";
     },
     historyEdge: () => current().state.history?.edge(),
+    tariff: () => current().meter.reading,
     tableSizes: () => current().state.tableSizes(),
   };
 }

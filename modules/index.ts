@@ -6,6 +6,7 @@ import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
+import { fees } from "./fees/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
@@ -74,5 +75,10 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: options,
     state: () => import("./options/state/index.ts"),
+  },
+  {
+    api: fees,
+    state: () => import("./fees/state/index.ts"),
+    node: () => import("./fees/node/index.ts"),
   },
 ];

@@ -257,7 +257,13 @@ export interface TransactionFees {
   readonly fee: bigint;
   /** The most that its sender would pay; may be below the fee. */
   readonly offered: bigint;
+  /** FE3: set where prices move. `fee` is then the most that may be taken, and this is the cost at the floors, by which offers rank. */
+  readonly atFloors?: bigint;
 }
+
+/** FE3: what an offer must cover. "present": the prices of the next block. "ordered": only what execution asks of a transaction that is
+ *  ordered already, which is the floors for a sealed one and for one of urgent kinds. With fixed fees both are the same. */
+export type OfferRule = "present" | "ordered";
 
 /** L29: what the engine may ask every application. One that lacks a feature gives the answer of `EMPTY_QUERIES`. */
 export interface Queries {
@@ -266,6 +272,10 @@ export interface Queries {
   spending(transaction: ParsedTransaction): bigint;
   /** Whether an open transaction may take more than `spending` says, because only execution shows the amount (MK12). */
   hidesSpending(transaction: ParsedTransaction): boolean;
+  /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
+  priceRises(): number;
+  /** FE13: the gas of an open transaction. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
+  gasCounter(): ((transaction: ParsedTransaction) => number) | undefined;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   bidder(account: AccountId): Builder | undefined;
   /** The smallest bond with which an account may bid. It is 0 while the chain takes no bids. */
@@ -284,6 +294,8 @@ export const EMPTY_QUERIES: Queries = {
   fees: () => NO_FEES,
   spending: () => 0n,
   hidesSpending: () => false,
+  priceRises: () => 0,
+  gasCounter: () => undefined,
   bidder: () => undefined,
   bidderBondMin: () => 0n,
   dryRun: () => [],
@@ -318,8 +330,8 @@ export interface Application {
   /** Decodes without touching state. Never throws. */
   parse(bytes: Uint8Array): ParseResult;
   /** Would it be worth ordering now, if its sender paid `promised` beside it (left out: 0)? Cheap; used at admission and again when a block is
-   *  built. */
-  check(transaction: ParsedTransaction, promised?: bigint): CheckResult;
+   *  built. `rule` left out is "present". */
+  check(transaction: ParsedTransaction, promised?: bigint, rule?: OfferRule): CheckResult;
   /** SP2: the same for transactions that are not parsed. Without it, every transaction is an object. */
   readonly plain?: PlainReader | undefined;
   /** Answers from the state after `height`, and leaves that state as it is. */

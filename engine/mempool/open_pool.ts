@@ -72,6 +72,8 @@ export interface Pool {
   promisedBy(sender: string): bigint;
   /** The nonces of a sender's pending transactions, in order of arrival. */
   noncesOf(sender: string): readonly number[];
+  /** All pending transactions. */
+  transactions(): Iterable<ParsedTransaction>;
   readonly count: number;
   readonly bytes: number;
 }
@@ -86,8 +88,6 @@ export interface OpenPool extends Pool {
   readonly addedCount: number;
   /** The head of the list in order of arrival. */
   readonly oldest: Readonly<PoolEntry> | undefined;
-  /** All pending transactions. */
-  transactions(): Iterable<ParsedTransaction>;
   /** M4: oldest first, within both bounds. Nothing is removed. */
   select(request: SelectRequest): ParsedTransaction[];
 }

@@ -109,6 +109,10 @@ class SealedPoolOverOpen implements SealedPool {
     return this.#pool.has(id);
   }
 
+  transactions(): Iterable<ParsedTransaction> {
+    return this.#pool.transactions();
+  }
+
   describes(entry: ListEntry): boolean {
     const transaction = this.#pool.get(entry.id);
     return transaction !== undefined && isSameEntry(entry, entryOf(entry.id, envelopeOf(transaction)));

@@ -75,7 +75,7 @@ export class UrgentPool {
     return (this.#entries.get(hash)?.claims.length ?? 0) > 0;
   }
 
-  /** Whether it belongs to the open pool's highest fee class (M5). */
+  /** Whether it belongs to the open pool's highest fee class (M5), and need offer only the floors (FE6). */
   isProtected(transaction: ParsedTransaction): boolean {
     return transaction === this.#entering || (this.#count > 0 && this.has(transaction.hash));
   }
@@ -90,11 +90,18 @@ export class UrgentPool {
   add(arrived: UrgentEntry, claims: readonly UrgentClaim[], addToPool: () => AddResult): AddResult {
     const known = this.#entries.get(arrived.transaction.hash);
     if (known !== undefined && !this.#options.isPooled(known.transaction)) this.#remove(known);
-    if (this.roomFor(arrived.transaction, claims, arrived.part) !== undefined) this.#entering = arrived.transaction;
-    const added = addToPool();
-    this.#entering = undefined;
+    const hasRoom = this.roomFor(arrived.transaction, claims, arrived.part) !== undefined;
+    const added = hasRoom ? this.asEntering(arrived.transaction, addToPool) : addToPool();
     if (added.ok) this.#insert(arrived, claims);
     return added;
+  }
+
+  /** Calls `ask` while the transaction counts as protected. */
+  asEntering<T>(transaction: ParsedTransaction, ask: () => T): T {
+    this.#entering = transaction;
+    const result = ask();
+    this.#entering = undefined;
+    return result;
   }
 
   #insert(arrived: UrgentEntry, claims: readonly UrgentClaim[]): void {

@@ -12,7 +12,7 @@ import type { UrgentPart } from "../mempool/urgent_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
-import { sealedPayable } from "./builders/promises.ts";
+import { orderedPayable, sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitAnswer } from "./epochs/readiness_flow.ts";
@@ -102,7 +102,7 @@ function addSealed(context: Context, transaction: ParsedTransaction): AddResult 
   if (context.sealing === undefined || admission === undefined) return { ok: false, refusal: SEALING_OFF };
   const added = context.sealing.pool.add(transaction, admission);
   // A transaction that an inclusion list names is kept even if the pool refuses it.
-  if (!added.ok) keepListed(context.sealing, transaction, { ...admission, checkPayable: context.application.check });
+  if (!added.ok) keepListed(context.sealing, transaction, { ...admission, checkPayable: orderedPayable(context) });
   return added;
 }
 

@@ -55,7 +55,7 @@ export function urgentRoomFor(context: Context, transaction: ParsedTransaction):
   const { urgent, pool, batches } = context;
   const claims = claimsOf(context, transaction.bytes);
   if (claims === undefined || batches.hasNonce(transaction)) return undefined;
-  const refusal = pool.refusalOf(transaction);
+  const refusal = urgent.asEntering(transaction, () => pool.refusalOf(transaction));
   // A full pool makes room for it (M5).
   return refusal === undefined || refusal === POOL_REFUSALS.poolFull ? urgent.roomFor(transaction, claims, "self") : undefined;
 }

@@ -21,6 +21,8 @@ export interface Environment extends BankOptions {
   /** MK19. `id` is that of the module whose account is the sender. */
   readonly isWellFormed: (operation: EncodedOperation) => boolean;
   readonly executeFor: (id: number, operation: EncodedOperation) => number;
+  /** FE14. */
+  readonly countStep: (id: number) => void;
 }
 
 export interface ModuleInstance {
@@ -134,6 +136,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     undo: { saveAction: (target, action, value) => state.undo.saveAction(target, action, value) },
     attempt(step) {
       frame.spendToWrite(1);
+      if (frame.access === "write") environment.countStep(api.id);
       state.undo.open();
       const isKept = frame.attempt({ module: api.name, name: "attempt" }, step);
       if (isKept) state.undo.close();

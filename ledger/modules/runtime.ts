@@ -29,6 +29,8 @@ export class ModuleRuntime implements DeclaredModules {
   readonly environment: Environment;
   /** Does any module have the hook `admit`? Without one, a transfer costs this one check. */
   hasAdmit = false;
+  /** Told when the active modules change, and of each step that a hook runs (FE14). */
+  meter: { install(): void; countStep(module: number): void } | undefined;
   readonly #state: LedgerState;
   readonly #reader: TransactionReader;
   #block: BlockInfo;
@@ -61,6 +63,7 @@ export class ModuleRuntime implements DeclaredModules {
       events: new EventLog(state.undo, frame),
       isWellFormed: (operation) => this.#findMalformed(operation) === 0,
       executeFor: (id, operation) => this.#executeFor(id, operation),
+      countStep: (id) => this.meter?.countStep(id),
     };
   }
 
@@ -96,6 +99,7 @@ export class ModuleRuntime implements DeclaredModules {
         callee: new FramedCallee(instance, name, this.frame, this.#state.undo),
       })),
     );
+    this.meter?.install();
   }
 
   instanceOf(id: number): ModuleInstance | undefined {
@@ -144,6 +148,7 @@ export class ModuleRuntime implements DeclaredModules {
     const { frame } = this;
     frame.spendToWrite(1);
     if (frame.access !== "write") throw new TypeError("only a hook can execute an operation");
+    this.meter?.countStep(id);
     const malformed = this.#findMalformed(encoded);
     if (malformed !== 0) return malformed;
     const { module, operation, payload } = encoded;

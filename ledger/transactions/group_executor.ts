@@ -54,11 +54,14 @@ export class GroupExecutor {
   #runGroup(transactions: readonly ParsedTransaction[]): GroupResult {
     const { undo } = this.#state;
     const receipts = new Array<TransactionReceipt>(transactions.length);
+    const { meter } = this.#executor;
+    const forgetUse = meter.isOn ? meter.mark() : undefined;
     undo.open();
     for (let position = 0; position < transactions.length; position++) {
       const receipt = this.#executor.execute(transactions[position] as ParsedTransaction);
       if (receipt.code !== TRANSACTION_CODES.ok) {
         undo.rollBack();
+        forgetUse?.();
         return { isIncluded: false, failed: receipt, position };
       }
       receipts[position] = receipt;

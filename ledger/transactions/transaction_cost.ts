@@ -1,19 +1,21 @@
 /** What a transaction takes from its sender in the fee asset, read from its bytes, for the pools and for block building. It validates nothing and reads no
  *  balance. */
 
-import { NO_FEES, type ParsedTransaction, type TransactionFees } from "../../types/application.ts";
+import { NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, type TransactionFees } from "../../types/application.ts";
+import { gasOfSlots } from "../../types/fees/gas.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { isAmountZero } from "../bank/amounts.ts";
+import type { FeeMeter } from "../fees/fee_meter.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
+import { OPERATION, OPERATIONS_AT, operationCountOf, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
 const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
 const ASSET_IN_OPERATION = 4 * OPERATION.asset;
@@ -24,6 +26,7 @@ export interface CostTerms {
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
   readonly runtime: Pick<ModuleRuntime, "price">;
+  readonly meter: FeeMeter;
 }
 
 /** L2 for an open transaction, L14 for a sealed one. */
@@ -31,15 +34,37 @@ export function feesOf(transaction: ParsedTransaction, terms: CostTerms): Transa
   const { bytes, operationCount, sealed, keygen } = transaction;
   if (keygen !== undefined) return NO_FEES;
   if (sealed !== undefined) return { fee: BigInt(sealed.fee), offered: BigInt(sealed.fee) };
-  const fee = feeOf(operationCount, terms);
   const handler = terms.dispatch.transactions[bytes[0] as number];
-  if (handler !== undefined) return handler.envelopeOf === undefined ? NO_FEES : { fee, offered: handler.envelopeOf(transaction).feeMax };
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return { fee, offered: view.getBigUint64(FEE_MAX_AT, true) };
+  if (handler !== undefined && handler.envelopeOf === undefined) return NO_FEES;
+  const offered = handler?.envelopeOf?.(transaction).feeMax ?? offerOf(bytes, 0);
+  const { meter } = terms;
+  if (!meter.isOn) return { fee: feeOf(operationCount, terms), offered };
+  meter.quoteGas(gasOf(transaction, terms), operationCount, "open");
+  const atFloors = BigInt(meter.floorCost);
+  return meter.hasTargets ? { fee: offered, offered, atFloors } : { fee: atFloors, offered };
+}
+
+/** `fee` of `feesOf`, for an open transaction where it lies. */
+export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
+  const { meter } = terms;
+  const slots = operationCountOf(end - start);
+  if (!meter.isOn) return feeOf(slots, terms);
+  if (meter.hasTargets) return offerOf(bytes, start);
+  meter.quoteGas(gasOfSlots(bytes, start + OPERATIONS_AT, end, meter.weights), slots, "open");
+  return BigInt(meter.floorCost);
+}
+
+/** FE13: a transaction of a module's own kind has no slots, and a sealed one hides them. */
+export function gasOf({ bytes, operationCount }: ParsedTransaction, { meter }: CostTerms): number {
+  return bytes[0] === TRANSACTION_KINDS.open ? gasOfSlots(bytes, OPERATIONS_AT, bytes.length, meter.weights) : operationCount;
+}
+
+function offerOf(bytes: Uint8Array, start: number): bigint {
+  return new DataView(bytes.buffer, bytes.byteOffset + start).getBigUint64(FEE_MAX_AT, true);
 }
 
 /** L2. */
-export function feeOf(operationCount: number, { parameters, runtime }: CostTerms): bigint {
+function feeOf(operationCount: number, { parameters, runtime }: CostTerms): bigint {
   return BigInt(runtime.price(parameters.feePerTransaction + parameters.feePerOperation * operationCount, operationCount));
 }
 

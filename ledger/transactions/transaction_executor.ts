@@ -2,9 +2,11 @@
  *  recipient (L19, L25). All sealed transactions of a block are charged before any content runs (L14). Admission and execution share the
  *  validation, so execution refuses only what admission would refuse on the same state. */
 
-import type { CheckResult, ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
+import type { CheckResult, OfferRule, ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
+import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
+import { BELOW_PRICES, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import type { Span } from "../../types/transactions/plain.ts";
@@ -13,6 +15,7 @@ import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from 
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "../bank/amounts.ts";
 import { StorageExecutor } from "../bank/storage_executor.ts";
+import type { FeeMeter } from "../fees/fee_meter.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
@@ -40,6 +43,7 @@ const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
 };
 
 export class TransactionExecutor {
+  readonly meter: FeeMeter;
   readonly #state: LedgerState;
   readonly #parameters: Genesis["parameters"];
   readonly #dispatch: Dispatch;
@@ -61,7 +65,8 @@ export class TransactionExecutor {
   /** `closings` of the accounts when the block began. While it is unchanged, cached slots are valid. */
   #closingsBefore = 0;
 
-  constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch, long: LongExecutor) {
+  constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch, long: LongExecutor, meter: FeeMeter) {
+    this.meter = meter;
     this.#state = state;
     this.#parameters = parameters;
     this.#dispatch = dispatch;
@@ -74,25 +79,31 @@ export class TransactionExecutor {
   }
 
   /** L16: would the transaction pass L4 in the next block if its sender paid `reservedFees` beside its own fee? Changes nothing. */
-  check(transaction: ParsedTransaction, reservedFees: bigint): CheckResult {
+  check(transaction: ParsedTransaction, reservedFees: bigint, rule: OfferRule): CheckResult {
     if (transaction.keygen !== undefined) return OK;
     const handler = this.#handlerOf(transaction);
     if (handler !== undefined && handler.envelopeOf === undefined) return handler.check?.(transaction) ?? OK;
     if (handler === undefined && transaction.sealed === undefined)
-      return this.checkOpen(transaction.bytes, 0, transaction.bytes.length, reservedFees);
+      return this.checkOpen(transaction.bytes, 0, transaction.bytes.length, reservedFees, rule);
     this.#reader.load(transaction, handler?.envelopeOf?.(transaction));
-    return this.#checkLoaded(reservedFees);
+    return this.#checkLoaded(reservedFees, rule);
   }
 
   /** SP2: `check` for an open transaction where it lies. */
-  checkOpen(bytes: Uint8Array, start: number, end: number, reservedFees: bigint): CheckResult {
-    this.#reader.loadOpenEnvelope(bytes, start, end);
-    return this.#checkLoaded(reservedFees);
+  checkOpen(bytes: Uint8Array, start: number, end: number, reservedFees: bigint, rule: OfferRule): CheckResult {
+    if (this.meter.isOn) this.#reader.loadUnhashed(bytes, start, end);
+    else this.#reader.loadOpenEnvelope(bytes, start, end);
+    return this.#checkLoaded(reservedFees, rule);
   }
 
-  #checkLoaded(reservedFees: bigint): CheckResult {
-    let code = this.#validateEnvelope(this.#state.meta.height + 1);
+  #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
+    const { meter } = this;
+    let code = this.#validateEnvelope(this.#state.meta.height + 1, rule);
+    if (meter.isOn && code === "feeTooLow") return { ok: false, refusal: BELOW_PRICES };
     if (code === "ok") {
+      if (meter.isOn && meter.gas > BLOCK_GAS_MAX) return { ok: false, refusal: TOO_MUCH_GAS };
+      // FE3: prices may rise to the offer before it runs.
+      if (meter.hasTargets) writeInteger(this.#fee, 0, Math.min(this.#reader.feeMax, Number.MAX_SAFE_INTEGER));
       if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
       code = this.#validateFee(this.#feeSlot);
     }
@@ -147,12 +158,13 @@ export class TransactionExecutor {
   }
 
   #chargeLoaded(): TransactionCodeName {
-    const envelope = this.#validateEnvelope(this.#context.height);
+    const envelope = this.#validateEnvelope(this.#context.height, "ordered");
     if (envelope !== "ok") return envelope;
     this.#useNonce();
     const payee = this.#payee();
     const fee = this.#validateFee(payee);
     if (fee !== "ok") return fee;
+    if (this.meter.isOn && !this.#reader.isSealed) this.#meterOpen(payee);
     if (payee !== this.#feeSlot) this.#burn();
     const isExact = this.#state.accounts.move(this.#payer, payee, this.#fee, 0);
     assert(isExact, "L7: a fee in range does not carry");
@@ -161,10 +173,11 @@ export class TransactionExecutor {
 
   /** L15: runs the content of a sealed transaction that was charged, or says why it has none. */
   executeOpened(transaction: ParsedTransaction, opened: OpenResult): Outcome {
-    if (!opened.ok) return NOT_RUN[opened.reason];
     this.#reader.load(transaction);
-    const content = this.#reader.loadContent(opened.message);
+    const content = opened.ok ? this.#reader.loadContent(opened.message) : opened.reason;
+    const isGasPaid = !this.meter.isOn || this.meter.countSealed(transaction.operationCount);
     if (content !== "ok") return NOT_RUN[content];
+    if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
     return this.#isSenderOpen() ? this.#operations.run(this.#context) : NOT_RUN.senderClosed;
   }
 
@@ -174,14 +187,13 @@ export class TransactionExecutor {
   }
 
   /** The checks of L4, in the order of the codes. They change no state. Leaves the payer's slot in `#payer`. */
-  #validateEnvelope(height: number): TransactionCodeName {
+  #validateEnvelope(height: number, rule: OfferRule): TransactionCodeName {
     const reader = this.#reader;
     for (let word = 0; word < ID_WORDS; word++) {
       if (reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return "wrongChain";
     }
     if (reader.expiryHeight < height) return "expired";
-    const baseFee = this.#parameters.feePerTransaction + this.#parameters.feePerOperation * reader.operationCount;
-    const fee = this.#long.runtime.price(baseFee, reader.operationCount);
+    const fee = this.meter.isOn ? this.#movingFee(rule) : this.#fixedFee();
     if (reader.feeMax < fee) return "feeTooLow";
     this.#fee.fill(0);
     writeInteger(this.#fee, 0, reader.isSealed ? reader.feeMax : fee);
@@ -191,6 +203,35 @@ export class TransactionExecutor {
     if (this.#payer === 0 || this.#payer === this.#storage.depositSlot || this.#isSenderReserved()) return "unknownSender";
     const { accounts, nonces } = this.#state;
     return NONCE_CODES[nonces.judge(accounts.senderOf(this.#payer), reader.nonce)];
+  }
+
+  /** L2. */
+  #fixedFee(): number {
+    const { operationCount } = this.#reader;
+    return this.#long.runtime.price(this.#parameters.feePerTransaction + this.#parameters.feePerOperation * operationCount, operationCount);
+  }
+
+  /** FE3: what an open transaction pays. It is above the offer only if that is refused. */
+  #movingFee(rule: OfferRule): number {
+    const { meter } = this;
+    const offer = this.#reader.feeMax;
+    meter.quote();
+    return meter.isCovered(offer, rule) ? Math.min(offer, meter.cost) : meter.cost;
+  }
+
+  /** FE2, FE5: counts the use of an open transaction, and moves its surcharge to FEE_ACCOUNT. Leaves the rest in `#fee`. */
+  #meterOpen(payee: number): void {
+    const { meter } = this;
+    const { accounts } = this.#state;
+    const fee = readInteger(this.#fee, 0);
+    meter.countOpen(fee);
+    if (payee === this.#feeSlot || fee <= meter.floorCost) return;
+    writeInteger(this.#fee, 0, meter.floorCost);
+    writeInteger(this.#burnt, 0, fee - meter.floorCost);
+    // If FEE_ACCOUNT is full, the sender keeps the surcharge.
+    if (!accounts.canCredit(this.#feeSlot, this.#burnt, 0)) return;
+    const isExact = accounts.move(this.#payer, this.#feeSlot, this.#burnt, 0);
+    assert(isExact, "L7: a part of a fee in range does not carry");
   }
 
   #isSenderReserved(): boolean {

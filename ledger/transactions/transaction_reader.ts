@@ -29,6 +29,8 @@ export class TransactionReader {
   /** For a sealed transaction this is the gas limit until its content is loaded. */
   operationCount = 0;
   isSealed = false;
+  /** False while only an envelope is loaded. */
+  hasSlots = false;
   #hash: TransactionHash | undefined;
   #hashes: HashColumn | undefined;
   #position = 0;
@@ -38,6 +40,7 @@ export class TransactionReader {
     const { bytes, operationCount, sealed } = transaction;
     this.operationCount = operationCount;
     this.isSealed = sealed !== undefined;
+    this.hasSlots = sealed === undefined && envelope === undefined;
     this.#hash = transaction.hash;
     if (sealed !== undefined) {
       this.#loadEnvelope(sealed);
@@ -58,6 +61,7 @@ export class TransactionReader {
   /** Loads an open transaction without its operations and its hash. */
   loadOpenEnvelope(bytes: Uint8Array, start: number, end: number): void {
     this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, start + OPERATIONS_AT), end - start);
+    this.hasSlots = false;
   }
 
   /** Loads an open transaction that will not run, without its hash. */
@@ -79,6 +83,7 @@ export class TransactionReader {
     if (count === undefined) return "contentMalformed";
     if (count > this.operationCount) return "gasLimitExceeded";
     this.operationCount = count;
+    this.hasSlots = true;
     this.#bytes.set(message.subarray(CONTENT_AT, CONTENT_AT + count * OPERATION_BYTES), PAYLOAD.operations * 4);
     return "ok";
   }
@@ -127,6 +132,7 @@ export class TransactionReader {
       "SP2: the form of a transaction was checked before it is read",
     );
     this.isSealed = false;
+    this.hasSlots = true;
     this.#hash = undefined;
     this.#hashes = undefined;
     this.#bytes.set(payload);

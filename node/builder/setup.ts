@@ -128,7 +128,7 @@ function linksOf({ peers }: Network): { readonly links: number; readonly peers: 
 
 /** Finds errors that can never go away, such as a used nonce. Funds are not checked, since earlier transactions may still provide them. */
 export function lastingRefusal(application: Pick<Application, "check">, transaction: ParsedTransaction): Refusal | undefined {
-  const checked = application.check(transaction);
+  const checked = application.check(transaction, 0n, "ordered");
   return !checked.ok && LASTING.has(checked.refusal.code) ? checked.refusal : undefined;
 }
 

@@ -35,7 +35,7 @@ export const FAULT_CODES: ReadonlySet<string> = new Set([
   SEALED_REFUSALS.wrongChain.code,
   SEALED_REFUSALS.unknownSuite.code,
   SEALED_REFUSALS.gasLimitOutOfRange.code,
-  // Only sealed transactions are checked for this, since their fee is in the envelope. The required fee is fixed in genesis.
+  // Only sealed transactions are checked for this, since their fee is in the envelope. FE4: where prices move it is no fault.
   "feeTooLow",
 ]);
 

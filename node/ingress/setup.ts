@@ -206,7 +206,7 @@ export function createNodeBatchIngress(parts: {
 /** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
  *  sender has no nonce. */
 function mayBeFinal(application: Application, transaction: ParsedTransaction): boolean {
-  return transaction.sender === "" || !application.check(transaction).ok;
+  return transaction.sender === "" || !application.check(transaction, 0n, "ordered").ok;
 }
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. */
@@ -217,12 +217,12 @@ function submissionOf(machine: Pick<Machine, "application">, transaction: Parsed
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined)
     return { client: sender, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const { fee, offered } = application.query("fees", transaction);
-  const isOutbidding = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
+  const { fee, offered, atFloors = fee } = application.query("fees", transaction);
+  const isOutbidding = atFloors > 0n && offered >= 2n * atFloors && application.check(transaction, offered - fee).ok;
   return {
     client: sender === "" ? connection : sender,
     work: workOf(openLimitsOf(machine), size),
-    offer: isOutbidding ? Number(offered / fee) : 1,
+    offer: isOutbidding ? Number(offered / atFloors) : 1,
   };
 }
 

@@ -39,6 +39,8 @@ export interface Blocks {
   certifiedTip: { readonly view: View; readonly blockHash: BlockHash } | undefined;
   /** A quorum certified a state that differs from ours. */
   hasDiverged: boolean;
+  /** FE3: what `dropUnderpriced` had seen when it last left nothing underpriced in the pools. */
+  repricedAt?: number | undefined;
   readonly catchUp: CatchUp;
   readonly checkpoint: CheckpointWalk;
   readonly syncPeers: SyncPeers;

@@ -14,6 +14,7 @@ import { notifyBuildable } from "../builders/opportunities.ts";
 import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
+import { fitsBlockGas } from "../offer_flow.ts";
 import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
 import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
 import { type Body, blockOf } from "./bodies.ts";
@@ -116,6 +117,8 @@ function settle(context: Context, body: Body): void {
   // We no longer have that state, so we leave the vote to others.
   if (built === "unknown") return;
   const isValid = built === "valid";
+  // FE13: we do not vote, but the block is not invalid, since voters at other heights may know other weights.
+  if (isValid && !fitsBlockGas(context, body.transactions)) return;
   if (!isValid) body.state = "invalid";
   else {
     storeBody(context, body);

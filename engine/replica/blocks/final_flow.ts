@@ -8,12 +8,13 @@ import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { noteBuilt } from "../builders/bid_flow.ts";
-import { leavePools } from "../builders/promises.ts";
+import { leavePools, orderedPayable } from "../builders/promises.ts";
 import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
+import { dropUnderpriced } from "../offer_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
@@ -188,7 +189,7 @@ function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   context.blocks.bodies.get(next.blockHash)?.transactions.noteExecuted();
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
     for (const conflicting of pool.conflicts(transactions)) {
-      const checked = application.check(conflicting);
+      const checked = application.check(conflicting, 0n, "ordered");
       if (checked.ok) continue;
       pool.remove([conflicting.hash]);
       keepDropped(context, conflicting);
@@ -198,7 +199,7 @@ function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   leavePools(context, transactions);
   if (sealing === undefined) return executed;
   const height = Height.next(next.header.height);
-  sealing.listed.advance({ height, transactions, checkPayable: (transaction, promised) => application.check(transaction, promised) });
+  sealing.listed.advance({ height, transactions, checkPayable: orderedPayable(context) });
   return executed;
 }
 
@@ -252,6 +253,7 @@ function afterExecution(context: Context, executed: readonly ExecutedBlock[]): v
   context.batches.recheck((transaction) => context.application.check(transaction));
   context.batches.collect();
   context.urgent.recheck(({ bytes }) => claimsOf(context, bytes) !== undefined);
+  dropUnderpriced(context);
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);
   recountWork(context);

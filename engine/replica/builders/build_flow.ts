@@ -25,6 +25,7 @@ import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { answersFor } from "../epochs/readiness_flow.ts";
+import { createGasBudget, fitsBlockGas } from "../offer_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
@@ -66,6 +67,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
+    fitsBlockGas(context, tail) &&
     isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built: BidChoice = isEmpty ? { reason: "empty" } : chooseBid(context, { ...effect, ...executed, isPaid });
   if (built.reason !== undefined) context.builders.selfBuilt[built.reason]++;
@@ -189,6 +191,8 @@ function selectTransactions(
   const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
+  const takeGas = createGasBudget(context);
+  for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
   let memberCount = answers.length;
   let checkedCount = 0;
@@ -202,7 +206,7 @@ function selectTransactions(
     if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
     const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
-    if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;
+    if (verdict === "pays") return (keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX) && takeGas?.(transaction) !== false;
     if (verdict === "later" || verdict === "unclear") return false;
     dropped.push({ pooled, refusal: verdict });
     return false;

@@ -16,6 +16,7 @@ import { TAIL_BYTES_MAX, TAIL_TRANSACTIONS_MAX, UNOPENED_BLOCKS_MAX } from "../.
 import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { Context } from "../context.ts";
 import { linkOfIndex } from "../epochs/index_mapping.ts";
+import { createGasBudget } from "../offer_flow.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import { selectUrgent, type UrgentBlock } from "../urgent_flow.ts";
 
@@ -98,7 +99,9 @@ function tailCandidatesOf(context: Context, block: UrgentBlock): readonly Parsed
     height: block.height,
     isExcluded: (hash, transaction) => urgent.has(transaction) || block.isCarried(hash),
   });
-  return urgent.size === 0 ? ordinary : [...urgent, ...ordinary];
+  const all = urgent.size === 0 ? ordinary : [...urgent, ...ordinary];
+  const takeGas = createGasBudget(context);
+  return takeGas === undefined ? all : all.filter(takeGas);
 }
 
 /** R15: the protocol rules of a child of this block, as far as they are known. */

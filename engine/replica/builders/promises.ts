@@ -2,13 +2,14 @@
  *  transactions share one balance, sealed ones first, as in a block. It uses the last executed state; what sealed contents will spend is
  *  unknown until they are opened. */
 
-import type { Application, CheckResult, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { Application, CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
 import type { UrgentPool } from "../../mempool/urgent_pool.ts";
 import type { Context } from "../context.ts";
+import { offerRuleOf } from "../offer_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 
 const OK: CheckResult = { ok: true };
@@ -31,44 +32,63 @@ export function openPoolFees(
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
       if (urgent.isProtected(transaction)) return URGENT_CLASS;
-      const fee = application.query("fees", transaction).fee;
+      const fees = application.query("fees", transaction);
+      const fee = fees.atFloors ?? fees.fee;
       const multiple = fee > 1n ? promised / fee : promised;
       // Most transactions offer exactly the required fee.
       if (multiple <= 1n) return Number(multiple);
       return multiple.toString(2).length;
     },
-    checkPayable: besideWaiting(application, (sender) => sealedPool()?.promisedBy(sender) ?? 0n),
+    checkPayable: besideWaiting(
+      application,
+      (sender) => sealedPool()?.promisedBy(sender) ?? 0n,
+      (transaction) => offerRuleOf(urgent, transaction),
+    ),
   };
 }
 
 /** Checks that a sealed transaction can be paid in addition to its sender's pooled open ones. */
 export function sealedPayable({ application, pool }: Context): CheckPayable {
-  return besideWaiting(application, (sender) => pool.promisedBy(sender));
+  return besideWaiting(
+    application,
+    (sender) => pool.promisedBy(sender),
+    () => "present",
+  );
 }
 
-function besideWaiting(application: Application, promisedElsewhere: (sender: string) => bigint): CheckPayable {
+/** FE4: for what waits already, or what another validator has listed. It may be ordered whatever the prices are by now. */
+export function orderedPayable({ application }: Pick<Context, "application">): CheckPayable {
+  return (transaction, promised) => application.check(transaction, promised, "ordered");
+}
+
+function besideWaiting(
+  application: Application,
+  promisedElsewhere: (sender: string) => bigint,
+  ruleOf: (transaction: ParsedTransaction) => OfferRule,
+): CheckPayable {
   return (transaction, promised) => {
     if (transaction.keygen !== undefined) return OK;
     const all = promised + promisedElsewhere(transaction.sender);
-    const checked = application.check(transaction, all);
+    const rule = ruleOf(transaction);
+    const checked = application.check(transaction, all, rule);
     if (checked.ok || all === 0n) return checked;
     // If the sender could pay for it alone, it may be retried once the others are final.
-    return application.check(transaction).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
+    return application.check(transaction, 0n, rule).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
   };
 }
 
 /** Removes executed transactions from the pools, and those that their senders can no longer pay for. */
 export function leavePools(context: Context, transactions: readonly ParsedTransaction[]): void {
-  const { application, pool, sealing } = context;
+  const { pool, sealing } = context;
   const hashes = transactions.map(({ hash }) => hash);
   pool.remove(hashes);
   sealing?.pool.remove(hashes);
   const senders = new Set(transactions.map(({ sender }) => sender));
   senders.delete("");
-  const check: CheckPayable = (transaction, promised) => application.check(transaction, promised);
+  const check = orderedPayable(context);
   const dropped = [...(sealing?.pool.recheck(senders, check) ?? [])];
   const checkOpen: CheckPayable = (transaction, promised) =>
-    application.check(transaction, promised + (sealing?.pool.promisedBy(transaction.sender) ?? 0n));
+    check(transaction, promised + (sealing?.pool.promisedBy(transaction.sender) ?? 0n));
   dropped.push(...pool.recheck(senders, checkOpen));
   for (const { transaction, refusal } of dropped) {
     keepDropped(context, transaction);
@@ -132,8 +152,9 @@ export function createSolvency(
     check(transaction) {
       const { sender } = transaction;
       const before = spentBy(sender);
-      const checked = application.check(transaction, before);
-      if (!checked.ok) return before > 0n && application.check(transaction).ok ? "later" : checked.refusal;
+      const rule = offerRuleOf(context.urgent, transaction);
+      const checked = application.check(transaction, before, rule);
+      if (!checked.ok) return before > 0n && application.check(transaction, 0n, rule).ok ? "later" : checked.refusal;
       if (placed.has(sender) && (!isAllRead || opaqueSenders.has(sender))) return "unclear";
       if (sender !== "") placed.add(sender);
       put(transaction);

@@ -1,0 +1,57 @@
+/** Offers and gas on a chain whose prices move (FE3, FE4, FE13): what the pools may keep, and how much gas a block may hold. */
+
+import type { OfferRule, ParsedTransaction } from "../../types/application.ts";
+import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
+import { BELOW_PRICES } from "../../types/fees/refusals.ts";
+import type { UrgentPool } from "../mempool/urgent_pool.ts";
+import type { Context } from "./context.ts";
+import { keepDropped } from "./sealing/list_flow.ts";
+
+/** FE6, FE7: only a transaction that holds its keys may offer less than the present prices. */
+export function offerRuleOf(urgent: Pick<UrgentPool, "isProtected">, transaction: ParsedTransaction): OfferRule {
+  return urgent.isProtected(transaction) ? "ordered" : "present";
+}
+
+/** FE3, FE4: drops what no longer covers the present prices. Call it after execution. It walks the pools only if a price has risen or an
+ *  urgent transaction was demoted. What a block under way carries is kept, since it will run, and is looked at again the next time. */
+export function dropUnderpriced(context: Context): void {
+  const { application, blocks, pool, sealing, urgent } = context;
+  const rises = application.query("priceRises");
+  const changes = rises + urgent.totals.demoted;
+  if (rises === 0 || changes === blocks.repricedAt) return;
+  blocks.repricedAt = changes;
+  const carried = blocks.work.carriedByTip(blocks.execution.final.blockHash);
+  for (const each of sealing === undefined ? [pool] : [pool, sealing.pool]) {
+    for (const transaction of [...each.transactions()]) {
+      const checked = application.check(transaction, 0n, offerRuleOf(urgent, transaction));
+      if (checked.ok || checked.refusal !== BELOW_PRICES) continue;
+      if (carried.has(transaction.hash)) {
+        blocks.repricedAt = undefined;
+        continue;
+      }
+      each.remove([transaction.hash]);
+      keepDropped(context, transaction);
+      context.outbox.effects.push({ type: "dropped", hash: transaction.hash, refusal: BELOW_PRICES });
+    }
+  }
+}
+
+/** FE13: returns a function that takes a transaction's gas from that of one block, or returns false if too little is left. Undefined while
+ *  the bytes of a block bound its gas. */
+export function createGasBudget({ application }: Pick<Context, "application">): ((transaction: ParsedTransaction) => boolean) | undefined {
+  const gasOf = application.query("gasCounter");
+  if (gasOf === undefined) return undefined;
+  let left = BLOCK_GAS_MAX;
+  return (transaction) => {
+    const gas = transaction.sealed === undefined ? gasOf(transaction) : 0;
+    if (gas > left) return false;
+    left -= gas;
+    return true;
+  };
+}
+
+/** FE13: whether the open transactions among these fit the gas of a block. */
+export function fitsBlockGas(context: Pick<Context, "application">, transactions: { slice(): readonly ParsedTransaction[] }): boolean {
+  const take = createGasBudget(context);
+  return take === undefined || transactions.slice().every(take);
+}

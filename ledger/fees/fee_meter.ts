@@ -1,0 +1,191 @@
+/** Prices transactions on a chain with the fees module, and counts what a block uses. It is never asked on a chain with fixed fees.
+ *  FE3 an open transaction pays the block's prices or its whole offer, whichever is less. FE4 a sealed one is priced by its gas limit.
+ *  FE5 only the floors can go to a builder. FE6 operations of urgent kinds need offer only the floors. */
+
+import type { OfferRule } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import { gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
+import { type BlockUse, costAt, FEE_DIMENSIONS, type PerDimension, USE_SCALE } from "../../types/fees/prices.ts";
+import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
+import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import type { Callee } from "../modules/callbacks.ts";
+import type { Dispatch } from "../modules/dispatch.ts";
+import { FEE_LIMIT } from "../modules/limits.ts";
+import type { ModuleRuntime } from "../modules/runtime.ts";
+import { hasUrgentKinds } from "../modules/urgent_kinds.ts";
+import { PAYLOAD } from "../transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import { PRICING_CALLBACKS, type PricingCallbacks, type Tariff, type TariffReading } from "./tariff.ts";
+
+const SLOTS_AT = 4 * PAYLOAD.operations;
+const noUse = () => ({ transaction: 0, gas: 0, sealed: 0, hookGas: 0, urgentTransaction: 0, urgentGas: 0 });
+type Counts = ReturnType<typeof noUse>;
+
+export class FeeMeter {
+  /** Whether the fees module is active. */
+  isOn = false;
+  /** FE3: whether senders must have their whole offers. */
+  hasTargets = false;
+  /** Grows whenever an offer that covered the prices may no longer do so. It is no part of the state. */
+  rises = 0;
+  /** Of the transaction that was quoted last: its gas, and its cost at the floors and at the block's prices. */
+  gas = 0;
+  floorCost = 0;
+  cost = 0;
+  weights: Weights = new Map();
+  readonly #fixed: PerDimension;
+  readonly #reader: TransactionReader;
+  readonly #slots: Uint8Array;
+  readonly #parts: { readonly runtime: ModuleRuntime; readonly dispatch: Dispatch };
+  #callee: Callee<PricingCallbacks> | undefined;
+  #tariff: Tariff | undefined;
+  #weightList: readonly OperationWeight[] = [];
+  #stepWeights: ReadonlyMap<number, number> = new Map();
+  #counts = noUse();
+  #lastUse = useOf(noUse());
+
+  constructor(parts: { readonly runtime: ModuleRuntime; readonly dispatch: Dispatch }, fixed: PerDimension) {
+    this.#parts = parts;
+    this.#fixed = fixed;
+    this.#reader = parts.dispatch.reader;
+    this.#slots = new Uint8Array(this.#reader.words.buffer);
+  }
+
+  /** Call when the active modules have changed. */
+  install(): void {
+    const { runtime } = this.#parts;
+    this.#callee = runtime.calleeOf<PricingCallbacks>(PRICING_CALLBACKS);
+    if (this.#callee === undefined) return;
+    const named = this.#callee.callbacks.weights;
+    const active = runtime.instances.map(({ stored }) => stored.api);
+    this.#weightList = named.flatMap((weight) => resolveWeight(weight, active) ?? []);
+    this.weights = weightsOf(this.#weightList);
+    const stepWeightOf = (module: string): number => named.find(({ owner, name }) => owner === module && name === HOOK_STEP)?.gas ?? 1;
+    this.#stepWeights = new Map(active.map(({ id, name }) => [id, stepWeightOf(name)]));
+    this.isOn = true;
+    this.rises++;
+    this.#readTariff(this.#callee);
+  }
+
+  /** Undefined on a chain with fixed fees. */
+  get reading(): TariffReading | undefined {
+    return this.#tariff && { ...this.#tariff, weights: this.#weightList, use: this.#lastUse };
+  }
+
+  /** Forgets what dry runs have counted. */
+  beginBlock(): void {
+    this.#counts = noUse();
+  }
+
+  /** FE2: reports the block's use, and reads the prices of the next block. */
+  endBlock(): void {
+    if (this.#callee === undefined) return;
+    const use = useOf(this.#counts);
+    this.#lastUse = use;
+    this.#callee.runAsHook((callbacks) => callbacks.record(use));
+    this.#readTariff(this.#callee);
+  }
+
+  /** L21: returns a function that forgets what was counted since this call. */
+  mark(): () => void {
+    const counts = { ...this.#counts };
+    return () => {
+      this.#counts = counts;
+    };
+  }
+
+  /** Prices the transaction in the reader. */
+  quote(): void {
+    const { operationCount, hasSlots, isSealed } = this.#reader;
+    this.quoteGas(hasSlots ? this.#gasOfSlots() : operationCount, operationCount, isSealed ? "sealed" : "open");
+  }
+
+  /** MK14: the hooks `price` change the cost at the floors, and the surcharge is added to that. */
+  quoteGas(gas: number, slots: number, kind: "open" | "sealed"): void {
+    const { floors, prices } = this.#tariff as Tariff;
+    const atFloors = costAt(floors, gas, kind);
+    this.gas = gas;
+    this.floorCost = this.#parts.runtime.price(Math.min(atFloors, FEE_LIMIT - 1), slots);
+    this.cost = this.floorCost + costAt(prices, gas, kind) - atFloors;
+  }
+
+  /** Whether the offer of the transaction that was quoted last is enough. */
+  isCovered(offer: number, rule: OfferRule): boolean {
+    if (offer >= this.cost) return true;
+    if (rule === "present") return false;
+    const needsOnlyFloors = this.#reader.isSealed || this.#isUrgentKind();
+    return offer >= (needsOnlyFloors ? this.floorCost : this.#lowestCost()) || this.#coversEarlierFloors(offer);
+  }
+
+  /** FE2: counts the open transaction that was quoted last. */
+  countOpen(paid: number): void {
+    this.#count(paid);
+    if (!this.#isUrgentKind()) return;
+    this.#counts.urgentTransaction += USE_SCALE;
+    this.#counts.urgentGas += USE_SCALE * this.gas;
+  }
+
+  /** FE4: counts the sealed transaction in the reader by its gas limit, or by the gas of its content if that is more and may run. Returns
+   *  false if the fee does not cover that gas. */
+  countSealed(gasLimit: number): boolean {
+    const { feeMax: fee, hasSlots } = this.#reader;
+    const contentGas = hasSlots ? this.#gasOfSlots() : 0;
+    this.quoteGas(Math.max(gasLimit, contentGas), gasLimit, "sealed");
+    const mayRun = contentGas <= gasLimit || fee >= this.#lowestCost() || this.#coversEarlierFloors(fee);
+    if (!mayRun) this.quoteGas(gasLimit, gasLimit, "sealed");
+    this.#counts.sealed += this.#count(fee);
+    return mayRun;
+  }
+
+  /** FE14. */
+  countStep(module: number): void {
+    this.#counts.hookGas += USE_SCALE * (this.#stepWeights.get(module) ?? 0);
+  }
+
+  /** Returns the part of the cost that was paid, in thousandths. */
+  #count(paid: number): number {
+    const part = paid >= this.cost ? USE_SCALE : Number((BigInt(paid) * BigInt(USE_SCALE)) / BigInt(this.cost));
+    this.#counts.transaction += part;
+    this.#counts.gas += part * this.gas;
+    return part;
+  }
+
+  #lowestCost(): number {
+    const { floors, lowest } = this.#tariff as Tariff;
+    const kind = this.#reader.isSealed ? "sealed" : "open";
+    return this.floorCost + costAt(lowest, this.gas, kind) - costAt(floors, this.gas, kind);
+  }
+
+  /** FE15. */
+  #coversEarlierFloors(offer: number): boolean {
+    const { earlierFloors } = this.#tariff as Tariff;
+    if (earlierFloors === undefined) return false;
+    const { operationCount, isSealed } = this.#reader;
+    const cost = Math.min(costAt(earlierFloors, operationCount, isSealed ? "sealed" : "open"), FEE_LIMIT - 1);
+    return offer >= this.#parts.runtime.price(cost, operationCount);
+  }
+
+  #gasOfSlots(): number {
+    return gasOfSlots(this.#slots, SLOTS_AT, SLOTS_AT + this.#reader.operationCount * OPERATION_BYTES, this.weights);
+  }
+
+  #isUrgentKind(): boolean {
+    const { hasSlots, operationCount } = this.#reader;
+    return hasSlots && hasUrgentKinds(this.#slots, SLOTS_AT, SLOTS_AT + operationCount * OPERATION_BYTES, this.#parts);
+  }
+
+  #readTariff(callee: Callee<PricingCallbacks>): void {
+    const before = this.#tariff;
+    const tariff = callee.run(() => callee.callbacks.tariff(this.#fixed));
+    for (const dimension of FEE_DIMENSIONS) {
+      assert(tariff.prices[dimension] >= tariff.floors[dimension], "FE2: no price is below its floor");
+      if (tariff.prices[dimension] > (before?.prices[dimension] ?? 0)) this.rises++;
+    }
+    this.#tariff = tariff;
+    this.hasTargets = FEE_DIMENSIONS.some((dimension) => tariff.targets[dimension] > 0);
+  }
+}
+
+function useOf({ transaction, gas, sealed, hookGas, urgentTransaction, urgentGas }: Counts): BlockUse {
+  return { paid: { transaction, gas, sealed, blob: 0 }, hookGas, urgent: { transaction: urgentTransaction, gas: urgentGas } };
+}

@@ -1,0 +1,16 @@
+/** The refusals of admission on a chain with the fees module. They depend on the node's height, so they are never a peer's fault. */
+
+import type { Refusal } from "../transactions/checks.ts";
+import { BLOCK_GAS_MAX } from "./prices.ts";
+
+export const BELOW_PRICES: Refusal = {
+  code: "feeTooLow",
+  canRetry: false,
+  advice: "The offer does not cover the present prices. Sign again with the same nonce and the fee that GET /v1/fees advises.",
+};
+
+export const TOO_MUCH_GAS: Refusal = {
+  code: "oversize",
+  canRetry: false,
+  advice: `The operations have more than the ${BLOCK_GAS_MAX} gas of a block. Split them into several transactions.`,
+};

@@ -1,0 +1,39 @@
+/** The RPC route that reports prices and advice. */
+
+import { defineRoute, type ResponseOf } from "../rpc/route.ts";
+import { height } from "../rpc/values.ts";
+import { t } from "../schema/index.ts";
+
+/** FE10: how far the advice looks ahead. An open transaction pays only what is due, and a sealed one all that it offers. */
+export const ADVICE_AHEAD_MS = { open: 4_000, sealed: 500 } as const;
+const WEIGHTS_MAX = 256;
+
+const whole = t.integer();
+const byDimension = t.object({ transaction: whole, gas: whole, sealed: whole, blob: whole }).named("FeeDimensions");
+const weight = t.object({ kind: t.u8, module: t.u8, operation: t.u8, gas: t.integer(1, 65_535) });
+
+export const feesRoute = defineRoute({
+  method: "GET",
+  path: "/v1/fees",
+  summary: "The prices of the next block and the advised offer, in the smallest unit of the fee asset",
+  parameters: {},
+  advice: "for example /v1/fees",
+  response: t
+    .object({
+      height,
+      isDynamic: t.bool.describe("false: the module `fees` is not active, and all prices are the fixed fees of genesis"),
+      floors: byDimension.describe("the lowest prices, which urgent transactions need offer"),
+      targets: byDimension.describe("use per second above which a price rises; 0: it stays at its floor"),
+      prices: byDimension.describe("what the next block charges, and an offer must cover"),
+      lowest: byDimension.describe("the lowest prices of the last 128 blocks, below which execution refuses an offer"),
+      excess: byDimension.describe("use above the target that has not drained yet, in thousandths"),
+      use: byDimension.describe("paid use per second, over the last seconds"),
+      advised: byDimension.describe("the prices to offer in an open transaction, which pays only what is due"),
+      advisedSealed: byDimension.describe("the prices to offer in a sealed transaction, which pays its whole fee"),
+      weights: t.list(weight, WEIGHTS_MAX).describe("operations with more gas than slots; `kind` 128 is one of a declared module"),
+    })
+    .named("Fees"),
+  errors: { notFound: "the chain's application is no ledger" },
+});
+
+export type FeeQuote = ResponseOf<typeof feesRoute>;
