@@ -21,7 +21,14 @@ const generating = select(keyPending, ["status", "detail?"]);
 const KEY = ["keyId", "threshold", "publicKey", "shareKeys"] as const;
 const liveKey = select(sealingRoute.response, [...KEY, "suite", "activationHeight", "header", "certificate"]);
 const PEER = ["isLinked?", { "status?": ["finalHeight"] }] as const;
-const status = select(statusRoute.response, ["chainId", "finalHeight", "executedHeight", "isCatchingUp?", { "peers?": PEER }]);
+const status = select(statusRoute.response, [
+  "chainId",
+  "finalHeight",
+  "executedHeight",
+  "isCatchingUp?",
+  "hasDynamicFees?",
+  { "peers?": PEER },
+]);
 const certificate = select(certificateRoute.response, ["encodedHeader", { certificate: ["hex"] }]);
 const block = select(blockRoute.response, ["transactions"]);
 const BUILDER = ["bond", "feeRecipient", "unbondingHeight?"] as const;

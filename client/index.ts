@@ -1,6 +1,8 @@
 /** The SDK as one module: `import { createClient } from "sealstone"`. */
 
 export { symbols } from "../types/assets/symbols.ts";
+export { costAt, type FeeDimension, type PerDimension } from "../types/fees/prices.ts";
+export type { FeeQuote } from "../types/fees/routes.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
 export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
@@ -23,6 +25,7 @@ export {
 } from "./catalog.ts";
 export type { ChainTrust } from "./certified_header.ts";
 export { type ChainEvent, type FollowEventsOptions, followEvents } from "./events.ts";
+export { type FeeAmount, type FeeError, type FeeOptions, gasOf, type OfferRequest, offerFor } from "./fees.ts";
 export {
   type FollowBundleResult,
   type FollowOptions,

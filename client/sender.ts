@@ -2,31 +2,36 @@
 
 import "./codecs.ts";
 
+import type { FeeQuote } from "../types/fees/routes.ts";
 import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { HEIGHT_MAX } from "../types/rpc/values.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
+import type { AccountStatus } from "./answers.ts";
 import type { ChainTrust } from "./certified_header.ts";
-import { type FollowResult, submitAndFollow } from "./follow.ts";
+import { type FeeError, type FeeOptions, offerFor } from "./fees.ts";
+import type { FollowResult } from "./follow.ts";
 import type { GenesisAnswer } from "./genesis.ts";
 import type { RpcFailure } from "./http.ts";
 import type { KeyProofFlaw } from "./key_proof.ts";
 import type { Account } from "./keys.ts";
 import { createLightClient, type LightClient, type LightClientOptions, type LightFlaw } from "./light_client.ts";
 import { releaseNonce, takeNonce } from "./nonces.ts";
+import { followOffers } from "./offers.ts";
 import { type PreparedTransaction, type PrepareResult, signOpen } from "./open.ts";
 import type { OperationFlaw } from "./operations.ts";
 import type { Rpc } from "./rpc.ts";
-import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
+import { type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
 import { type Signer, signWith } from "./signer.ts";
 import { RENEWAL_MS } from "./validator_sets.ts";
 
 /** otherChain: the node runs another chain. generating: the validators' distributed key generation is still running. Any other reason
  *  means that the key is not the validators', or that the operations cannot be signed. */
-export type SendError = "generating" | "replacedKey" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
+export type SendError = "generating" | "replacedKey" | FeeError | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
 
 export type SendResult<Reason = SendError> =
-  | Executed
+  /** `transaction` is there if it was signed again, and is the version that ran. */
+  | (Executed & { readonly transaction?: PreparedTransaction })
   /** Use `transaction` to keep following it or to resend it. Its nonce lets it execute only once (X15). */
   | (Exclude<FollowResult, Executed> & { readonly transaction: PreparedTransaction })
   | { readonly type: "notSent"; readonly reason: Reason }
@@ -35,7 +40,7 @@ export type SendResult<Reason = SendError> =
 type Executed = Extract<FollowResult, { readonly type: "executed" }>;
 type Unsent<Reason = SendError> = Extract<SendResult<Reason>, { readonly type: "notSent" }>;
 
-export interface SenderOptions {
+export interface SenderOptions extends FeeOptions {
   readonly rpc: Rpc;
   readonly chainId: ChainId;
   readonly account: Signer & { readonly id: AccountId };
@@ -50,7 +55,9 @@ export interface SenderOptions {
   readonly nowMs?: (() => number) | undefined;
 }
 
-export interface DraftOptions {
+export interface DraftOptions extends FeeOptions {
+  /** FE6: offers only the floors at first. */
+  readonly isUrgent?: boolean | undefined;
   readonly isSealed: boolean;
   /** The number of blocks after which the transaction can no longer be ordered. */
   readonly expiresAfter?: number | undefined;
@@ -64,6 +71,8 @@ export interface Draft {
   readonly isSenderOpen: boolean;
   /** Rejects if the signer does. */
   sign(): Promise<PreparedTransaction | Unsent>;
+  /** CL31: asks the node for its prices again. After "raised", `sign` gives a version with the same nonce and a higher offer. */
+  raise(): Promise<"raised" | "unchanged" | "feeAboveCap">;
   /** Frees the nonce. Call it only if no node can execute the transaction. */
   release(): void;
 }
@@ -75,7 +84,7 @@ export interface Sender {
   prepare(operations: readonly Operation[], how: DraftOptions): Promise<PreparedTransaction | Unsent>;
   /** Fetches the sealing key again for the next transaction. */
   forgetKey(): void;
-  /** Submits the transaction through `via`, and follows it there. */
+  /** Submits the transaction through `via`, and follows it there. One from `prepare` is signed again if its offer is too low. */
   follow(
     transaction: PreparedTransaction,
     how: { readonly via: Pick<Rpc, "submit" | "transaction">; readonly signal?: AbortSignal | undefined },
@@ -124,32 +133,17 @@ export function createSender(options: SenderOptions, light: LightClient = create
     const { finalHeight } = status.value;
     if (finalHeight > HEIGHT_MAX)
       return unanswered({ type: "malformed", message: `the node reports the impossible height ${finalHeight}` });
-    return { finalHeight, own: own.value };
+    const quote = status.value.hasDynamicFees === true ? await rpc.fees() : undefined;
+    return quote?.ok === false ? unanswered(quote.failure) : { finalHeight, own: own.value, quote: quote?.value };
   }
 
-  const draft: Sender["draft"] = async (operations, { isSealed, expiresAfter = EXPIRES_AFTER, isPadded = true }) => {
+  const draft: Sender["draft"] = async (operations, how) => {
     const known = await learnChain();
     if ("type" in known) return known;
-    const { parameters } = known.genesis;
-    const key = isSealed ? await keys.get() : undefined;
+    const key = how.isSealed ? await keys.get() : undefined;
     if (key !== undefined && "type" in key) return key;
-    const seen = await look(parameters.feeAsset);
-    if ("type" in seen) return seen;
-    const { finalHeight, own } = seen;
-    const nonce = takeNonce(account.id, own.nonces ?? { base: 0, used: [] });
-    const terms = { chainId, finalHeight, nonce, expiryHeight: Height.plus(finalHeight, expiresAfter), operations };
-    const build = (signing: Account): PrepareResult<SealFlaw> =>
-      key === undefined
-        ? signOpen({ ...terms, account: signing, feeMax: BigInt(feeFor(parameters, { gasLimit: operations.length })) })
-        : sealTransaction({
-            ...terms,
-            ...sealedPriceOf(operations, parameters, { isPadded }),
-            account: signing,
-            key,
-            suite: options.suite,
-          });
-    const release = (): void => releaseNonce(account.id, nonce);
-    return { isSenderOpen: own.available !== undefined, release, sign: () => signOrRelease(signWith(account, build), release) };
+    const seen = await look(known.genesis.parameters.feeAsset);
+    return "type" in seen ? seen : draftOf({ ...seen, options, genesis: known.genesis, key, operations, how });
   };
 
   return {
@@ -157,14 +151,72 @@ export function createSender(options: SenderOptions, light: LightClient = create
     forgetKey: keys.forget,
     async prepare(operations, how) {
       const drafted = await draft(operations, how);
-      return "type" in drafted ? drafted : drafted.sign();
+      if ("type" in drafted) return drafted;
+      const transaction = await drafted.sign();
+      if (!("type" in transaction)) drafts.set(transaction, drafted);
+      return transaction;
     },
-    async follow(transaction, { via, signal }) {
-      const result = await submitAndFollow(via, transaction, { deadlineMs, signal, ...FOLLOW_PAUSES });
-      if (result.type === "executed") return result;
+    async follow(first, { via, signal }) {
+      const offers = { transaction: first, viaOf: () => via, raise: () => signRaised(drafts.get(first)) };
+      const { result, transaction } = await followOffers(offers, { deadlineMs, signal, ...FOLLOW_PAUSES });
+      if (result.type === "executed") return transaction === first ? result : { ...result, transaction };
       // A replaced sealing key may be the reason.
       keys.forget();
       return { ...result, transaction };
+    },
+  };
+}
+
+/** The drafts of prepared transactions, so that `follow` can sign them again. */
+const drafts = new WeakMap<PreparedTransaction, Draft>();
+
+async function signRaised(draft: Draft | undefined): Promise<PreparedTransaction | undefined> {
+  const signed = (await draft?.raise()) === "raised" ? await draft?.sign() : undefined;
+  return signed === undefined || "type" in signed ? undefined : signed;
+}
+
+interface Drafting {
+  readonly options: SenderOptions;
+  readonly genesis: GenesisAnswer["genesis"];
+  readonly key: SealingKey | undefined;
+  readonly operations: readonly Operation[];
+  readonly how: DraftOptions;
+  readonly finalHeight: Height;
+  readonly own: AccountStatus;
+  readonly quote: FeeQuote | undefined;
+}
+
+/** Reserves the nonce, unless no offer can be made. */
+function draftOf({ options, genesis, key, operations, how, finalHeight, own, quote }: Drafting): Draft | Unsent {
+  const { rpc, chainId, account, suite } = options;
+  const { expiresAfter = EXPIRES_AFTER, isPadded = true, fee = options.fee ?? "advised", feeCap = options.feeCap } = how;
+  const gasLimit = key !== undefined && isPadded ? Math.max(operations.length, COMMON_GAS_LIMIT) : operations.length;
+  const kind = key === undefined ? "open" : "sealed";
+  const request = { genesis, operations, slots: gasLimit, available: own.available, fee, feeCap, kind } as const;
+  const first = offerFor({ ...request, quote, kind: kind === "open" && how.isUrgent === true ? "urgent" : kind });
+  if (typeof first === "string") return unsent(first);
+  let offer = first;
+  const nonce = takeNonce(account.id, own.nonces ?? { base: 0, used: [] });
+  const terms = { chainId, finalHeight, nonce, expiryHeight: Height.plus(finalHeight, expiresAfter), operations };
+  const sizeClass = operations.length <= COMMON_GAS_LIMIT ? COMMON_SIZE_CLASS : undefined;
+  const build = (signing: Account): PrepareResult<SealFlaw> =>
+    key === undefined
+      ? signOpen({ ...terms, account: signing, feeMax: offer })
+      : sealTransaction({ ...terms, gasLimit, fee: Number(offer), sizeClass, account: signing, key, suite });
+  const release = (): void => releaseNonce(account.id, nonce);
+  return {
+    isSenderOpen: own.available !== undefined,
+    release,
+    // Once a version is signed, its nonce stays reserved.
+    sign: () => signOrRelease(signWith(account, build), offer === first ? release : () => undefined),
+    async raise() {
+      const answer = fee === "advised" ? await rpc.fees() : undefined;
+      if (answer?.ok !== true || !answer.value.isDynamic) return "unchanged";
+      const next = offerFor({ ...request, quote: answer.value, refused: offer });
+      if (typeof next === "string") return "feeAboveCap";
+      if (next <= offer) return "unchanged";
+      offer = next;
+      return "raised";
     },
   };
 }
@@ -177,15 +229,6 @@ async function signOrRelease(signing: Promise<PrepareResult<SealFlaw>>, release:
   } finally {
     if (made?.ok !== true) release();
   }
-}
-
-function sealedPriceOf(
-  { length }: readonly Operation[],
-  parameters: Parameters<typeof feeFor>[0],
-  { isPadded }: { readonly isPadded: boolean },
-) {
-  const gasLimit = isPadded ? Math.max(length, COMMON_GAS_LIMIT) : length;
-  return { gasLimit, fee: feeFor(parameters, { gasLimit }), sizeClass: length <= COMMON_GAS_LIMIT ? COMMON_SIZE_CLASS : undefined };
 }
 
 /** CL1: the sealing key, as the light client verified it. */

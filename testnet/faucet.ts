@@ -85,7 +85,7 @@ async function fund({ issuer, rpc, sender }: FaucetOptions, body: unknown): Prom
   const failed = operationCodeNames.length === 0 ? codeName : operationCodeNames.slice(openings.length).find((name) => name !== "ok");
   if (failed !== undefined) throw new InputError(`the chain refused the transfer: ${failed}`);
   const sent = payments.map(({ asset, symbol, decimals, units }) => ({ asset, symbol, amount: formatUnits(units, decimals) }));
-  return { account, hash: transaction.hash, height, sent };
+  return { account, hash: (result.transaction ?? transaction).hash, height, sent };
 }
 
 function readRequest(body: unknown): { readonly account: AccountId; readonly amount: string | number; readonly asset?: string | number } {

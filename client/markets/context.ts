@@ -21,7 +21,15 @@ export interface OfSubaccount {
   readonly subaccount?: number | undefined;
 }
 
-export const SEND_KEYS = ["sealed", "prove", "expiresAfter", "onSigned", "signal"] as const satisfies (keyof OperationOptions)[];
+export const SEND_KEYS = [
+  "sealed",
+  "prove",
+  "expiresAfter",
+  "fee",
+  "feeCap",
+  "onSigned",
+  "signal",
+] as const satisfies (keyof OperationOptions)[];
 
 const CODES = Object.fromEntries(
   Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),

@@ -120,12 +120,11 @@ const isRace = (error: unknown, proven: Receipt["proven"]): boolean =>
 /** A failure after which the order would be signed again is proven also with `prove: false`. */
 async function sendAndProveRace(context: MarketsContext, operations: readonly Operation[], options: OperationOptions): Promise<Receipt> {
   let signed: PreparedTransaction | undefined;
-  function onSigned(transaction: PreparedTransaction): unknown {
+  function onFollowed(transaction: PreparedTransaction): void {
     signed = transaction;
-    return options.onSigned?.(transaction);
   }
   try {
-    return await context.send(operations, { ...options, onSigned });
+    return await context.send(operations, { ...options, onFollowed });
   } catch (error) {
     if (signed === undefined || !isRace(error, "none")) throw error;
     return context.client.resume(signed, { prove: true, signal: options.signal });

@@ -45,6 +45,8 @@ const ADVICE: Partial<Readonly<Record<FailureReason, string>>> = {
   otherDeclaration: "The chain runs another declaration of the module. Use the one that it runs.",
   checkpointNeeded: CHECKPOINT,
   otherCheckpoint: CHECKPOINT,
+  badFee: 'Give `fee` and `feeCap` as a decimal of the fee asset such as "0.05", or as a bigint in smallest units. `fee` may be "advised".',
+  feeAboveCap: "The fee is above your cap. Wait until prices fall, or raise `feeCap` (for commands: SEALSTONE_FEE_CAP).",
   noOperations: "Give at least one operation.",
   tooManyOperations: "The operations take more slots than one transaction has. Send them in several transactions.",
   operationOutOfRange: "A field of an operation is out of range. An id has 64 hex digits, and an amount is a bigint in the smallest unit.",

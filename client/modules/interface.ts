@@ -5,6 +5,7 @@ import type { AccountId, Height, TimestampMs, TransactionHash } from "../../type
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
+import type { FeeOptions } from "../fees.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure } from "./failures.ts";
 
@@ -14,7 +15,7 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface OperationOptions extends WaitOptions {
+export interface OperationOptions extends WaitOptions, FeeOptions {
   /** Encrypts the transaction, so that nobody can read it before its position is final. Default: true if the chain supports it. */
   readonly sealed?: boolean | undefined;
   /** For cancels, oracle reports and takeovers, which nodes admit even when they are overloaded. The transaction is not sealed, its
@@ -25,13 +26,16 @@ export interface OperationOptions extends WaitOptions {
   /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300, and at random
    *  up to 555 if it is not sealed. */
   readonly expiresAfter?: number | undefined;
-  /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. */
+  /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. It is called again, with
+   *  the same nonce, if no node took the transaction because its offer was too low. */
   readonly onSigned?: ((transaction: PreparedTransaction) => unknown) | undefined;
 }
 
 export interface TransactionOptions extends OperationOptions {
   /** False lets each operation succeed or fail alone. Default: all succeed or none does. */
   readonly atomic?: boolean | undefined;
+  /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (CL31). */
+  readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;
   /** For extensions: result codes that neither the kernel nor a declaration names. */
   readonly codes?: Readonly<Record<string, { readonly code: number; readonly meaning: string; readonly advice: string }>> | undefined;
 }

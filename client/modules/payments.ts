@@ -67,6 +67,8 @@ const PAYMENT_KEYS = [
   "padded",
   "prove",
   "expiresAfter",
+  "fee",
+  "feeCap",
   "onSigned",
   "signal",
 ] satisfies (keyof Payment)[];

@@ -61,7 +61,7 @@ export async function statusAt(rpc: Rpc, transaction: Relayed, options: CallOpti
   if (!answer.ok || answer.value.type !== "unknown") return answer;
   const { oldestHeight = 1 } = answer.value;
   const hasAllBlocks = oldestHeight <= Math.max(1, transaction.expiryHeight - EXPIRES_AFTER_MAX);
-  return hasAllBlocks ? answer : { ok: true, value: { ...answer.value, dropped: undefined } };
+  return hasAllBlocks || answer.value.dropped?.code === "feeTooLow" ? answer : { ok: true, value: { ...answer.value, dropped: undefined } };
 }
 
 /** It counts as expired only if the node still does not know it after refusing it as expired. */
@@ -70,7 +70,9 @@ async function resubmitIfUnknown(rpc: Rpc, transaction: Relayed, options: CallOp
   if (!answer.ok || answer.value.type !== "unknown" || answer.value.dropped?.code === "expired") return answer;
   const sent = await rpc.submit(transaction.bytes, options);
   if (sent.ok) return { ok: true, value: { type: "pending" } };
-  if (sent.failure.type !== "refused" || sent.failure.code !== "expired") return answer;
+  const code = sent.failure.type === "refused" ? sent.failure.code : undefined;
+  if (code === "feeTooLow") return { ok: true, value: { ...answer.value, dropped: answer.value.dropped ?? refusalOf(code) } };
+  if (code !== "expired") return answer;
   const after = await rpc.transaction(transaction.hash, options);
   return after.ok && after.value.type === "unknown" ? { ok: true, value: { ...after.value, dropped: refusalOf("expired") } } : after;
 }

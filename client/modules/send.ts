@@ -1,10 +1,11 @@
-/** Sends one transaction: drafts it with one node, signs it once, follows it on any node, and proves its result. */
+/** Sends one transaction: drafts it with one node, signs it, follows it on any node, and proves its result. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { envelopeOf, submitAndFollow } from "../follow.ts";
+import { envelopeOf } from "../follow.ts";
+import { followOffers, type Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
@@ -27,12 +28,18 @@ const IN_FLIGHT_MAX = 64;
 /** CL22: urgent ones have turns of their own, since a busy node may keep all others waiting. */
 const URGENT_IN_FLIGHT_MAX = 32;
 
+type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
+interface Following extends Sent, Pick<Offers, "raise"> {
+  readonly wasSent: boolean;
+  readonly onFollowed?: ((followed: Pick<Offers, "transaction" | "earlier">) => void) | undefined;
+}
+
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
 export function createTransactions(session: Session): Transactions {
   const senders = new Map<Node, Sender>();
   /** So that a transaction that is resumed is explained and proven as it was asked for. */
-  const sentWith = new WeakMap<object, Naming & WaitOptions>();
+  const sentWith = new WeakMap<object, Sent>();
   const inTurn = createLimiter(IN_FLIGHT_MAX);
   const inUrgentTurn = createLimiter(URGENT_IN_FLIGHT_MAX);
 
@@ -44,12 +51,36 @@ export function createTransactions(session: Session): Transactions {
     if (!signed.ok) return notSent(signed);
     const how = { parts: encoded.parts, codes, prove };
     sentWith.set(signed.transaction, how);
-    const result = await awaitResult(session, signed.transaction, { ...how, signal, wasSent: false });
+    let isAboveCap = false;
+    const raise: Offers["raise"] = async ({ isInDoubt }) => {
+      // CL31: whoever stores the bytes resumes only the last version, and must not have an earlier one run instead.
+      if (isInDoubt && options.onSigned !== undefined) return undefined;
+      const verdict = await drafted.draft.raise();
+      isAboveCap = verdict === "feeAboveCap";
+      const next = verdict === "raised" ? await sign(drafted.draft, options) : undefined;
+      if (next?.ok !== true) return undefined;
+      sentWith.set(next.transaction, how);
+      return next.transaction;
+    };
+    const result = await awaitResult(session, signed.transaction, {
+      ...how,
+      signal,
+      wasSent: false,
+      raise,
+      onFollowed: noteFollowed(how, options),
+    });
     if (result.type !== "unfinished") return result;
     // A replaced sealing key may be the reason.
     for (const sender of senders.values()) sender.forgetKey();
     if (result.mayHappenUntil === "never") drafted.draft.release();
-    return result;
+    return isAboveCap ? { ...result, advice: fail("feeAboveCap").advice } : result;
+  }
+
+  function noteFollowed(how: Sent, { onFollowed }: Pick<TransactionOptions, "onFollowed">): Following["onFollowed"] {
+    return ({ transaction, earlier }) => {
+      sentWith.set(transaction, { ...how, earlier });
+      onFollowed?.(transaction);
+    };
   }
 
   return {
@@ -101,7 +132,14 @@ async function draftAt(
   if (mismatch !== undefined) return mismatch;
   const sender = senders.get(node) ?? createSender({ ...session.options, chainId, account, rpc: node.rpc }, node.light);
   senders.set(node, sender);
-  const draft = await sender.draft(encoded.slots, { isSealed, expiresAfter, isPadded });
+  const draft = await sender.draft(encoded.slots, {
+    isSealed,
+    expiresAfter,
+    isPadded,
+    isUrgent: options.urgent,
+    fee: options.fee,
+    feeCap: options.feeCap,
+  });
   if ("type" in draft) return withAdvice(draft);
   if (draft.isSenderOpen && signal?.aborted !== true) return { ok: true, draft };
   draft.release();
@@ -135,21 +173,24 @@ async function sign(
   return { ok: true, transaction };
 }
 
-async function awaitResult(
-  session: Session,
-  transaction: PreparedTransaction,
-  how: Naming & WaitOptions & { readonly wasSent: boolean },
-): Promise<OperationResult> {
+async function awaitResult(session: Session, first: PreparedTransaction, how: Following): Promise<OperationResult> {
   const { nodes, options } = session;
   const { prove = true, signal, wasSent } = how;
-  const envelope = envelopeOf(transaction.bytes);
+  const envelope = envelopeOf(first.bytes);
   assert(envelope !== undefined, "the transaction was built or decoded here");
   const { nonce, expiryHeight } = envelope;
+  const viaOf = (version: PreparedTransaction) =>
+    createRelay(nodes, { transaction: { ...version, expiryHeight }, patienceMs: options.requestDeadlineMs });
+  const offers = { transaction: first, earlier: how.earlier, raise: how.raise, viaOf };
+  const {
+    result: followed,
+    transaction,
+    earlier,
+  } = await followOffers(offers, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
+  how.onFollowed?.({ transaction, earlier });
   const relayed = { ...transaction, expiryHeight };
   // The expiry comes from the signed bytes, since a node could report an earlier one.
   const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
-  const relay = createRelay(nodes, { transaction: relayed, patienceMs: options.requestDeadlineMs });
-  const followed = await submitAndFollow(relay, transaction, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
   if (followed.type !== "executed") {
     // CL17: only a final rejection counts. A gateway also reports that it is busy if too few of its nodes accepted the transaction.
     const isRejected = followed.mayHappenUntil === "never" && (followed.type === "failed" || followed.type === "dropped");

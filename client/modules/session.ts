@@ -12,7 +12,9 @@ import { type CheckModules, createModuleCheck } from "./activation.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
 import { createNodes, type Node, type Nodes } from "./nodes.ts";
 
-export interface ClientOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">, Pick<SenderOptions, "suite"> {
+export interface ClientOptions
+  extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">,
+    Pick<SenderOptions, "suite" | "fee" | "feeCap"> {
   /** One node or gateway, or several in the order in which they are tried. Default: the local testnet. */
   readonly url?: string | readonly string[] | undefined;
   /** Another name for `url`. */
@@ -51,6 +53,8 @@ const OPTION_KEYS = [
   "fetch",
   "bls",
   "suite",
+  "fee",
+  "feeCap",
   "nowMs",
   "ageMsMax",
 ] satisfies (keyof ClientOptions)[];

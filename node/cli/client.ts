@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { feeCapOf } from "./fee_offer.ts";
 import { baseUrlOf, CHECKPOINT, checkpointOf, NO_NODE_ADVICE, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
 
 /** With the portable suite, certificates take more than a third of a command's time. */
@@ -28,7 +29,15 @@ export function clientOf(choice: TrustChoice, account?: Signer): Client {
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
   const checkpoint = checkpointOf(choice);
-  return createClient({ url: baseUrlOf(choice.node), chainId, checkpoint, account, bls, requestDeadlineMs: REQUEST_DEADLINE_MS });
+  return createClient({
+    url: baseUrlOf(choice.node),
+    chainId,
+    checkpoint,
+    account,
+    bls,
+    feeCap: feeCapOf(),
+    requestDeadlineMs: REQUEST_DEADLINE_MS,
+  });
 }
 
 export interface Executed<Success = Receipt> {
@@ -82,6 +91,8 @@ export function succeeded<Success extends { readonly ok: true }>(result: Success
 const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly string[]>> = {
   usage: [
     "badInput",
+    "badFee",
+    "feeAboveCap",
     "moduleInactive",
     "otherDeclaration",
     "absenceUnprovable",

@@ -4,7 +4,7 @@ import { defineModule } from "../modules/declaration.ts";
 import { t } from "../schema/index.ts";
 import { FEE_DIMENSIONS, LOWEST_BLOCKS } from "./prices.ts";
 
-export const WEIGHT_LIST_BYTES_MAX = 1_024;
+export const WEIGHT_LIST_BYTES_MAX = 900;
 
 /** Congestion fees. The module has no operations: a plan sets its parameters, and the kernel reports each block's use to it. */
 export const fees = defineModule({

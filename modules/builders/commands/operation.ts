@@ -10,6 +10,7 @@ import { builderRegister, builderUnbond, builderWithdraw } from "../../../client
 import type { Rpc } from "../../../client/rpc.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { withdrawableAt } from "../../../node/builder/standing.ts";
+import { advisedOffer } from "../../../node/cli/fee_offer.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
 import type { Genesis } from "../../../types/genesis.ts";
@@ -40,7 +41,7 @@ export interface BuilderOperation {
   readonly command: BuilderCommand;
   readonly genesis: Genesis;
   readonly account: Account;
-  readonly rpc: Pick<Rpc, "status" | "account" | "submit" | "transaction">;
+  readonly rpc: Pick<Rpc, "status" | "fees" | "account" | "submit" | "transaction">;
   /** The node's address, for messages. */
   readonly baseUrl: string;
   readonly follow: FollowOptions;
@@ -58,15 +59,17 @@ export async function runBuilderOperation(
   const { command, genesis, account, rpc } = given;
   const { name } = command;
   const at = await readSender(given);
-  requireFeasible(given, at);
+  const operations = [operationOf(command, account.id)];
+  const feeMax = await advisedOffer(rpc, { genesis, operations, available: at.available });
+  requireFeasible(given, { ...at, feeMax });
   if (name === "register") await requireRecipient(given, at);
   const signed = signOpen({
     account,
     chainId: chainIdOf(genesis),
     nonce: at.nonce,
     expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS),
-    feeMax: feeOf(genesis),
-    operations: [operationOf(command, account.id)],
+    feeMax,
+    operations,
   });
   if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);
   const { hash } = signed.transaction;
@@ -125,7 +128,10 @@ function requireCaughtUp({ executedHeight, isCatchingUp, isValidator, peers }: N
 }
 
 /** Refuses what the account's state shows would fail. If the node reports nothing about builders, the chain decides. */
-function requireFeasible({ command, genesis }: BuilderOperation, { available, builder, height }: SenderState): void {
+function requireFeasible(
+  { command, genesis }: BuilderOperation,
+  { available, builder, height, feeMax }: SenderState & { readonly feeMax: bigint },
+): void {
   const unsent = "; nothing was sent";
   if (command.name === "register") {
     const { builderBondMin } = genesis.parameters;
@@ -134,7 +140,7 @@ function requireFeasible({ command, genesis }: BuilderOperation, { available, bu
       const sum = held === 0n ? `--bond ${command.bond} is` : `--bond ${command.bond} on top of ${held} is`;
       throw usageFailure(`${sum} below this chain's minimum bond, ${builderBondMin}: it needs ${builderBondMin - held}${unsent}`);
     }
-    const needed = command.bond + feeOf(genesis);
+    const needed = command.bond + feeMax;
     if (available >= needed) return;
     throw usageFailure(`the account has ${available}; bond and fee are ${needed}: transfer the difference to it${unsent}`);
   }
@@ -172,10 +178,6 @@ function operationOf(command: BuilderCommand, self: AccountId): Operation {
   const [first = 0, second = 0, third = 0, fourth = 0] = (endpoint?.address ?? "").split(".").map(Number);
   const published = endpoint === undefined ? undefined : { ipv4: [first, second, third, fourth] as const, port: endpoint.port };
   return builderRegister({ feeRecipient: recipient ?? self, bond, endpoint: published });
-}
-
-function feeOf({ parameters: { feePerTransaction, feePerOperation } }: Genesis): bigint {
-  return BigInt(feePerTransaction) + BigInt(feePerOperation);
 }
 
 /** Names and explains the failure of the one operation, or of the whole transaction. */

@@ -4,11 +4,12 @@
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { type Account, feeFor } from "../../../client/index.ts";
+import type { Account } from "../../../client/index.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../../crypto/key_file.ts";
 import { accountOfKeys, nextEnvelope, readAccount } from "../../../node/cli/account.ts";
+import { advisedOffer } from "../../../node/cli/fee_offer.ts";
 import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
@@ -254,7 +255,7 @@ async function send(
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
   const account = await accountOf(owner.id);
-  const fee = BigInt(feeFor(genesis.parameters, { gasLimit: 1 }));
+  const fee = await advisedOffer(rpc, { genesis, operations: [], slots: 1, available: account.available });
   const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
   const isRegistration = operation.type === "register";
   refuseIf(whyNoSender({ owner: owner.id, available: account.available, isIssuer, fee, isRegistration }, members));

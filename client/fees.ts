@@ -1,0 +1,90 @@
+/** CL30: chooses what a transaction offers. The offer follows a node's advice, which is unverified, and never passes the cap. */
+
+import { parseUnits } from "../types/assets/units.ts";
+import { fees } from "../types/fees/fees.ts";
+import { gasOfSlots, weightsOf } from "../types/fees/gas.ts";
+import { costAt, fixedPrices, type PerDimension, PRICE_MULTIPLE_MAX, perDimension } from "../types/fees/prices.ts";
+import type { FeeQuote } from "../types/fees/routes.ts";
+import type { Genesis } from "../types/genesis.ts";
+import { OPERATION_BYTES, type Operation } from "../types/transactions/transaction.ts";
+
+/** An amount of the fee asset: a decimal in whole units such as "0.05", or a bigint in smallest units. */
+export type FeeAmount = string | bigint;
+
+export interface FeeOptions {
+  /** "advised", the default, follows the node's advice and signs again if prices outrun it. An amount is offered as it is. */
+  readonly fee?: "advised" | (FeeAmount & {}) | undefined;
+  /** The most that one transaction may offer. Default for "advised": 1,024 times its fee at the floors of genesis. */
+  readonly feeCap?: FeeAmount | undefined;
+}
+
+export interface OfferRequest extends FeeOptions {
+  readonly genesis: Pick<Genesis, "parameters" | "assets" | "plan">;
+  /** Undefined on a chain with fixed fees. */
+  readonly quote: FeeQuote | undefined;
+  readonly operations: readonly Operation[];
+  /** urgent: open, and expected to need only the floors (FE6). */
+  readonly kind: "open" | "urgent" | "sealed";
+  /** Where more slots are paid for than `operations` has. */
+  readonly slots?: number | undefined;
+  /** What the sender has of the fee asset, if that is known. */
+  readonly available?: bigint | undefined;
+  /** An offer that was too low. */
+  readonly refused?: bigint | undefined;
+}
+
+/** badFee: `fee` or `feeCap` is no amount. feeAboveCap: the present prices ask for more than the cap. */
+export type FeeError = "badFee" | "feeAboveCap";
+
+/** The default cap allows for weights up to this much gas in each slot. A node could claim any weight. */
+const CAP_GAS_PER_SLOT = 16;
+const OFFER_END = 2n ** 64n;
+
+const min = (left: bigint, right: bigint): bigint => (left < right ? left : right);
+const max = (left: bigint, right: bigint): bigint => (left > right ? left : right);
+
+/** Returns `feeMax` for an open transaction and `fee` for a sealed one, in smallest units. */
+export function offerFor(request: OfferRequest): bigint | FeeError {
+  const { genesis, quote, operations, kind, slots = operations.length, available, refused, fee = "advised", feeCap } = request;
+  const given = fee === "advised" ? undefined : unitsOf(fee, genesis);
+  const ownCap = feeCap === undefined ? undefined : unitsOf(feeCap, genesis);
+  if (given === "badFee" || ownCap === "badFee") return "badFee";
+  if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
+  const gas = Math.max(slots, quote === undefined ? 0 : gasOf(operations, quote));
+  const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
+  const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), Math.min(gas, CAP_GAS_PER_SLOT * slots));
+  const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);
+  if (needed > cap) return "feeAboveCap";
+  if (quote === undefined || kind === "urgent") return needed;
+  // An open transaction pays only what is due, so after a refusal it can afford to double.
+  const outbid = refused === undefined ? 0n : kind === "sealed" ? refused + refused / 8n + 1n : 2n * refused;
+  const advised = max(outbid, cost(kind === "sealed" ? quote.advisedSealed : quote.advised));
+  // FE3: the sender must have its whole offer, and may have other transactions waiting.
+  const affordable = available === undefined || available < 0n ? advised : min(advised, available / 4n);
+  return min(cap, max(needed, affordable));
+}
+
+/** FE13: the gas of operations under a node's weights. */
+export function gasOf(operations: readonly Operation[], { weights }: Pick<FeeQuote, "weights">): number {
+  const heads = new Uint8Array(operations.length * OPERATION_BYTES);
+  // In the head of a long operation, `index` holds the module and the operation's number.
+  for (const [slot, { kind, index }] of operations.entries()) heads.set([kind, 0, index & 0xff, index >> 8], slot * OPERATION_BYTES);
+  return gasOfSlots(heads, 0, heads.length, weightsOf(weights));
+}
+
+/** What the chain id vouches for: the floors of the genesis plan or the fixed fees, whichever are higher, and at least 1. */
+function firstFloorsOf({ parameters, plan }: OfferRequest["genesis"]): PerDimension {
+  const bytes = plan?.modules.find(({ id }) => id === fees.id)?.parameters;
+  const planned = bytes?.length === fees.parameters.bytes ? fees.parameters.decode(bytes, 0) : undefined;
+  return perDimension((dimension) => Math.max(1, fixedPrices(parameters)[dimension], planned?.[`${dimension}Floor`] ?? 0));
+}
+
+function unitsOf(amount: FeeAmount, { assets, parameters }: OfferRequest["genesis"]): bigint | "badFee" {
+  const decimals = assets.find(({ asset }) => asset === parameters.feeAsset)?.decimals ?? 0;
+  try {
+    const units = typeof amount === "string" ? parseUnits(amount, decimals) : amount;
+    return typeof units === "bigint" && units >= 0n && units < OFFER_END ? units : "badFee";
+  } catch {
+    return "badFee";
+  }
+}

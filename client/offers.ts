@@ -1,0 +1,82 @@
+/** CL31: follows a transaction, and signs it again with the same nonce and a higher offer when a node refuses or drops it as `feeTooLow`.
+ *  At most one of its versions can run, and an earlier one still may, so all of them are followed. */
+
+import { refusalOf } from "../types/transactions/result_codes.ts";
+import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow } from "./follow.ts";
+import type { PreparedTransaction } from "./open.ts";
+import type { Rpc } from "./rpc.ts";
+
+type Via = Pick<Rpc, "submit" | "transaction">;
+
+export interface Offers {
+  readonly transaction: PreparedTransaction;
+  /** Versions that a node may have taken before. */
+  readonly earlier?: readonly PreparedTransaction[] | undefined;
+  /** The way to the nodes for one version. */
+  viaOf(transaction: PreparedTransaction): Via;
+  /** Returns the next version, or undefined if there is none. `isInDoubt`: a node may have taken one of the versions so far. */
+  raise?: ((given: { readonly isInDoubt: boolean }) => Promise<PreparedTransaction | undefined>) | undefined;
+}
+
+export interface FollowedOffers {
+  readonly result: FollowResult;
+  /** The version that was executed, or else the last one. */
+  readonly transaction: PreparedTransaction;
+  /** The other versions that may still run. */
+  readonly earlier: readonly PreparedTransaction[];
+}
+
+const RAISES_MAX = 5;
+const TOO_LOW = "feeTooLow";
+
+export async function followOffers(offers: Offers, options: FollowOptions): Promise<FollowedOffers> {
+  const endMs = performance.now() + options.deadlineMs;
+  const earlier = [...(offers.earlier ?? [])];
+  let { transaction } = offers;
+  for (let raises = 0; ; raises++) {
+    const watched = watch(
+      offers.viaOf(transaction),
+      earlier.map((each) => ({ transaction: each, via: offers.viaOf(each) })),
+    );
+    const deadlineMs = raises === 0 ? options.deadlineMs : endMs - performance.now();
+    const wasSent = options.wasSent === true || earlier.length > 0;
+    const result = await submitAndFollow(watched.via, transaction, { ...options, deadlineMs, wasSent });
+    if (result.type === "executed") return { result, transaction: watched.executed() ?? transaction, earlier: [] };
+    const code =
+      result.type === "dropped" ? result.refusal.code : "failure" in result && result.failure?.type === "refused" && result.failure.code;
+    const isTaken = result.mayHappenUntil !== "never";
+    const mayRaise = code === TOO_LOW && raises < RAISES_MAX && performance.now() < endMs;
+    const next = mayRaise ? await offers.raise?.({ isInDoubt: isTaken || earlier.length > 0 }) : undefined;
+    if (next === undefined) {
+      // An earlier version may be what has used the nonce.
+      const isOpen = earlier.length > 0 && code !== "expired";
+      return { result: isOpen ? { ...result, mayHappenUntil: envelopeOf(transaction.bytes)?.expiryHeight } : result, transaction, earlier };
+    }
+    if (isTaken) earlier.push(transaction);
+    transaction = next;
+  }
+}
+
+/** While a node does not know the last version, it reports an earlier one that it knows, or that the last was refused as too low. */
+function watch(via: Via, earlier: readonly { readonly transaction: PreparedTransaction; readonly via: Via }[]) {
+  let isTooLow = false;
+  let executed: PreparedTransaction | undefined;
+  const watched: Via = {
+    async submit(bytes, options) {
+      const answer = await via.submit(bytes, options);
+      isTooLow = !answer.ok && answer.failure.type === "refused" && answer.failure.code === TOO_LOW;
+      return answer;
+    },
+    async transaction(hash, options) {
+      const answer = await via.transaction(hash, options);
+      if (!answer.ok || answer.value.type !== "unknown") return answer;
+      for (const other of earlier) {
+        const status = await other.via.transaction(other.transaction.hash, options);
+        if (status.ok && status.value.type === "executed") executed = other.transaction;
+        if (!status.ok || status.value.type !== "unknown") return status;
+      }
+      return isTooLow ? { ok: true, value: { ...answer.value, dropped: answer.value.dropped ?? refusalOf(TOO_LOW) } } : answer;
+    },
+  };
+  return { via: watched, executed: () => executed };
+}
