@@ -1,4 +1,4 @@
-/** CL30: chooses what a transaction offers. The offer follows a node's advice, which is unverified, and never passes the cap. */
+/** FE16: chooses what a transaction offers. The offer follows a node's advice, which is unverified, and never passes the cap. */
 
 import { parseUnits } from "../types/assets/units.ts";
 import { fees } from "../types/fees/fees.ts";

@@ -1,4 +1,4 @@
-/** CL31: follows a transaction, and signs it again with the same nonce and a higher offer when a node refuses or drops it as `feeTooLow`.
+/** FE17: follows a transaction, and signs it again with the same nonce and a higher offer when a node refuses or drops it as `feeTooLow`.
  *  At most one of its versions can run, and an earlier one still may, so all of them are followed. */
 
 import { refusalOf } from "../types/transactions/result_codes.ts";

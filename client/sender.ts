@@ -71,7 +71,7 @@ export interface Draft {
   readonly isSenderOpen: boolean;
   /** Rejects if the signer does. */
   sign(): Promise<PreparedTransaction | Unsent>;
-  /** CL31: asks the node for its prices again. After "raised", `sign` gives a version with the same nonce and a higher offer. */
+  /** FE17: asks the node for its prices again. After "raised", `sign` gives a version with the same nonce and a higher offer. */
   raise(): Promise<"raised" | "unchanged" | "feeAboveCap">;
   /** Frees the nonce. Call it only if no node can execute the transaction. */
   release(): void;

@@ -34,7 +34,7 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
 export interface TransactionOptions extends OperationOptions {
   /** False lets each operation succeed or fail alone. Default: all succeed or none does. */
   readonly atomic?: boolean | undefined;
-  /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (CL31). */
+  /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (FE17). */
   readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;
   /** For extensions: result codes that neither the kernel nor a declaration names. */
   readonly codes?: Readonly<Record<string, { readonly code: number; readonly meaning: string; readonly advice: string }>> | undefined;

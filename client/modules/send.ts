@@ -53,7 +53,7 @@ export function createTransactions(session: Session): Transactions {
     sentWith.set(signed.transaction, how);
     let isAboveCap = false;
     const raise: Offers["raise"] = async ({ isInDoubt }) => {
-      // CL31: whoever stores the bytes resumes only the last version, and must not have an earlier one run instead.
+      // FE17: whoever stores the bytes resumes only the last version, and must not have an earlier one run instead.
       if (isInDoubt && options.onSigned !== undefined) return undefined;
       const verdict = await drafted.draft.raise();
       isAboveCap = verdict === "feeAboveCap";

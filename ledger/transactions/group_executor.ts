@@ -60,8 +60,8 @@ export class GroupExecutor {
     for (let position = 0; position < transactions.length; position++) {
       const receipt = this.#executor.execute(transactions[position] as ParsedTransaction);
       if (receipt.code !== TRANSACTION_CODES.ok) {
-        undo.rollBack();
         forgetUse?.();
+        undo.rollBack();
         return { isIncluded: false, failed: receipt, position };
       }
       receipts[position] = receipt;

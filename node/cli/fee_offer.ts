@@ -1,4 +1,4 @@
-/** CL30: the fee cap of commands, and the offer of those that sign without the SDK's client. */
+/** FE16: the fee cap of commands, and the offer of those that sign without the SDK's client. */
 
 import { type OfferRequest, offerFor } from "../../client/fees.ts";
 import type { Rpc } from "../../client/rpc.ts";

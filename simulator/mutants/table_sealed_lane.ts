@@ -245,9 +245,9 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     rule: "L14",
     class: "sealing",
     file: "ledger/transactions/transaction_executor.ts",
-    find: "    if (!opened.ok) return NOT_RUN[opened.reason];\n    this.#reader.load(transaction);\n",
+    find: "    const content = opened.ok ? this.#reader.loadContent(opened.message) : opened.reason;\n",
     replace:
-      "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#validateEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return NOT_RUN[opened.reason];\n    }\n",
+      "    if (!opened.ok) {\n      if (this.#validateEnvelope(0, 'ordered') !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return NOT_RUN[opened.reason];\n    }\n    const content = this.#reader.loadContent(opened.message);\n",
     what: "The fee of a sealed transaction that cannot be opened goes back to its sender.",
     scenario: "sealed_calm",
   },

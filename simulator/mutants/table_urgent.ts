@@ -23,7 +23,7 @@ export const URGENT_MUTANTS: readonly Mutant[] = [
     file: "ledger/modules/urgency.ts",
     find: "      // The second of two operations with one key would find nothing left to do.\n",
     replace: "      if (claim === undefined && claims.length > 0) continue;\n",
-    also: [{ file: "ledger/modules/urgency.ts", find: "!this.#hasUrgentKinds(bytes, start, end) || ", replace: "" }],
+    also: [{ file: "ledger/modules/urgency.ts", find: "!hasUrgentKinds(bytes, start + OPERATIONS_AT, end, this.#parts) || ", replace: "" }],
     what: "A transaction that begins with a cancel is urgent, whatever else it holds.",
   },
   {
