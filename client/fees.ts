@@ -27,6 +27,8 @@ export interface OfferRequest extends FeeOptions {
   readonly kind: "open" | "urgent" | "sealed";
   /** Where more slots are paid for than `operations` has. */
   readonly slots?: number | undefined;
+  /** X28: a sealed one whose fee must not show its content. */
+  readonly isPadded?: boolean | undefined;
   /** What the sender has of the fee asset, if that is known. */
   readonly available?: bigint | undefined;
   /** An offer that was too low. */
@@ -50,7 +52,9 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const ownCap = feeCap === undefined ? undefined : unitsOf(feeCap, genesis);
   if (given === "badFee" || ownCap === "badFee") return "badFee";
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
-  const gas = Math.max(slots, quote === undefined ? 0 : gasOf(operations, quote));
+  const hidden = kind === "sealed" && request.isPadded === true ? (quote?.weights ?? []) : [];
+  const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
+  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), Math.min(gas, CAP_GAS_PER_SLOT * slots));
   const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);

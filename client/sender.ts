@@ -192,7 +192,7 @@ function draftOf({ options, genesis, key, operations, how, finalHeight, own, quo
   const { expiresAfter = EXPIRES_AFTER, isPadded = true, fee = options.fee ?? "advised", feeCap = options.feeCap } = how;
   const gasLimit = key !== undefined && isPadded ? Math.max(operations.length, COMMON_GAS_LIMIT) : operations.length;
   const kind = key === undefined ? "open" : "sealed";
-  const request = { genesis, operations, slots: gasLimit, available: own.available, fee, feeCap, kind } as const;
+  const request = { genesis, operations, slots: gasLimit, isPadded, available: own.available, fee, feeCap, kind } as const;
   const first = offerFor({ ...request, quote, kind: kind === "open" && how.isUrgent === true ? "urgent" : kind });
   if (typeof first === "string") return unsent(first);
   let offer = first;

@@ -1,3 +1,4 @@
-/** The declaration of the fees module: prices that follow use (SPEC.md). */
+/** The declaration of the fees module (SPEC.md). Its parameters are the floors and targets of FE1 and the weights of FE13 and FE14.
+ *  The ledger charges the prices (FE3, FE4, FE5), and the SDK chooses its offers from them (FE16, FE17). */
 
 export { fees } from "../../types/fees/fees.ts";

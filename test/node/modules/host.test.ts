@@ -92,7 +92,10 @@ t.test("a node part's routes and fields are in responses, in OpenAPI and in the 
   t.ok(paths["/v1/notes"].get);
   t.ok(components.schemas.Status.properties.notesSeen);
   t.ok(components.schemas.Account.properties.initial);
-  t.match((await call(app, "/v1/nothing")).body.error.advice, "/v1/accounts, /v1/markets, /v1/members, /v1/venue, /v1/notes, /v1/sealing");
+  t.match(
+    (await call(app, "/v1/nothing")).body.error.advice,
+    "/v1/accounts, /v1/markets, /v1/members, /v1/venue, /v1/fees, /v1/notes, /v1/sealing",
+  );
 });
 
 t.test("NM5: GET /v1/events takes the topics of one module, from the first height that it knows", async (t) => {

@@ -1,0 +1,69 @@
+/** The advice of a node, and what the SDK offers. */
+
+import t from "tap";
+import { offerFor } from "../../../client/fees.ts";
+import { followOffers } from "../../../client/offers.ts";
+import { operation } from "../../../test/ledger/ledger_world.ts";
+import { pricesAhead } from "../../../types/fees/prices.ts";
+import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { FeeWorld, PAY } from "./fee_world.ts";
+
+const pricesOf = (transaction) => ({ transaction, gas: 3, sealed: 0, blob: 0 });
+const QUOTE = { floors: pricesOf(10), prices: pricesOf(40), advised: pricesOf(80), advisedSealed: pricesOf(50), weights: [] };
+const { genesis } = new FeeWorld({ transactionTarget: 10 });
+const offer = (request, quote = {}) => offerFor({ genesis, quote: { ...QUOTE, ...quote }, operations: PAY, kind: "open", ...request });
+
+t.test("FE10: the advice is the price that the chain has after 4 s of the expected use", async (t) => {
+  const world = new FeeWorld({ transactionTarget: 10 });
+  world.burst(60);
+  const ahead = (use) => pricesAhead(world.tariff, { usePerSecond: { ...pricesOf(use), gas: 0 }, aheadMs: 4_000 }).transaction;
+  t.equal(ahead(0), 20, "never below the present price");
+  const advised = ahead(30);
+  world.burst(120);
+  world.execute([], { afterMs: 4_000 });
+  t.same([advised, world.tariff.prices.transaction], [80, 80]);
+});
+
+t.test("FE16: the offer follows the advice, and never passes the cap", async (t) => {
+  const rows = [
+    ["advised", offer({}), 83n],
+    ["sealed", offer({ kind: "sealed", slots: 3 }), 59n],
+    ["urgent", offer({ kind: "urgent" }), 13n],
+    ["fixed fees", offer({ quote: undefined }), 13n],
+    ["a cap below the advice", offer({ feeCap: "0.50" }), 50n],
+    ["a cap below the prices", offer({ feeCap: 42n }), "feeAboveCap"],
+    ["a fee above the cap", offer({ fee: 51n, feeCap: 50n }), "feeAboveCap"],
+    ["a cap after a refusal", offer({ refused: 83n, feeCap: 100n }), 100n],
+    ["a node that advises too much", offer({}, { advised: pricesOf(2 ** 50) }), 1_024n * 13n],
+    ["a node that claims high prices", offer({}, { prices: pricesOf(2 ** 50) }), "feeAboveCap"],
+    ["a poor sender", offer({ available: 200n }), 50n],
+    ...["", "-1", "0.001", "ten", 5].map((feeCap) => [`the cap ${JSON.stringify(feeCap)}`, offer({ feeCap }), "badFee"]),
+  ];
+  for (const [what, actual, expected] of rows) t.equal(actual, expected, what);
+});
+
+t.test("FE16, X28: a padded sealed fee does not show the weights of its content", async (t) => {
+  const weights = [{ kind: OPERATION_KINDS.transfer, module: 0, operation: 0, gas: 5 }];
+  const fees = (isPadded) =>
+    [PAY, [operation("openAccount")]].map((operations) => offer({ kind: "sealed", slots: 3, isPadded, operations }, { weights }));
+  t.same(fees(true), [95n, 95n]);
+  t.same(fees(false), [65n, 59n]);
+});
+
+t.test("FE17: a transaction is signed again after feeTooLow, and an earlier version that runs after all is reported", async (t) => {
+  const world = new FeeWorld();
+  const versions = [world.open(13), world.open(26)];
+  const tooLow = { code: "feeTooLow", canRetry: false, advice: "" };
+  const executed = { type: "executed", height: 5, code: 0, operationCodes: [0] };
+  let raises = 0;
+  const via = {
+    submit: async () => ({ ok: true, value: {} }),
+    transaction: async (hash) => ({
+      ok: true,
+      value: raises > 0 && hash === versions[0].hash ? executed : { type: "unknown", executedHeight: 4, dropped: tooLow },
+    }),
+  };
+  const offers = { transaction: versions[0], viaOf: () => via, raise: async () => versions[++raises] };
+  const followed = await followOffers(offers, { deadlineMs: 60_000, pauseMsMin: 1, pauseMsMax: 1 });
+  t.same([followed.result.type, followed.transaction.hash, raises], ["executed", versions[0].hash, 1]);
+});
