@@ -75,6 +75,7 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: options,
     state: () => import("./options/state/index.ts"),
+    sim: () => import("./options/sim/index.ts"),
   },
   {
     api: fees,

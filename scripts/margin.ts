@@ -5,6 +5,8 @@ import { compareMargin, OPERATIONS_OF_SEED } from "../modules/margin/sim/compari
 import { type CrashSummary, replayCrash } from "../modules/margin/sim/crash.ts";
 import { CRASH_SECONDS_MAX, readCrashPrices, readCrashSizes } from "../modules/margin/sim/crash_files.ts";
 import { BRANCHES } from "../modules/margin/sim/model/branches.ts";
+import { compareOptions } from "../modules/options/sim/comparison.ts";
+import { BRANCHES as OPTIONS_BRANCHES } from "../modules/options/sim/model/store.ts";
 import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
 import { helpOf, integerOf, type OptionValues, readOptions, required } from "../node/command/options.ts";
 import { createOutput, type Output } from "../node/command/output.ts";
@@ -28,6 +30,7 @@ const CRASH_OPTIONS = {
 const OPTIONS = {
   operations: { type: "string", value: "N", about: `random operations in all (${OPERATIONS})` },
   seed: { type: "string", value: "N", about: `of the first ${OPERATIONS_OF_SEED} operations, or of the accounts of a replay (1)` },
+  options: { type: "boolean", about: "compare dated futures, options and vaults too" },
   ...CRASH_OPTIONS,
   json: { type: "boolean", about: "the result as one line of JSON on standard output" },
   help: { type: "boolean", short: "h", about: "this text" },
@@ -63,6 +66,7 @@ async function main(args: readonly string[]): Promise<number> {
 
 function compare(values: Values, first: number, output: Output): string | undefined {
   const wanted = integerOf(values.operations, { name: "--operations", min: 1, max: 1e12, fallback: OPERATIONS });
+  const [compareSeed, branches] = values.options === true ? [compareOptions, OPTIONS_BRANCHES] : [compareMargin, BRANCHES];
   const startedMs = nowMs();
   const total = { blocks: 0, operations: 0 };
   const reached: Record<string, number> = {};
@@ -70,7 +74,7 @@ function compare(values: Values, first: number, output: Output): string | undefi
   for (let seed = first; total.operations < wanted && difference === undefined; seed++) {
     const operations = Math.min(OPERATIONS_OF_SEED, wanted - total.operations);
     const before = total.operations;
-    const run = compareMargin({
+    const run = compareSeed({
       seed,
       operations,
       onProgress: (now) => output.live(`seed ${seed}, ${before + now.operations} operations`),
@@ -80,8 +84,8 @@ function compare(values: Values, first: number, output: Output): string | undefi
     if (run.difference !== undefined) difference = `seed ${seed}, ${run.difference}`;
   }
   const seconds = Math.round((nowMs() - startedMs) / 1_000);
-  const missed = BRANCHES.filter((branch) => reached[branch] === undefined);
-  const coverage = `${BRANCHES.length - missed.length} of ${BRANCHES.length} branches of the rules`;
+  const missed = branches.filter((branch) => reached[branch] === undefined);
+  const coverage = `${branches.length - missed.length} of ${branches.length} branches of the rules`;
   output.say(difference ?? `equal: ${total.operations} operations in ${total.blocks} blocks reached ${coverage}, ${seconds} s`);
   output.event({ type: "margin", ...total, seconds, reached, missed, difference: difference ?? null });
   return difference;

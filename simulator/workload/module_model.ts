@@ -24,7 +24,7 @@ export interface ModelHooks extends DeclaredHooks {
   /** Returns undefined if the chain does not use the module. */
   createReceiptRules?(genesis: Genesis, bank: ReceiptBank): ReceiptRules | undefined;
   /** DM8: called in place of the two above, if the scenario uses the module. */
-  createFollower?(context: FollowerContext): Follower;
+  createFollower?(context: FollowerContext): Follower | undefined;
   /** Decodes a transaction in an encoding of the module's own. Returns undefined for all other bytes. */
   readTransaction?(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined;
 }
@@ -32,8 +32,10 @@ export interface ModelHooks extends DeclaredHooks {
 export interface FollowerContext {
   /** The auditor's ledger. Only read it. */
   readonly ledger: Ledger;
-  /** Opens another ledger of the same chain at genesis, with this implementation in place of the module's own. */
-  openLedger(replacement: ModuleState): Ledger;
+  /** Opens another ledger of the same chain at genesis, with these implementations in place of their modules' own. */
+  openLedger(...replacements: readonly ModuleState[]): Ledger;
+  /** The names of the modules that the scenario uses. */
+  readonly used: readonly string[];
 }
 
 export interface Follower {

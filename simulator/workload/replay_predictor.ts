@@ -36,11 +36,11 @@ export class ReplayPredictor implements Predictor {
   constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {
     const { scenario, cluster, keygen } = run;
     const states = statesOf(scenario, modules, undefined);
-    const openLedger = (replacement?: ModuleState): Ledger =>
+    const openLedger = (...replacements: readonly ModuleState[]): Ledger =>
       createLedger({
         genesis,
         chainId: cluster.chainId,
-        modules: states.map((state) => (state.api === replacement?.api ? replacement : state)),
+        modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state),
         switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
         suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
       });
@@ -50,7 +50,8 @@ export class ReplayPredictor implements Predictor {
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
     const used = modules.filter(({ state }) => state !== undefined && states.includes(state));
-    this.#followers = used.flatMap((each) => each.createFollower?.({ ledger: this.#ledger, openLedger }) ?? []);
+    const context = { ledger: this.#ledger, openLedger, used: states.map(({ api }) => api.name) };
+    this.#followers = used.flatMap((each) => each.createFollower?.(context) ?? []);
   }
 
   get height(): number {

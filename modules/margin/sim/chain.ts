@@ -15,6 +15,7 @@ import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts"
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../../../types/margin/contracts.ts";
 import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../../../types/oracles/feeds.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
@@ -37,7 +38,7 @@ export const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asc
 export const VENUE = personOf("venue");
 export const GUARDIAN = personOf("guardian");
 /** A feed is valid with three of them. */
-const REPORTERS = [0, 1, 2, 3].map((index) => personOf(`reporter ${index}`));
+export const REPORTERS = [0, 1, 2, 3].map((index) => personOf(`reporter ${index}`));
 
 export interface ChainSetting {
   /** Each gets a fortune in every asset. */
@@ -50,6 +51,8 @@ export interface ChainSetting {
   readonly fees?: { readonly takerPpm: number; readonly makerPpm: number; readonly rebatePpm: number };
   readonly limits?: MarginLimits;
   readonly marketLimits?: MarketLimits;
+  /** Modules that need margin. */
+  readonly later?: readonly { readonly state: ModuleState; readonly parameters: Values }[];
 }
 
 export interface Sending {
@@ -76,7 +79,7 @@ export class Chain {
   ledger: Ledger;
   timeMs = START_MS;
   readonly #genesis: Genesis;
-  readonly #state: ModuleState;
+  readonly #states: readonly ModuleState[];
   readonly #markets: ModuleState;
   readonly #builder: AccountId;
   readonly #nonces = new Map<AccountId, number>();
@@ -84,31 +87,31 @@ export class Chain {
 
   constructor(setting: ChainSetting) {
     this.#genesis = genesisOf(setting);
-    this.#state = marginWithLimits(setting.limits ?? MARGIN_LIMITS);
+    this.#states = [marginWithLimits(setting.limits ?? MARGIN_LIMITS), ...(setting.later ?? []).map(({ state }) => state)];
     this.#markets = marketsWithLimits(setting.marketLimits ?? MARKET_LIMITS);
     this.#builder = setting.people[0] as AccountId;
-    this.ledger = this.#open(this.#state, pairHasher);
+    this.ledger = this.#open(this.#states, pairHasher);
   }
 
-  /** Another ledger of this chain at genesis, with the model in place of margin. Its roots would mean nothing, so it hashes no tree. */
-  openTwin(model: ModuleState): Ledger {
-    return this.#open(model, { name: "none", hashPairs: () => undefined });
+  /** Another ledger of this chain at genesis, with models from margin on. Its roots would mean nothing, so it hashes no tree. */
+  openTwin(...models: readonly ModuleState[]): Ledger {
+    return this.#open(models, { name: "none", hashPairs: () => undefined });
   }
 
-  #open(state: ModuleState, hasher: PairHasher): Ledger {
+  #open(states: readonly ModuleState[], hasher: PairHasher): Ledger {
     const genesis = this.#genesis;
     return createLedger({
       genesis,
       chainId: chainIdOf(genesis),
       hasher,
-      modules: [this.#markets, buildersState, venueState, oraclesState, state],
+      modules: [this.#markets, buildersState, venueState, oraclesState, ...states],
     });
   }
 
   /** Continues with a new ledger, restored from a snapshot. Returns false if that fails. */
   restore(): boolean {
     const snapshot = this.ledger.snapshot();
-    this.ledger = this.#open(this.#state, pairHasher);
+    this.ledger = this.#open(this.#states, pairHasher);
     return this.ledger.restore(snapshot);
   }
 
@@ -157,7 +160,7 @@ export class Chain {
   }
 }
 
-function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_FEES }: ChainSetting): Genesis {
+function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_FEES, later = [] }: ChainSetting): Genesis {
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   const timing = { deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, keygenWindowMs: 1_000 };
   const costs = { feeAsset: assets[0]?.asset ?? 0, feePerTransaction: 0, feePerOperation: 0, builderBondMin: 10n };
@@ -165,6 +168,7 @@ function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_F
     plannedModuleOf(venue, { keys: encodeKeys([VENUE]), threshold: 1, guardian: GUARDIAN, delayMs: 0 }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS), feeds }),
     plannedModuleOf(margin, { contracts: formatContractList(contracts), ...fees }),
+    ...later.map(({ state, parameters }) => plannedModuleOf(state.api, parameters)),
   ];
   return withLatestMarkets<Genesis>({
     name: "margin",

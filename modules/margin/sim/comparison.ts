@@ -1,18 +1,21 @@
 /** Runs the same random blocks through the module and its model, with sealed lanes, linked operations, bundles that are taken back, dry runs
  *  in between, and restores of the module's ledger from a snapshot. */
 
+import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
+import type { FeedPrice } from "../../../types/oracles/feeds.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
-import { MarginFollower } from "./follower.ts";
+import { type LaterModel, MarginFollower } from "./follower.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
 
@@ -25,6 +28,19 @@ export interface Comparison {
   /** Describes the first difference or violated invariant. */
   readonly difference: string | undefined;
 }
+
+/** A module that needs margin, for a comparison of both with their models. */
+export interface LaterRun {
+  readonly state: ModuleState;
+  readonly parameters: Values;
+  readonly model: LaterModel;
+  /** A transaction in place of a random one of margin's, or undefined. */
+  draw(view: View): ReturnType<typeof randomSending> | undefined;
+  /** What its reporters send beside these prices, dated `timeMs`. */
+  reports(prices: readonly FeedPrice[], timeMs: number): readonly Sending[];
+}
+
+export type View = Parameters<typeof randomSending>[0];
 
 /** A long-lived chain reaches no new states, so each seed runs at most this many operations. */
 export const OPERATIONS_OF_SEED = 20_000;
@@ -56,8 +72,9 @@ export function compareMargin(given: {
   readonly seed: number;
   readonly operations: number;
   readonly onProgress?: ((run: Comparison) => void) | undefined;
+  readonly later?: LaterRun;
 }): Comparison {
-  const run = new ComparedRun(given.seed);
+  const run = new ComparedRun(given.seed, given.later);
   while (run.operations < given.operations && run.difference === undefined) {
     run.step();
     given.onProgress?.(run);
@@ -65,7 +82,7 @@ export function compareMargin(given: {
   return run;
 }
 
-function settingOf(seed: number): Required<ChainSetting> {
+function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
   return {
     people: [...TRADERS, AGENT],
@@ -105,15 +122,17 @@ class ComparedRun {
   readonly #follower: MarginFollower;
   readonly #stream: Stream;
   readonly #prices: RandomPrices;
+  readonly #later: LaterRun | undefined;
   #gapMs = 1_000;
   blocks = 0;
   operations = 0;
   difference: string | undefined;
 
-  constructor(seed: number) {
+  constructor(seed: number, later: LaterRun | undefined) {
     const setting = settingOf(seed);
-    this.#chain = new Chain(setting);
-    this.#follower = new MarginFollower((model) => this.#chain.openTwin(model), setting.limits);
+    this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
+    this.#later = later;
+    this.#follower = new MarginFollower((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     this.#stream = createStream(seed, "margin");
     this.#prices = new RandomPrices(createStream(seed, "margin prices"));
   }
@@ -126,7 +145,8 @@ class ComparedRun {
     const [chain, stream, afterMs] = [this.#chain, this.#stream, this.#gapMs];
     this.#gapMs = this.#prices.gapMs(this.#follower.store);
     // The reports are dated so that they still count in the block after this one.
-    const reports = chain.reports(this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000)));
+    const [prices, aheadMs] = [this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000))];
+    const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
     const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
     const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports] });
     if (stream.chance(0.05)) this.#dryRun(block);
@@ -141,7 +161,7 @@ class ComparedRun {
     const view = { stream: this.#stream, store: this.#follower.store, timeMs: this.#chain.timeMs + afterMs };
     const some = (least: number, most: number): Sending[] =>
       Array.from({ length: view.stream.between(least, most) }, () => {
-        const sending = randomSending(view);
+        const sending = this.#later?.draw(view) ?? randomSending(view);
         this.operations += sending.count;
         return sending;
       });

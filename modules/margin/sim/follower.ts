@@ -4,13 +4,13 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState } from "../../../ledger/modules/interface.ts";
 import type { ExecutableBlock, ExecutionResult, TransactionReceipt } from "../../../types/application.ts";
-import { bytesEqual } from "../../../types/bytes.ts";
+import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
-import type { Values } from "../../../types/modules/declaration.ts";
+import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
 import type { MarginLimits } from "../limits.ts";
-import { balanceOf, findFailure, Holdings, nameOf } from "./invariants.ts";
-import { positionOf } from "./model/amounts.ts";
+import { balanceOf, findFailure, Holdings, nameOf, type SeriesRow } from "./invariants.ts";
+import { positionOf, rulesOf } from "./model/amounts.ts";
 import { createMarginModel } from "./model/index.ts";
 import { fundingOwedOf, healthOf, isLiquidatedAt, rowsOf } from "./model/rows.ts";
 import type { Account, Contract, Store } from "./model/store.ts";
@@ -20,16 +20,25 @@ type TableName = keyof typeof margin.tables;
 const TABLES = Object.keys(margin.tables) as TableName[];
 const NOTHING = new Uint8Array(0);
 
+/** The model of a module that builds on margin's. It replaces that module in the second ledger. */
+export interface LaterModel {
+  readonly state: ModuleState;
+  seriesOf(ledger: Ledger): readonly SeriesRow[];
+  findDifference(ledger: Ledger, block: ExecutableBlock): string | undefined;
+}
+
 export class MarginFollower {
   readonly store: Store;
   /** How often the model took each branch, and gave each result of an operation. */
   readonly reached = new Map<string, number>();
   readonly #twin: Ledger;
+  readonly #later: LaterModel | undefined;
 
-  constructor(openLedger: (model: ModuleState) => Ledger, limits: MarginLimits) {
+  constructor(openLedger: (...models: readonly ModuleState[]) => Ledger, limits: MarginLimits, later?: LaterModel) {
     const { state, store } = createMarginModel(limits, (name) => this.reached.set(name, (this.reached.get(name) ?? 0) + 1));
     this.store = store;
-    this.#twin = openLedger(state);
+    this.#later = later;
+    this.#twin = later === undefined ? openLedger(state) : openLedger(state, later.state);
   }
 
   /** Call it after `ledger` has executed the block. Describes the first difference or violated invariant. */
@@ -39,12 +48,19 @@ export class MarginFollower {
     if (module === undefined) return undefined;
     const rows = Object.fromEntries(TABLES.map((name) => [name, readTable(module, name)])) as { [Name in TableName]: Row<Name>[] };
     const ofModel = findFailure(this.#twin, expected);
+    const holdings = new Holdings().set(module, rows);
+    holdings.series = this.#later?.seriesOf(ledger) ?? [];
+    const failure = [...(result.moduleFailures ?? []), ...(expected.moduleFailures ?? [])].find(
+      (each) => each.module === this.#later?.state.api.name,
+    );
     return (
+      (failure && `${failure.module}.${failure.handler} failed: ${failure.message}`) ??
       findFailure(ledger, result) ??
       (ofModel && `in the model, ${ofModel}`) ??
-      new Holdings().set(module, rows).findError(ledger) ??
+      holdings.findError(ledger) ??
       resultDifference(result, expected) ??
-      tableDifference(rows, rowsOf(this.store)) ??
+      tableDifference(margin, rows, rowsOf(this.store)) ??
+      this.#later?.findDifference(ledger, block) ??
       this.#accountDifference(ledger, module, block)
     );
   }
@@ -74,7 +90,7 @@ function findHealthError(store: Store, account: Account, given: { readonly healt
     const contract = store.contractOf(market) as Contract;
     const position = positionOf(account, contract);
     if (BigInt(fundingOwed) !== fundingOwedOf(position)) return `it owes ${fundingOwed}; the model has ${fundingOwedOf(position)}`;
-    if (position.size === 0n) continue;
+    if (position.size === 0n || rulesOf(account) !== undefined) continue;
     const [price, step] = [BigInt(liquidationPrice), position.size > 0n ? 1n : -1n];
     const isAt = (mark: bigint): boolean => isLiquidatedAt(account, contract, mark);
     const isRight = isAt(contract.mark) || (price === 0n ? !isAt(step > 0n ? 1n : 2n ** 29n - 1n) : isAt(price) && !isAt(price + step));
@@ -92,12 +108,14 @@ function resultDifference(got: ExecutionResult, wanted: ExecutionResult): string
   ];
   const areBooksEqual = bytesEqual(got.events?.bytes ?? NOTHING, wanted.events?.bytes ?? NOTHING);
   const [own, others] = [got.moduleEvents ?? [], wanted.moduleEvents ?? []];
+  const hexOf = ({ module, event, payload }: (typeof own)[number]): string => `${module}.${event} ${toHex(payload)}`;
   const areEventsEqual =
     own.length === others.length &&
     own.every(({ event, payload }, at) => event === others[at]?.event && bytesEqual(payload, others[at].payload));
   return (
     firstDifference("receipt", receiptsOf(got), receiptsOf(wanted)) ??
     (areEventsEqual ? undefined : firstDifference("margin event", eventsOf(got), eventsOf(wanted))) ??
+    (areEventsEqual ? undefined : firstDifference("module event", own.map(hexOf), others.map(hexOf))) ??
     (areBooksEqual ? undefined : firstDifference("market event", marketEventsOf(got), marketEventsOf(wanted)))
   );
 }
@@ -110,15 +128,15 @@ function firstDifference(what: string, got: readonly unknown[], wanted: readonly
   return undefined;
 }
 
-type Rows = Readonly<Record<TableName, readonly Values[]>>;
+type Rows = Readonly<Record<string, readonly Values[]>>;
 
-function tableDifference(got: Rows, wanted: Rows): string | undefined {
-  for (const name of TABLES) {
-    const { key, value } = margin.tables[name];
+export function tableDifference({ tables }: ModuleApi, got: Rows, wanted: Rows): string | undefined {
+  for (const [name, { key, value }] of Object.entries(tables)) {
     const [keyFields, fields] = [Object.keys(key.fields), Object.keys(value.fields)];
-    if (got[name].length !== wanted[name].length) return `${name} has ${show(got[name])}; the model has ${show(wanted[name])}`;
-    for (const row of got[name]) {
-      const twin = wanted[name].find((each) => keyFields.every((field) => each[field] === row[field]));
+    const [own = [], others = []] = [got[name], wanted[name]];
+    if (own.length !== others.length) return `${name} has ${show(own)}; the model has ${show(others)}`;
+    for (const row of own) {
+      const twin = others.find((each) => keyFields.every((field) => each[field] === row[field]));
       const field = fields.find((each) => row[each] !== twin?.[each]);
       if (field !== undefined) return `${name} has ${show(row)}; the model has ${field} ${show(twin?.[field])}`;
     }

@@ -14,7 +14,9 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: marginGenesis,
   startTraffic: startMarginTraffic,
-  createFollower({ ledger, openLedger }) {
+  createFollower({ ledger, openLedger, used }) {
+    // The options module cannot run on the model's store. Its own follower has both models.
+    if (used.includes("options")) return undefined;
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },

@@ -24,6 +24,8 @@ export interface Holder extends Id {
 
 export type ContractRows = Row<"listings"> & Row<"marks">;
 
+export type SeriesRow = Readonly<Record<"market" | "perpetual" | "mark" | "longs", number>>;
+
 export const nameOf = ({ owner, subaccount }: Id): string => `${owner}/${subaccount}`;
 
 /** What all margin accounts hold. */
@@ -31,6 +33,8 @@ export class Holdings {
   readonly holders = new Map<string, Holder>();
   contracts: ReadonlyMap<number, ContractRows> = new Map();
   pools: readonly Row<"pools">[] = [];
+  /** X93: from the table of the module that lists them. */
+  series: readonly SeriesRow[] = [];
   #account = "";
 
   /** Takes the rows of the module's tables, in place of all that it had. */
@@ -76,7 +80,7 @@ export class Holdings {
       if (equity === undefined) return `MC4: ${nameOf(holder)} has a position in a closed market`;
       if (equity < 0n) return `MC5: ${nameOf(holder)} has an equity of ${equity}`;
     }
-    for (const contract of this.contracts.values()) {
+    for (const contract of this.#cleared()) {
       const { market, longs, floor, dust, asset } = contract;
       const lots = sums.get(market) as Sums;
       if (lots.net !== 0n || lots.longs !== BigInt(longs))
@@ -90,8 +94,14 @@ export class Holdings {
     return this.#findVaultError(ledger);
   }
 
+  /** A series has the terms of its perpetual, and no funding. */
+  #cleared(): readonly ContractRows[] {
+    const series = this.series.map((row) => ({ ...(this.contracts.get(row.perpetual) as ContractRows), ...row, fundingSum: 0n, dust: 0 }));
+    return [...this.contracts.values(), ...series];
+  }
+
   #emptySums(): ReadonlyMap<number, Sums> {
-    const entries = [...this.contracts.values()].map(({ market, mark, tickValue, fundingSum }) => {
+    const entries = this.#cleared().map(({ market, mark, tickValue, fundingSum }) => {
       const prices = { lotValue: BigInt(mark) * BigInt(tickValue), fundingSum: BigInt.asIntN(128, fundingSum) };
       return [market, { ...prices, net: 0n, longs: 0n, funding: 0n }] as const;
     });

@@ -41,7 +41,7 @@ const onBook = (operation: MarketOperation): readonly Operation[] => [encodeMark
 const unitsOf = ({ stream, contract }: Draw, most: number): bigint =>
   BigInt(Math.floor(Number(contract.pool.unit) * most ** (0.4 + 0.6 * stream.real())));
 const lotsOf = ({ contract }: Draw, grains: bigint): number =>
-  Number(amounts.min(2n ** 31n, grains / (amounts.lotValueOf(contract) || 1n))) || 1;
+  Number(amounts.min(2n ** 31n, grains / (amounts.lotNotionalOf(contract) || 1n))) || 1;
 /** The bound itself, one beyond it, or a part of it. */
 const around = ({ stream }: Draw, bound: bigint): bigint => amounts.max(0n, stream.pick([bound, bound, bound + 1n, bound / 2n]));
 const priceOff = ({ contract }: Draw, share: number): number =>
@@ -56,7 +56,7 @@ function place(draw: Draw): readonly Operation[] {
   const side = (isClosing ? sizeOf(draw) < 0n : stream.chance(0.5)) ? "buy" : "sell";
   const free = account === undefined || contract.mark === 0n ? 0n : amounts.freeMarginOf(account);
   const affordable = free === 0n ? 0n : (free * amounts.MILLION) / amounts.initialRateOf(contract);
-  const closing = amounts.abs(sizeOf(draw)) * amounts.lotValueOf(contract);
+  const closing = amounts.abs(sizeOf(draw)) * amounts.lotNotionalOf(contract);
   const value = isClosing ? closing : stream.pick([affordable, (affordable * 9n) / 10n, (affordable * 4n) / 5n, unitsOf(draw, 3_000)]);
   const size = lotsOf(draw, around(draw, amounts.min(value, 30_000n * contract.pool.unit))) + Number(stream.chance(0.1));
   const mode = stream.pick(
@@ -264,7 +264,7 @@ function drawOf(given: Pick<Draw, "stream" | "store" | "timeMs">, sender: Accoun
   const { stream, store, timeMs } = given;
   const account = accountOf(store, sender, subaccount);
   const pool = account?.pool ?? store.pools[subaccount >> 1];
-  const own = store.contracts.filter((each) => each.pool === pool);
+  const own = [...store.contracts, ...store.series].filter((each) => each.pool === pool);
   const held = stream.chance(0.5) ? (account?.positions.map(({ contract }) => contract) ?? []) : [];
   const isAny = sender === VENUE || own.length === 0 || stream.chance(0.02);
   const contract = stream.pick(isAny ? store.contracts : held.length > 0 ? held : own);

@@ -18,13 +18,13 @@ import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
 import type { Id } from "./invariants.ts";
 
-const UNIT = 100;
+export const UNIT = 100;
 const asset = SECOND_ASSET;
 const FEEDS = [1, 2];
 /** Spot markets may come first, so the makers find the contracts among these numbers by their gifts to the funds. */
-const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);
+export const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);
 /** A lot begins at 100 units. */
-const FIRST_MARK = 10_000;
+export const FIRST_MARK = 10_000;
 /** The first contract's price in each second of trading, again and again, unless the scenario has `prices`. The second has the inverse. */
 const PATH = [1, 1, 0.965, 0.935, 0.92, 0.92, 0.78, 0.78, 0.78, 0.78, 0.81, 0.84, 0.86, 1, 1, 1];
 const [MAKERS, TRADERS] = [2, 4];
@@ -117,7 +117,7 @@ export function startMarginTraffic(context: TrafficContext): ModuleTraffic | und
   return startReporters(context, (atUs) => FEEDS.map((feed) => ({ feed, price: 100 * markAt(feed, atUs) })));
 }
 
-const opening = (subaccount: number, units: number): readonly Operation[] => [
+export const opening = (subaccount: number, units: number): readonly Operation[] => [
   encodeMarketOperation({ type: "subaccountOpen", subaccount }),
   ...slotsOf(margin, "deposit", { subaccount, asset, grains: units * UNIT }),
 ];

@@ -36,7 +36,7 @@ function isSubject({ modules }: Scenario): boolean {
   return names.length > 0 && names.every((name) => name === venue.name);
 }
 
-function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+export function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
   const stream = createStream(scenario.seed, "venue's keys");
   return Array.from({ length: PEOPLE }, () => actorOf(ed25519, stream.bytes(32)));
 }

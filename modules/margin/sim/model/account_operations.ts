@@ -28,16 +28,18 @@ export function ofOwner<Given extends { readonly subaccount: number }>(act: (mod
     const slot = slotOf(model, input.subaccount);
     if (slot === 0) return "subaccountNotFound";
     const account = model.store.accountAt(slot);
+    if (account?.isVault) return "noRight";
     return account === undefined ? "noMarginAccount" : act(model, account, input);
   };
 }
 
 const slotOf = ({ context }: Model, subaccount: number): number => context.markets.subaccountOf(context.sender.id, subaccount);
 
-function open(model: Model, subaccount: number, pool: Pool): Account | Refusal {
+export function open(model: Model, subaccount: number, pool: Pool): Account | Refusal {
   const { store, context, limits } = model;
   const slot = slotOf(model, subaccount);
   const known = store.accountAt(slot);
+  if (known?.isVault) return "noRight";
   if (known !== undefined) return known.pool === pool ? known : "wrongAsset";
   if (store.accounts.length >= limits.accountsMax) return "noRoom";
   if (!context.markets.claim(slot)) return "subaccountInUse";
@@ -60,7 +62,7 @@ export function deposit(model: Model, { subaccount, asset, grains }: Input<"depo
 export const holdsUnpriced = ({ positions }: Account): boolean =>
   positions.some(({ size, contract: { status } }) => size !== 0n && (status === "stale" || status === "grace"));
 
-function findOutflowError(model: Model, account: Account, grains: bigint): Refusal | undefined {
+export function findOutflowError(model: Model, account: Account, grains: bigint): Refusal | undefined {
   if (grains === 0n) return "badAmount";
   if (holdsUnpriced(account)) return "indexNotValid";
   if (grains === spareOf(account) && account.positions.length > 0) model.reach("X35 last grain leaves");

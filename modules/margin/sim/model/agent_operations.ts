@@ -15,11 +15,16 @@ type Scope = { readonly subaccount: number; readonly market: number };
 function servedBy({ store, context }: Model, { subaccount, market }: Scope, right: "cancel" | "trade"): Account | Refusal {
   const slot = context.markets.authorize(context.sender.words, subaccount, market, AGENT_RIGHTS[right]);
   if (slot < 0) return slot === -MARKET_CODES.noRight ? "noRight" : "subaccountNotFound";
-  return store.accountAt(slot) ?? "noMarginAccount";
+  const account = store.accountAt(slot);
+  return account?.isVault ? "noRight" : (account ?? "noMarginAccount");
 }
 
-function inContract(model: Model, scope: Scope, act: (account: Account, contract: Contract) => Result): Result {
-  const [account, contract] = [servedBy(model, scope, "trade"), model.store.contractOf(scope.market)];
+function inContract(
+  model: Model,
+  { subaccount, market, contract }: Scope & { readonly contract: Contract | undefined },
+  act: (account: Account, contract: Contract) => Result,
+): Result {
+  const account = servedBy(model, { subaccount, market }, "trade");
   if (typeof account === "string") return account;
   if (account.id.owner !== model.context.sender.id) model.reach("X70 by an agent");
   if (contract === undefined) return "contractNotFound";
@@ -29,7 +34,7 @@ function inContract(model: Model, scope: Scope, act: (account: Account, contract
 export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result {
   const { store, context, limits } = model;
   const { subaccount: _subaccount, ...terms } = input;
-  return inContract(model, input, (account, contract) => {
+  return inContract(model, { ...input, contract: store.contractOf(input.market) }, (account, contract) => {
     const { triggers, pool } = account;
     if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
     const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
@@ -92,7 +97,7 @@ export function takeOver(model: Model, input: Input<"takeOver">): Result {
 export function takeFromFund(model: Model, input: Input<"takeFromFund">): Result {
   const served = servedBy(model, input, "trade");
   if (typeof served !== "string") model.context.markets.settleCancels(served.slot);
-  return inContract(model, input, (taker, contract) => {
+  return inContract(model, { ...input, contract: model.store.clearedOf(input.market) }, (taker, contract) => {
     return isActive(model, contract) ? resultOf(takeovers.takeFromFund(model, taker, contract, BigInt(input.size))) : "contractNotActive";
   });
 }

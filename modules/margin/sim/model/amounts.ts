@@ -1,7 +1,7 @@
 /** What an account is worth and what it needs (X30, X36, X37), as the table "Amounts" of EXACTLY.md defines it. Nothing here writes. */
 
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
-import type { Account, Contract, Model, Position, Prices } from "./store.ts";
+import type { Account, Contract, Model, Position, Prices, PricesOf, SeriesRules } from "./store.ts";
 
 export const MILLION = 1_000_000n;
 export const SUM_SCALE = 2n ** 32n;
@@ -20,17 +20,27 @@ export function sum<Item>(items: readonly Item[], amountOf: (item: Item) => bigi
   return total;
 }
 
-/** The marks and funding sums at which an account is valued. */
-export type PricesOf = (contract: Contract) => Prices;
 const PRESENT: PricesOf = (contract) => contract;
 
 export const lotValueOf = (contract: Contract): bigint => contract.mark * contract.tickValue;
 export const maintenanceRateOf = ({ terms }: Contract): bigint => BigInt(terms.initialPpm) / 2n;
-export const discountOf = (contract: Contract): bigint => (contract.mark * maintenanceRateOf(contract)) / (2n * MILLION);
+export const isOption = ({ series }: Contract): boolean => series !== undefined && series.kind !== "future";
+export const forwardOf = ({ mark, marking }: Prices): bigint => marking?.forward ?? mark;
+/** X96: what one lot counts for in caps, shares and offers. */
+export const lotNotionalOf = (contract: Contract): bigint => max(forwardOf(contract), contract.series?.strike ?? 0n) * contract.tickValue;
+/** Defined while the account has lots or orders in a series. */
+export const rulesOf = ({ positions }: Account): SeriesRules | undefined =>
+  positions.find(({ contract }) => contract.series !== undefined)?.contract.series?.rules;
+export const discountOf = (contract: Contract): bigint =>
+  isOption(contract) ? min(contract.mark / 4n, forwardOf(contract) / 400n) : (contract.mark * maintenanceRateOf(contract)) / (2n * MILLION);
+/** X54: the band of an option is the initial rate of its forward. */
+export const bandPpmOf = (contract: Contract): bigint =>
+  contract.mark === 0n ? BigInt(contract.terms.initialPpm) : (BigInt(contract.terms.initialPpm) * forwardOf(contract)) / contract.mark;
 export const capLotsOf = (contract: Contract): bigint =>
+  contract.series?.rules.capLotsOf(contract) ??
   min(LOTS_MAX, (BigInt(contract.terms.capUnits) * contract.pool.unit) / lotValueOf(contract));
 /** X90: the most lots that the orders of a position may lead to. */
-export const lotsMaxOf = (contract: Contract): bigint => min(LOTS_MAX, 2n ** 50n / lotValueOf(contract));
+export const lotsMaxOf = (contract: Contract): bigint => min(LOTS_MAX, 2n ** 50n / lotNotionalOf(contract));
 
 /** X37. */
 export function initialRateOf(contract: Contract, longs = contract.longs): bigint {
@@ -61,22 +71,36 @@ export function equityOf({ cash, positions }: Account, pricesOf = PRESENT): bigi
   return cash + sum(positions, (position) => worthOf(position, pricesOf(position.contract)));
 }
 
-export function maintenanceOf({ positions }: Account, pricesOf = PRESENT): bigint {
-  return sum(positions, ({ contract, size }) => maintenanceOfLots(contract, size, pricesOf(contract).mark));
+export function maintenanceOf(account: Account, pricesOf = PRESENT): bigint {
+  const ofPortfolio = rulesOf(account)?.maintenanceOf(account, pricesOf);
+  return ofPortfolio ?? sum(account.positions, ({ contract, size }) => maintenanceOfLots(contract, size, pricesOf(contract).mark));
 }
 
 export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
-export const initialOf = ({ positions }: Account): bigint => sum(positions, (position) => needOf(position.contract, worstOf(position)));
+
+export function initialOf(account: Account, longsOf = ({ longs }: Contract): bigint => longs): bigint {
+  const ofPortfolio = rulesOf(account)?.initialOf(account, longsOf);
+  return ofPortfolio ?? sum(account.positions, (position) => needOf(position.contract, worstOf(position), longsOf(position.contract)));
+}
+
+export const withoutOrders = (account: Account): Account => ({
+  ...account,
+  positions: account.positions.map((position) => ({ ...position, buys: 0n, sells: 0n })),
+});
+
 export const freeMarginOf = (account: Account): bigint => max(0n, equityOf(account) - initialOf(account));
 export const notionalOf = (positions: readonly Position[]): bigint =>
-  sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
+  sum(positions, ({ contract, size }) => abs(size) * lotNotionalOf(contract));
+export const grossValueOf = ({ positions }: Account): bigint => sum(positions, ({ contract, size }) => abs(size) * lotValueOf(contract));
 export const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
 export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(contract.fund) - contract.floor);
 
 /** X35: what may leave the account by its margin alone. It is negative if the account is short of that. */
 export function spareOf(account: Account): bigint {
-  const kept = max(divideUp(notionalOf(account.positions), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
-  return equityOf(account) - max(initialOf(account), kept);
+  const kept = max(divideUp(grossValueOf(account), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
+  const ofOptions = sum(account.positions, (position) => (isOption(position.contract) ? worthOf(position) : 0n));
+  const reserve = rulesOf(account) === undefined ? 0n : max(ofOptions, 1_000n * account.pool.unit);
+  return equityOf(account) - max(initialOf(account), max(kept, reserve));
 }
 
 export const findPosition = ({ positions }: Account, contract: Contract): Position | undefined =>

@@ -73,4 +73,17 @@ export const BRANCHES = [
   "X91 rebate",
 ] as const;
 
-export type Branch = (typeof BRANCHES)[number];
+/** Those that only a chain with series reaches. */
+export const SERIES_BRANCHES = [
+  "X97 a reduction would raise the margin",
+  "X97 own orders meet",
+  "X98 backstop without series",
+  "X98 forced order of a portfolio",
+  "X98 no forced order helps",
+  "X98 series taken over",
+  "X99 fund sells a series",
+  "X99 series deleveraged",
+  "X99 series pass to the fund",
+] as const;
+
+export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES)[number];

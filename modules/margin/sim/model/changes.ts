@@ -27,7 +27,7 @@ export function moveCash(model: Model, { from, to }: { readonly from: Account; r
 /** Replaces a position of the account, and removes it once it is empty. */
 export function putPosition({ store }: Model, account: Account, position: Position): void {
   const { contract, size, buys, sells, reducers } = position;
-  const isKept = account.mode === "fund" || size !== 0n || buys !== 0n || sells !== 0n || reducers !== 0;
+  const isKept = (account.mode === "fund" && contract.series === undefined) || size !== 0n || buys !== 0n || sells !== 0n || reducers !== 0;
   const positions = [...account.positions.filter((each) => each.contract !== contract), ...(isKept ? [position] : [])];
   store.set(account, { positions: positions.sort((left, right) => left.contract.market - right.contract.market) });
 }

@@ -1,5 +1,5 @@
 /** The model as a module that a ledger can run in place of the real one, on the real markets and oracles. It writes no table, so its ledger
- *  has other roots and cannot be restored. */
+ *  has other roots and cannot be restored. Its service, for the models of later modules, is its `Model`. */
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
@@ -8,6 +8,7 @@ import { margin } from "../../api.ts";
 import type { MarginLimits } from "../../limits.ts";
 import * as own from "./account_operations.ts";
 import * as agent from "./agent_operations.ts";
+import { bandPpmOf } from "./amounts.ts";
 import type { Branch } from "./branches.ts";
 import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
@@ -61,9 +62,12 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     const clearing: Clearing = {
       ...orderRules(model),
       ...liquidationRules(model),
-      reference: (market) => Number(store.contractOf(market)?.mark ?? 0n),
-      bandPpm: (market) => store.contractOf(market)?.terms.initialPpm ?? 0,
-      isTrading: (market) => store.contractOf(market)?.status !== "grace",
+      reference: (market) => Number(store.clearedOf(market)?.mark ?? 0n),
+      bandPpm(market) {
+        const contract = store.clearedOf(market);
+        return contract === undefined ? 0 : Number(bandPpmOf(contract));
+      },
+      isTrading: (market) => store.clearedOf(market)?.status !== "grace",
       check: () => true,
     };
     const unanswered = (): undefined => undefined;
@@ -78,6 +82,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         totals: unanswered,
       },
       callbacks: { clearing },
+      service: model,
       work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
       activate: () => venue.activate(model),
       beginBlock() {

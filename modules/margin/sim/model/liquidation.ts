@@ -10,15 +10,14 @@ import {
   equityOf,
   freeMarginOf,
   isBelowMaintenance,
-  lotValueOf,
+  lotNotionalOf,
   MILLION,
   max,
   min,
   positionOf,
-  sum,
 } from "./amounts.ts";
 import { endTrigger, sideOf } from "./changes.ts";
-import type { Account, Contract, Model, Pool, Trigger } from "./store.ts";
+import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
 interface Queued {
@@ -72,11 +71,14 @@ function chooseForced(model: Model): readonly Queued[] {
     const { fund, pool } = contract;
     if (fund.forcedSecond === second || activePositionsOf(model, fund).length === 0) continue;
     store.set(fund, { forcedSecond: second });
-    askInTurn(model, lines.get(pool) ?? [], {
-      isNeeded: () => saleableOf(contract) > 0n,
-      ask: (each) => buyFromFund(model, each, contract),
-    });
-    queue.push({ account: fund, contract });
+    for (const { contract: held } of activePositionsOf(model, fund)) {
+      askInTurn(model, lines.get(pool) ?? [], {
+        hasSeries: held.series !== undefined,
+        isNeeded: () => saleableOf(held) > 0n,
+        ask: (each) => buyFromFund(model, each, held),
+      });
+      queue.push({ account: fund, contract: held });
+    }
   }
   const due = store.traders
     .filter((account) => account.forcedSecond !== second && isBelowMaintenance(account) && activePositionsOf(model, account).length > 0)
@@ -86,14 +88,27 @@ function chooseForced(model: Model): readonly Queued[] {
   for (const { account } of due.slice(0, limits.forcedMax)) {
     store.set(account, { forcedSecond: second });
     const isNeeded = (): boolean => isOpenToTakeover(model, account);
-    askInTurn(model, lines.get(account.pool) ?? [], { isNeeded, ask: (taker) => takeShare(model, { taker, target: account }) });
+    const hasSeries = amounts.rulesOf(account) !== undefined;
+    askInTurn(model, lines.get(account.pool) ?? [], { hasSeries, isNeeded, ask: (taker) => takeShare(model, { taker, target: account }) });
     const [largest] = activePositionsOf(model, account)
-      .map(({ contract, size }) => ({ contract, margin: amounts.maintenanceOfLots(contract, size) }))
+      .map((position) => ({ contract: position.contract, margin: forcedMarginOf(account, position) }))
+      .filter(({ margin }) => margin > 0n)
       .sort((left, right) => descending(left.margin, right.margin));
+    if (hasSeries && isBelowMaintenance(account)) model.reach(largest ? "X98 forced order of a portfolio" : "X98 no forced order helps");
     if (largest !== undefined && isBelowMaintenance(account)) queue.push({ account, contract: largest.contract });
   }
   return queue;
 }
+
+/** By what X43 chooses: the position's margin, or (X98) what its forced order would take off a portfolio's. */
+function forcedMarginOf(account: Account, { contract, size }: Position): bigint {
+  if (amounts.rulesOf(account) === undefined) return amounts.maintenanceOfLots(contract, size);
+  const after = amounts.withLots(account, contract, (size > 0n ? -1n : 1n) * forcedLotsOf(contract, size));
+  return amounts.isOption(contract) ? 0n : amounts.maintenanceOf(account) - amounts.maintenanceOf(after);
+}
+
+const forcedLotsOf = (contract: Contract, size: bigint): bigint =>
+  min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotNotionalOf(contract))));
 
 function lineOf(model: Model, pool: Pool): Account[] {
   const { store, limits, context } = model;
@@ -108,10 +123,18 @@ function lineOf(model: Model, pool: Pool): Account[] {
   return [...line.slice(first), ...line.slice(0, first)];
 }
 
-function askInTurn(model: Model, line: Account[], { isNeeded, ask }: { isNeeded(): boolean; ask(backstop: Account): Taken }): void {
+interface Asking {
+  readonly hasSeries: boolean;
+  isNeeded(): boolean;
+  ask(backstop: Account): Taken;
+}
+
+function askInTurn(model: Model, line: Account[], { hasSeries, isNeeded, ask }: Asking): void {
   for (let turns = line.length; turns > 0 && isNeeded(); turns--) {
     const backstop = line.shift() as Account;
-    const taken = ask(backstop);
+    const isPassedOver = hasSeries && amounts.rulesOf(backstop) === undefined;
+    if (isPassedOver) model.reach("X98 backstop without series");
+    const taken = isPassedOver ? 0n : ask(backstop);
     if (typeof taken === "string") {
       model.reach("X44 backstop takes nothing");
       continue;
@@ -122,8 +145,8 @@ function askInTurn(model: Model, line: Account[], { isNeeded, ask }: { isNeeded(
 }
 
 function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken {
-  const value = lotValueOf(contract);
-  const lots = min(backstop.offer / value, (freeMarginOf(backstop) * MILLION) / (amounts.initialRateOf(contract) * value));
+  const [value, rate] = [lotNotionalOf(contract), contract.series === undefined ? amounts.initialRateOf(contract) : MILLION];
+  const lots = min(backstop.offer / value, (freeMarginOf(backstop) * MILLION) / (rate * value));
   const taken = takeFromFund(model, backstop, contract, lots);
   if (typeof taken === "bigint") model.reach("X45 backstop buys from the fund");
   return taken;
@@ -132,7 +155,7 @@ function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken
 function takeShare(model: Model, parties: { readonly taker: Account; readonly target: Account }): Taken {
   const { taker, target } = parties;
   const positions = activePositionsOf(model, target);
-  const need = sum(positions, ({ contract, size }) => amounts.needOf(contract, size));
+  const need = amounts.initialOf(amounts.withoutOrders(amounts.rulesOf(target) === undefined ? { ...target, positions } : target));
   const share = min(MILLION, (taker.offer * MILLION) / amounts.notionalOf(positions), (freeMarginOf(taker) * MILLION) / need);
   const taken = takeOver(model, parties, share);
   if (typeof taken === "bigint") model.reach("X44 backstop takes over");
@@ -143,7 +166,7 @@ function sendForced(model: Model, { account, contract }: Queued, send: SendOrder
   const { size } = positionOf(account, contract);
   const isFund = account.mode === "fund";
   if (size === 0n || !(isFund || isBelowMaintenance(account))) return;
-  const lots = min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotValueOf(contract))));
+  const lots = forcedLotsOf(contract, size);
   const affordable = (isFund ? amounts.aboveFloorOf(contract) : equityOf(account)) / (abs(size) * contract.tickValue);
   const distance = min(amounts.discountOf(contract), affordable);
   if (affordable < amounts.discountOf(contract)) model.reach("X43 equity narrows the limit");

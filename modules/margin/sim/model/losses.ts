@@ -1,8 +1,8 @@
 /** How the model moves the marks: top-ups (X52), bankrupt accounts (X45) and deleveraging (X46). This is step 4 of EXACTLY.md. */
 
-import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, type PricesOf, positionOf, sum, worthOf } from "./amounts.ts";
+import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, positionOf, sum, worthOf } from "./amounts.ts";
 import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
-import type { Account, Contract, Model, Prices } from "./store.ts";
+import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
 
 export interface Move extends Prices {
   readonly fundingPpm: bigint;
@@ -11,17 +11,17 @@ export interface Move extends Prices {
 /** Returns false if the marks have to wait for the next block. */
 export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boolean {
   const { store, limits } = model;
-  const next: PricesOf = (contract) => moves.get(contract) ?? contract;
+  const dated = store.rules?.planMoves(moves);
+  const next: PricesOf = (contract) => moves.get(contract) ?? dated?.moves.get(contract) ?? contract;
   for (const account of store.traders) if (account.topUpLimit > 0n) topUp(model, account, next);
   for (let round = 0; round < limits.roundsMax; round++) {
     for (const account of store.traders) if (equityOf(account, next) < 0n) passToFunds(model, account, next);
     if (round > 0) model.reach("X46 another round");
-    const closed = [...moves.keys()].filter(
-      (contract) => positionOf(contract.fund, contract).size !== 0n && equityOf(contract.fund, next) < contract.floor,
-    );
-    for (const contract of closed) deleverage(model, contract);
+    const closed = [...moves.keys()].filter(({ fund, floor }) => atRiskOf(fund).length > 0 && equityOf(fund, next) < floor);
+    for (const contract of closed) deleverageFund(model, contract, next);
     if (closed.length > 0) continue;
     for (const [contract, move] of moves) store.set(contract, move);
+    dated?.commit();
     return true;
   }
   model.reach("X46 marks wait");
@@ -48,28 +48,40 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
   model.store.set(pool, { bankrupt: pool.bankrupt + 1n, fundPaid: pool.fundPaid - equityOf(account, next) });
   const losses = account.positions
     .filter(({ size }) => size !== 0n)
-    .map((position) => ({ contract: position.contract, loss: max(0n, worthOf(position) - worthOf(position, next(position.contract))) }));
+    .map((position) => ({ contract: position.contract, loss: lossOf(position, next) }));
   model.reach(losses.length > 1 ? "X45 several funds" : "X45 one fund");
   const total = sum(losses, ({ loss }) => loss);
   const partOf = ({ loss }: { readonly loss: bigint }): bigint => (equity * loss) / total;
   const [greatest] = losses.toSorted((left, right) => descending(left.loss, right.loss));
   for (const each of losses) {
+    if (each.contract.series !== undefined) model.reach("X99 series pass to the fund");
     const grains = partOf(each) + (each === greatest ? equity - sum(losses, partOf) : 0n);
     passToFund(model, account, each.contract, { why: "bankrupt", grains });
   }
 }
 
-function deleverage(model: Model, contract: Contract): void {
+const lossOf = (position: Position, next: PricesOf): bigint => max(0n, worthOf(position) - worthOf(position, next(position.contract)));
+const atRiskOf = ({ positions }: Account): readonly Position[] =>
+  positions.filter(({ size, contract }) => size !== 0n && contract.status !== "settling");
+
+/** X99: what the fund has above its floor goes with its positions in proportion to their losses. */
+function deleverageFund(model: Model, perpetual: Contract, next: PricesOf): void {
+  const positions = atRiskOf(perpetual.fund);
+  const [spare, loss] = [aboveFloorOf(perpetual), sum(positions, (position) => lossOf(position, next))];
+  for (const position of positions) deleverage(model, position.contract, (spare * lossOf(position, next)) / loss);
+}
+
+function deleverage(model: Model, contract: Contract, spare: bigint): void {
   const { fund, mark, pool } = contract;
   const { size } = positionOf(fund, contract);
   const direction = size > 0n ? 1n : -1n;
-  const spare = aboveFloorOf(contract);
   const holders = model.store.traders
     .map((account) => ({ account, lots: -direction * positionOf(account, contract).size }))
     .filter(({ lots }) => lots > 0n);
   const total = sum(holders, ({ lots }) => lots);
   const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * abs(size)) / total;
   const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(abs(size) - sum(holders, shareOf)));
+  if (contract.series !== undefined) model.reach("X99 series deleveraged");
   if (odd.length > 0) model.reach("X46 odd lots");
   if (spare >= abs(size)) model.reach("X46 fund pays");
   for (const holder of holders) {

@@ -59,6 +59,7 @@ function beginSecond(model: Model, second: number): void {
     store.set(contract, { status });
     context.emit.statusChanged({ market: contract.market, status, mark: Number(contract.mark) });
   }
+  store.rules?.endSecond();
   for (const account of store.traders) {
     const hasOrders = account.positions.some(({ buys, sells, reducers }) => buys + sells > 0n || reducers > 0);
     if (!hasOrders || !isBelowMaintenance(account) || activePositionsOf(model, account).length === 0) continue;

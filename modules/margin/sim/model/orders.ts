@@ -6,7 +6,7 @@ import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets
 import * as amounts from "./amounts.ts";
 import { equityOf, MILLION, maintenanceOf, max, min, needOf, positionOf, reducibleOf, sum, worstOf } from "./amounts.ts";
 import { change, credit, putPosition } from "./changes.ts";
-import type { Account, Contract, Model, Position } from "./store.ts";
+import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
 
 /** One side of an order or a trade. */
 interface Party {
@@ -23,9 +23,17 @@ interface Fill {
   readonly price: bigint;
 }
 
+interface Terms {
+  readonly fee: bigint;
+  /** The open interest that gives the initial rate. */
+  readonly longs: bigint;
+  readonly isAuction: boolean;
+}
+
 const has = ({ flags }: Party, flag: keyof typeof ORDER_FLAGS): boolean => (flags & ORDER_FLAGS[flag]) !== 0;
 const reducible = ({ position, direction }: Party): bigint => reducibleOf(position, direction);
 const isNew = ({ account, position }: Party): boolean => !account.positions.includes(position);
+const rulesOf = ({ account, contract }: Party): SeriesRules | undefined => contract.series?.rules ?? amounts.rulesOf(account);
 const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || party.contract.status !== "live";
 
 export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered"> {
@@ -34,7 +42,13 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
     partyOf(model, seller, market, sellerFlags),
   ];
   return {
-    accept: (slot, market, flags, _price, size, replaced) => accept(model, partyOf(model, slot, market, flags), { size, replaced }),
+    accept(slot, market, flags, price, size, replaced) {
+      const party = partyOf(model, slot, market, flags);
+      const { account, contract, direction } = party;
+      if (contract.series === undefined && account.isVault) return -MARKET_CODES.noRight;
+      const refusal = contract.series?.rules.refusalOf(account, contract, { direction, price: BigInt(price) }) ?? 0;
+      return refusal === 0 ? accept(model, party, { size, replaced }) : -refusal;
+    },
     reserve: (slot, market, flags, size, isFirst) => addOpen(model, partyOf(model, slot, market, flags), BigInt(size), isFirst ? 1 : 0),
     release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
     mayFill: (trade) => mayFill(model, trade, partiesOf(trade)),
@@ -45,7 +59,7 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
 }
 
 function partyOf({ store }: Model, slot: number, market: number, flags: number): Party {
-  const [account, contract] = [store.accountAt(slot) as Account, store.contractOf(market) as Contract];
+  const [account, contract] = [store.accountAt(slot) as Account, store.clearedOf(market) as Contract];
   return { account, contract, position: positionOf(account, contract), direction: (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n, flags };
 }
 
@@ -71,6 +85,9 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
     model.reach(size <= lots ? "X50 order reduces" : "X50 order would not reduce");
     return size <= lots || has(party, "quote") ? Math.min(size, lots) : -MARKET_CODES.marketClosed;
   }
+  const rules = rulesOf(party);
+  if (rules !== undefined && !rules.isAlone(account, contract))
+    return Number(largestUpTo(BigInt(size), (lots) => rules.covers(account, position, { direction, lots })));
   const others = account.positions.filter((each) => each.contract !== contract);
   const budget = equityOf(account) - amounts.initialOf({ ...account, positions: others });
   const accepted = largestUpTo(BigInt(size), (lots) => {
@@ -84,7 +101,7 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
 }
 
 /** The largest number up to `most` that meets a monotonic condition, or 0. */
-function largestUpTo(most: bigint, isMet: (lots: bigint) => boolean): bigint {
+export function largestUpTo(most: bigint, isMet: (lots: bigint) => boolean): bigint {
   if (isMet(most)) return most;
   let [met, unmet] = [0n, most];
   while (unmet - met > 1n) {
@@ -117,22 +134,37 @@ function isBarred(model: Model, party: Party): boolean {
 const equityAfter = ({ account, contract, direction }: Party, { size, price }: Fill): bigint =>
   equityOf(account) + direction * size * (contract.mark - price) * contract.tickValue;
 
-/** Step 3 of `mayFill`. `longs` gives the initial rate. */
-function stands(model: Model, party: Party, fill: Fill, { fee, longs }: { readonly fee: bigint; readonly longs: bigint }): boolean {
+/** Step 3 of `mayFill`. */
+function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction }: Terms): boolean {
   const { account, contract, direction } = party;
   const equity = equityAfter(party, fill) - fee;
   if (account.mode === "fund") return equity >= contract.floor;
-  if (has(party, "forced")) return equity >= 0n;
+  const rules = rulesOf(party);
+  if (account.isVault) return isAuction && rules?.vaultStands(account, contract, fill) === true;
+  if (has(party, "forced") && rules?.isAlone(account, contract) !== false) return equity >= 0n;
   const after = amounts.withLots(account, contract, direction * fill.size);
-  if (equity >= sum(after.positions, (each) => needOf(each.contract, each.size, each.contract === contract ? longs : undefined)))
-    return true;
+  const initial = amounts.initialOf(amounts.withoutOrders(after), (each) => (each === contract ? longs : each.longs));
+  if (!has(party, "forced") && equity >= initial) return true;
   const isReducing = fill.size <= reducible(party) && equity >= 0n;
+  if (isReducing && maintenanceOf(after) > maintenanceOf(account)) {
+    model.reach("X97 a reduction would raise the margin");
+    return false;
+  }
   const keepsHealth = isReducing && equity * maintenanceOf(account) >= equityOf(account) * maintenanceOf(after);
   model.reach(keepsHealth ? "X35 fill reduces" : isReducing ? "X35 fill would lower h" : "X35 fill lacks margin");
   return keepsHealth;
 }
 
-function feeOf(party: Party, fill: Fill, role: "taker" | "maker" | "auction"): bigint {
+type Role = "taker" | "maker" | "auction";
+
+/** X97. */
+function feeOf(party: Party, fill: Fill, role: Role): bigint {
+  const { contract } = party;
+  if (!amounts.isOption(contract)) return feeAt(party, fill, role);
+  return min(feeAt(party, { ...fill, price: amounts.forwardOf(contract) }, role), (fill.size * fill.price * contract.tickValue) / 8n);
+}
+
+function feeAt(party: Party, fill: Fill, role: Role): bigint {
   const { contract } = party;
   const { takerPpm, makerPpm, rebatePpm } = contract.terms;
   const value = fill.size * fill.price * contract.tickValue;
@@ -171,7 +203,12 @@ function mayFill(model: Model, trade: Trade, parties: readonly [Party, Party]): 
   const fees = feesOf(parties, fill, trade.taker);
   const longs =
     contract.longs + sum(parties, ({ position, direction }) => max(0n, position.size + direction * size) - max(0n, position.size));
-  const failing = inOrder.find((party) => !stands(model, party, fill, { fee: fees[party === buyer ? 0 : 1], longs }));
+  const { account } = buyer;
+  const isOwn = account === seller.account && rulesOf(buyer) !== undefined;
+  if (isOwn) model.reach("X97 own orders meet");
+  if (isOwn && equityOf(account) - fees[0] - fees[1] < amounts.initialOf(amounts.withoutOrders(account))) return CANCEL.both;
+  const isAuction = !hasOneTaker && trade.taker !== EVENT_TAKERS.both;
+  const failing = inOrder.find((party) => !stands(model, party, fill, { fee: fees[party === buyer ? 0 : 1], longs, isAuction }));
   return failing === undefined ? Number(size) : cancel(failing);
 }
 
@@ -206,7 +243,7 @@ function covered(model: Model, party: Party, { size: asked, price }: Fill): bigi
   const size = onlyReduces(party) ? min(asked, reducible(party)) : asked;
   if (has(party, "forced")) return size;
   const { contract } = party;
-  const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs };
+  const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs, isAuction: true };
   if (size <= amounts.lotsMaxOf(contract) + reducible(party) && stands(model, party, { size, price }, terms)) return size;
   model.reach(has(party, "reduceOnly") ? "X70 limit too wide for an auction" : "X35 not covered in an auction");
   return 0n;

@@ -3,7 +3,7 @@
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
 import { holdsUnpriced } from "./account_operations.ts";
-import { equityOf, initialOf, maintenanceOf, max, min, notionalOf, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
+import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
 
@@ -68,13 +68,15 @@ function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
 
 /** X35, X50, X55. */
 export function withdrawableOf(account: Account, timeMs: number): bigint {
-  return holdsUnpriced(account) ? 0n : max(0n, min(spareOf(account), account.paidIn + allowanceOf(account.pool, timeMs)));
+  return account.isVault || holdsUnpriced(account)
+    ? 0n
+    : max(0n, min(spareOf(account), account.paidIn + allowanceOf(account.pool, timeMs)));
 }
 
 export function healthOf(account: Account, timeMs: number): Readonly<Record<string, bigint>> {
-  const { cash, positions } = account;
+  const { cash } = account;
   const margins = { initial: initialOf(account), maintenance: maintenanceOf(account) };
-  return { cash, equity: equityOf(account), value: notionalOf(positions), ...margins, withdrawable: withdrawableOf(account, timeMs) };
+  return { cash, equity: equityOf(account), value: grossValueOf(account), ...margins, withdrawable: withdrawableOf(account, timeMs) };
 }
 
 /** Whether the account is below maintenance margin if this one mark moves. */

@@ -59,9 +59,42 @@ export interface Pool {
 export interface Prices {
   readonly mark: bigint;
   readonly fundingSum: bigint;
+  /** X33: what the mark of a series was computed from. */
+  readonly marking?: { readonly forward: bigint; readonly volatilityPpm: number; readonly years: number } | undefined;
+}
+
+/** The marks and funding sums at which an account is valued. */
+export type PricesOf = (contract: Contract) => Prices;
+
+/** X93: what the model of the module that lists series decides. `direction` is 1 for a buyer and −1 for a seller. */
+export interface SeriesRules {
+  maintenanceOf(account: Account, pricesOf: PricesOf): bigint;
+  initialOf(account: Account, longsOf: (contract: Contract) => bigint): bigint;
+  /** X40: whether a position keeps the margin of X36. */
+  isAlone(account: Account, contract: Contract): boolean;
+  whyNotHeld(account: Account): "noRoom" | "marginTooLow" | undefined;
+  /** 0, or a code of the markets. */
+  refusalOf(account: Account, series: Contract, order: { readonly direction: bigint; readonly price: bigint }): number;
+  /** Whether margin, or a vault's cash, covers so many more open lots. `position` lacks the lots that they replace. */
+  covers(account: Account, position: Position, order: { readonly direction: bigint; readonly lots: bigint }): boolean;
+  vaultStands(account: Account, series: Contract, fill: { readonly size: bigint; readonly price: bigint }): boolean;
+  capLotsOf(series: Contract): bigint;
+  /** X94: the new prices of the series that go with these perpetuals. */
+  planMoves(perpetuals: ReadonlyMap<Contract, Prices>): { readonly moves: ReadonlyMap<Contract, Prices>; commit(): void };
+  endSecond(): void;
+}
+
+export interface Series {
+  readonly perpetual: Contract;
+  readonly expiryMs: number;
+  readonly kind: "future" | "call" | "put";
+  readonly strike: bigint;
+  readonly rules: SeriesRules;
 }
 
 export interface Contract extends Prices {
+  /** Undefined for a perpetual. */
+  readonly series?: Series;
   readonly market: number;
   readonly listing: Omit<Input<"openContract">, keyof Terms>;
   readonly terms: Terms;
@@ -104,6 +137,7 @@ export interface Account {
   readonly topUpSource: number;
   readonly forcedSecond: number;
   readonly isCalled: boolean;
+  readonly isVault?: boolean;
   /** What it still offers to take as a backstop. */
   readonly offer: bigint;
   /** By market. */
@@ -114,8 +148,10 @@ export interface Account {
 
 export class Store {
   readonly pools: readonly Pool[] = [];
-  /** By market. */
+  /** The perpetuals and the series, each by market. */
   readonly contracts: readonly Contract[] = [];
+  readonly series: readonly Contract[] = [];
+  readonly rules: SeriesRules | undefined = undefined;
   /** By slot, with the funds. */
   readonly accounts: readonly Account[] = [];
   /** In the order of their numbers. */
@@ -151,6 +187,11 @@ export class Store {
 
   contractOf(market: number): Contract | undefined {
     return this.contracts.find((contract) => contract.market === market);
+  }
+
+  /** A perpetual or a series. */
+  clearedOf(market: number): Contract | undefined {
+    return this.contractOf(market) ?? this.series.find((series) => series.market === market);
   }
 
   get traders(): readonly Account[] {

@@ -26,13 +26,15 @@ export function takeOver(model: Model, { taker, target }: { readonly taker: Acco
     .activePositionsOf(model, target)
     .map(({ contract, size }) => ({ contract, lots: (size * share) / MILLION }))
     .filter(({ lots }) => lots !== 0n);
-  const value = sum(parts, ({ contract, lots }) => abs(lots) * amounts.lotValueOf(contract));
+  const value = sum(parts, ({ contract, lots }) => abs(lots) * amounts.lotNotionalOf(contract));
   if (share < MILLION && value < 1_000n * pool.unit) return "badShare";
   const rest = parts.reduce((account, { contract, lots }) => withLots(account, contract, -lots), target);
+  if (amounts.rulesOf(target) !== undefined && maintenanceOf(rest) >= maintenanceOf(target)) return "notOpenToTakeover";
   const equity = (equityOf(target) * (maintenanceOf(target) - maintenanceOf(rest))) / maintenanceOf(target);
   const refusal = findRefusal(model, taker, parts, equity);
   if (refusal !== undefined) return refusal;
   model.reach(share < MILLION ? "X44 a share" : "X44 everything");
+  if (parts.some(({ contract }) => contract.series !== undefined)) model.reach("X98 series taken over");
   for (const part of parts) {
     const { contract, lots } = part;
     change(model, target, contract, { lots: -lots, price: contract.mark });
@@ -63,12 +65,12 @@ export function takeFromFund(model: Model, taker: Account, contract: Contract, w
   const [part, discount] = [{ contract, lots: direction * count }, amounts.discountOf(contract)];
   const refusal = findRefusal(model, taker, [part], count * discount * contract.tickValue);
   if (refusal !== undefined) return refusal;
-
+  if (contract.series !== undefined) model.reach("X99 fund sells a series");
   const price = contract.mark - direction * discount;
   change(model, contract.fund, contract, { lots: -part.lots, price });
   change(model, taker, contract, { lots: part.lots, price });
   reportTaken(model, taker, part, price);
-  return count * amounts.lotValueOf(contract);
+  return count * amounts.lotNotionalOf(contract);
 }
 
 function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain: bigint): Exclude<Result, "ok"> | undefined {
@@ -76,7 +78,7 @@ function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain:
   const added = after.positions.length - taker.positions.length;
   if (added > 0 && !amounts.mayHold(model, taker, added)) return "tooManyPositions";
   if (added > 0 && model.store.positionCount + added > model.limits.positionsMax) return "noRoom";
-  return equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined;
+  return amounts.rulesOf(after)?.whyNotHeld(taker) ?? (equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined);
 }
 
 function reportTaken({ context }: Model, { id }: Account, { contract, lots }: Part, price: bigint): void {

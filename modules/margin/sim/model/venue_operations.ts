@@ -131,7 +131,7 @@ export function settleContract({ store, context }: Model, { market }: Input<"set
   if (!context.venue.isApproved()) return "notApproved";
   const contract = store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
-  if (contract.status === "settling") return "contractNotActive";
+  if (contract.status === "settling" || store.series.some(({ series }) => series?.perpetual === contract)) return "contractNotActive";
   if (context.markets.stateOf(market) !== MARKET_STATES.cancelsOnly) return "notHalted";
   context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
   store.set(contract, { status: "settling", fundingPpm: 0n });

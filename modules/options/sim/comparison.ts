@@ -1,0 +1,85 @@
+/** Runs margin's comparison with the options module and its model added: random series, surfaces, portfolios and vaults. */
+
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { encodeSurfaces, SURFACE_POINTS, type Surface } from "../../../types/options/series.ts";
+import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import { GUARDIAN, REPORTERS, type Sending } from "../../margin/sim/chain.ts";
+import { type Comparison, compareMargin } from "../../margin/sim/comparison.ts";
+import { SERIES_BRANCHES } from "../../margin/sim/model/branches.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { options } from "../api.ts";
+import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
+import { optionsWithLimits } from "../state/index.ts";
+import { OptionsFollower } from "./follower.ts";
+import type { Model } from "./model/store.ts";
+import { randomSending } from "./random_operations.ts";
+
+/** So few series that random traders meet in their books. */
+const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 14 };
+const NARROW_LIMITS: OptionsLimits = {
+  seriesMax: 10,
+  expiriesMax: 4,
+  dailySeriesMax: 40,
+  portfoliosMax: 6,
+  settledMax: 2,
+  vaultsMax: 2,
+  shareholdingsMax: 4,
+};
+
+/** As `compareMargin`. `reached` has only the branches and results that need series. Every fourth seed has narrow limits. */
+export function compareOptions(given: Omit<Parameters<typeof compareMargin>[0], "later">): Comparison {
+  const limits = given.seed % 4 === 0 ? NARROW_LIMITS : LIMITS;
+  const follower = new OptionsFollower(limits);
+  const surfaces = new RandomSurfaces(createStream(given.seed, "surfaces"));
+  const { blocks, operations, difference, reached } = compareMargin({
+    ...given,
+    later: {
+      state: optionsWithLimits(limits),
+      parameters: { windowSeconds: 9, restSeconds: 8 },
+      model: follower,
+      draw({ stream, timeMs }) {
+        const sending = stream.chance(0.5) ? randomSending({ stream, timeMs, model: follower.model as Model }) : undefined;
+        return sending && { ...sending, count: 1 };
+      },
+      reports: (prices, timeMs) => surfaces.reports(follower.model as Model, prices, timeMs),
+    },
+  });
+  const ofSeries = [...reached].filter(([name]) => SERIES_BRANCHES.some((branch) => branch === name));
+  return { blocks, operations, difference, reached: new Map([...follower.reached, ...ofSeries]) };
+}
+
+/** Smiles whose level drifts and jumps, with stretches of silence and of absurd forwards. The first reporter lies. */
+class RandomSurfaces {
+  readonly #stream: Stream;
+  #level = 600_000;
+  #phase: "calm" | "silent" | "absurd" = "calm";
+
+  constructor(stream: Stream) {
+    this.#stream = stream;
+  }
+
+  reports({ own }: Model, prices: readonly FeedPrice[], timeMs: number): readonly Sending[] {
+    const stream = this.#stream;
+    if (stream.chance(0.06)) this.#level = stream.pick([100_000, 400_000, 600_000, 900_000, 3_000_000]);
+    if (stream.chance(this.#phase === "calm" ? 0.015 : 0.15))
+      this.#phase = this.#phase === "calm" ? stream.pick(["silent", "absurd"] as const) : "calm";
+    if (this.#phase === "silent") return [];
+    const surfaces = prices.flatMap(({ feed, price }) => {
+      const times = new Set(own.expiries.filter(({ perpetual }) => perpetual.listing.feed === feed).map(({ expiryMs }) => expiryMs));
+      return [...times].map((expiryMs) => ({ feed, expiryMs, forward: price * (this.#phase === "absurd" ? 2.1 : 1.002) }));
+    });
+    return REPORTERS.flatMap((reporter, index) => {
+      if (surfaces.length === 0 || stream.chance(0.05)) return [];
+      const report = { timeMs, surfaces: encodeSurfaces(surfaces.map((each) => this.#noisy(each, index === 0 ? 0.5 : 0.002))) };
+      const odd = stream.pick([{ timeMs: timeMs - 6_000 }, { timeMs: timeMs - 2_000 }, { surfaces: report.surfaces.subarray(1) }]);
+      const operations = slotsOf(options, "report", stream.chance(0.04) ? { ...report, ...odd } : report);
+      return { sender: stream.chance(0.01) ? GUARDIAN : reporter, operations };
+    });
+  }
+
+  #noisy({ feed, expiryMs, forward }: Omit<Surface, "volatilities">, noise: number): Surface {
+    const off = (value: number): number => Math.ceil(value * (1 + noise * (this.#stream.real() - 0.5)));
+    const volatilities = SURFACE_POINTS.map((point) => off(this.#level * (1 - 0.04 * point + 0.03 * point * point)));
+    return { feed, expiryMs, forward: off(forward), volatilities };
+  }
+}

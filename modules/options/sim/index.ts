@@ -1,0 +1,38 @@
+/** The options module's part of the simulator: traders, the model with margin's invariants, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import { MARGIN_LIMITS } from "../../margin/limits.ts";
+import { MarginFollower } from "../../margin/sim/follower.ts";
+import { OPTIONS_LIMITS } from "../limits.ts";
+import { compareOptions } from "./comparison.ts";
+import { OptionsFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { optionsGenesis, PARAMETERS, startOptionsTraffic } from "./traffic.ts";
+
+const OPERATIONS_PER_CASE = 6_000;
+
+export const sim: ModuleSim = {
+  parameters: PARAMETERS,
+  genesis: optionsGenesis,
+  startTraffic: startOptionsTraffic,
+  createFollower({ ledger, openLedger }) {
+    const follower = new MarginFollower(openLedger, MARGIN_LIMITS, new OptionsFollower(OPTIONS_LIMITS));
+    return { follow: (block, result) => follower.follow(ledger, block, result) };
+  },
+  directory: import.meta.dirname,
+  mutants: MUTANTS,
+  mutationCase,
+};
+
+function mutationCase(index: number): MutationCase {
+  const seed = index + 1;
+  const replay = ["scripts/margin.ts", "--options", "--seed", String(seed), "--operations", String(OPERATIONS_PER_CASE)];
+  return {
+    name: { index, name: `options seed ${seed}`, replay },
+    run() {
+      const { difference } = compareOptions({ seed, operations: OPERATIONS_PER_CASE });
+      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
+    },
+  };
+}

@@ -1,0 +1,97 @@
+/** The model as a module that a ledger can run beside margin's model, and the rules that that one asks for (X93, X96). */
+
+import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { equityOf, lotNotionalOf, max, min, rulesOf, sum } from "../../../margin/sim/model/amounts.ts";
+import type { Account, Contract, SeriesRules } from "../../../margin/sim/model/store.ts";
+import { options } from "../../api.ts";
+import type { OptionsLimits } from "../../limits.ts";
+import { list, report, settleExpiry } from "./listing.ts";
+import { endSecond, planMoves, settleDue } from "./marks.ts";
+import * as portfolio from "./portfolio.ts";
+import { type Context, type Input, type Model, OwnStore, type Result, termsOf } from "./store.ts";
+import { joinVault, leaveVault, openVault, vaultCovers, vaultRefusalOf, vaultStands } from "./vaults.ts";
+
+type Name = keyof typeof options.operations;
+
+const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Result } = {
+  list,
+  report,
+  settleExpiry,
+  openVault,
+  joinVault,
+  leaveVault,
+};
+
+const UNBOUNDED = 2 ** 30;
+
+export class OptionsModel {
+  readonly state: ModuleState;
+  /** How often it took each branch, and gave each result of an operation. */
+  readonly reached = new Map<string, number>();
+  /** Undefined until the module is active. */
+  model: Model | undefined;
+
+  constructor(limits: OptionsLimits) {
+    const reach = (name: string): void => void this.reached.set(name, (this.reached.get(name) ?? 0) + 1);
+    this.state = implement(options, (context: Context) => {
+      const model: Model = { context, margin: context.margin, own: new OwnStore(), limits, reach };
+      const handlerOf = <N extends Name>(name: N) =>
+        decoded(context, name, (input) => {
+          const result = OPERATIONS[name](model, input as Input<N>);
+          reach(`${name}: ${result}`);
+          return result;
+        });
+      const handlers = (Object.keys(OPERATIONS) as Name[]).map((name) => [name, handlerOf(name)]);
+      const unanswered = (): undefined => undefined;
+      return {
+        operations: Object.fromEntries(handlers) as Handlers<typeof options>["operations"],
+        queries: { expiries: unanswered, chain: unanswered, portfolio: unanswered, vaults: unanswered, vault: unanswered },
+        work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
+        activate: () => {
+          this.model = model;
+          context.margin.store.set(context.margin.store, { rules: rulesFor(model) });
+        },
+        beginBlock: () => settleDue(model),
+      };
+    });
+  }
+}
+
+function rulesFor(model: Model): SeriesRules {
+  return {
+    maintenanceOf: (account, pricesOf) => (account.isVault ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
+    initialOf: (account, longsOf) => (account.isVault ? 0n : portfolio.initialOf(model, account, longsOf)),
+    isAlone: portfolio.isAlone,
+    whyNotHeld: (account) => whyNotHeld(model, account),
+    refusalOf(account, series, order) {
+      if (series.mark === 0n || series.status === "settling") return MARKET_CODES.marketClosed;
+      const reason = series.pool === account.pool ? whyNotHeld(model, account) : "wrongAsset";
+      if (reason !== undefined) return MARKET_CODES[reason === "noRoom" ? "noRoom" : "freeTooLow"];
+      return account.isVault ? vaultRefusalOf(model, account, series, order) : 0;
+    },
+    covers: (account, position, order) =>
+      account.isVault ? vaultCovers(model, account, position, order.lots) : portfolio.covers(model, account, position, order),
+    vaultStands: (account, series, fill) => vaultStands(model, account, series, fill),
+    capLotsOf: (series) => capLotsOf(model, series),
+    planMoves: (perpetuals) => planMoves(model, perpetuals),
+    endSecond: () => endSecond(model),
+  };
+}
+
+function whyNotHeld(model: Model, account: Account): "noRoom" | "marginTooLow" | undefined {
+  if (rulesOf(account) !== undefined) return undefined;
+  const isFull = model.margin.store.traders.filter(rulesOf).length >= model.limits.portfoliosMax;
+  if (!isFull && equityOf(account) >= 1_000n * account.pool.unit) return undefined;
+  model.reach(isFull ? "X96 no place" : "X96 too little to begin");
+  return isFull ? "noRoom" : "marginTooLow";
+}
+
+function capLotsOf({ margin }: Model, series: Contract): bigint {
+  const usedBy = (isMeant: (other: Contract) => boolean): bigint =>
+    sum(margin.store.series.filter(isMeant), (other) => other.longs * lotNotionalOf(other));
+  const ofPerpetual =
+    BigInt(series.terms.capUnits) * series.pool.unit - usedBy((other) => termsOf(other).perpetual === termsOf(series).perpetual);
+  const room = min(ofPerpetual, 2n ** 48n - usedBy(({ pool }) => pool === series.pool));
+  return min(2n ** 32n - 1n, series.longs + max(0n, room) / lotNotionalOf(series));
+}

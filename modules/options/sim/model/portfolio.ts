@@ -1,0 +1,133 @@
+/** X40 in the model: every margin prices every position in every scenario. */
+
+import { ln, priceAt, sqrt } from "../../../../types/options/black.ts";
+import * as amounts from "../../../margin/sim/model/amounts.ts";
+import { abs, divideUp, forwardOf, isOption, MILLION, max, sum } from "../../../margin/sim/model/amounts.ts";
+import type { Account, Contract, Position, Prices, PricesOf } from "../../../margin/sim/model/store.ts";
+import { type Model, termsOf } from "./store.ts";
+
+/** Halves of the move, the factor of the volatility, and by what a loss is divided. */
+const SCENARIOS = [
+  ...[-2n, -1n, 0n, 1n, 2n].flatMap((halves) => [0.75, 1.5].map((factor) => ({ halves, factor, divisor: 1n }))),
+  ...[-6n, 6n].map((halves) => ({ halves, factor: 1.5, divisor: 3n })),
+];
+
+type Held = Pick<Position, "contract" | "size">;
+
+/** By the marking of an option, and the move: its prices in the scenarios. */
+const priced = new WeakMap<object, { readonly move: bigint; readonly prices: readonly bigint[] }>();
+
+const perpetualOf = (contract: Contract): Contract => contract.series?.perpetual ?? contract;
+const isAtRisk = ({ contract }: Held): boolean => contract.series === undefined || contract.status !== "settling";
+const hasOptions = ({ positions }: Account, perpetual: Contract): boolean =>
+  positions.some((each) => isOption(each.contract) && each.size !== 0n && isAtRisk(each) && perpetualOf(each.contract) === perpetual);
+
+export const isAlone = (account: Account, contract: Contract): boolean =>
+  !isOption(contract) && !hasOptions(account, perpetualOf(contract));
+
+export function maintenanceOf(model: Model, account: Account, pricesOf: PricesOf): bigint {
+  const alone = account.positions.filter((each) => isAtRisk(each) && isAlone(account, each.contract));
+  const ofAlone = sum(alone, ({ contract, size }) => amounts.maintenanceOfLots(contract, size, pricesOf(contract).mark));
+  return ofAlone + sum(portfoliosOf(account), (positions) => portfolioMarginOf(model, positions, pricesOf));
+}
+
+export function initialOf(model: Model, account: Account, longsOf: (contract: Contract) => bigint): bigint {
+  const ofPosition = (position: Position): bigint => {
+    const { contract, size } = position;
+    if (isAlone(account, contract)) return amounts.needOf(contract, amounts.worstOf(position), longsOf(contract));
+    return riseOf(contract, abs(size), longsOf(contract)) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
+  };
+  const ofPortfolios = sum(portfoliosOf(account), (positions) => divideUp(5n * portfolioMarginOf(model, positions, (each) => each), 4n));
+  return ofPortfolios + sum(account.positions.filter(isAtRisk), ofPosition);
+}
+
+/** Whether an order of so many lots is covered, or raises no need. */
+export function covers(
+  model: Model,
+  account: Account,
+  position: Position,
+  order: { readonly direction: bigint; readonly lots: bigint },
+): boolean {
+  const { direction, lots } = order;
+  const side = direction > 0n ? "buys" : "sells";
+  const after = { ...position, [side]: position[side] + lots };
+  const positions = account.positions.map((each) => (each.contract === position.contract ? { ...each, buys: 0n, sells: 0n } : each));
+  const spare = amounts.equityOf(account) - amounts.initialOf({ ...account, positions });
+  const available = max(spare, max(orderMarginOf(position, 1n), orderMarginOf(position, -1n)));
+  const isCovered = addingOf(after, direction) <= amounts.lotsMaxOf(position.contract) && orderMarginOf(after, direction) <= available;
+  if (!isCovered) model.reach("X40 order refused");
+  return isCovered;
+}
+
+/** Of the positions on one underlying, in each scenario. */
+export const lossesOf = (positions: readonly Held[], pricesOf: PricesOf): readonly bigint[] =>
+  positions.reduce(
+    (losses, { contract, size }) => {
+      const prices = pricesOf(contract);
+      return scenarioPricesOf(contract, prices).map(
+        (price, at) => (losses[at] as bigint) + size * (prices.mark - price) * contract.tickValue,
+      );
+    },
+    SCENARIOS.map(() => 0n),
+  );
+
+/** For each underlying with options, its positions with lots. */
+export function portfoliosOf(account: Account): readonly (readonly Held[])[] {
+  const held = account.positions.filter((each) => each.size !== 0n && isAtRisk(each) && !isAlone(account, each.contract));
+  return [...Map.groupBy(held, ({ contract }) => perpetualOf(contract)).values()];
+}
+
+const countedOf = (losses: readonly bigint[]): readonly bigint[] =>
+  SCENARIOS.map(({ divisor }, at) => divideUp(losses[at] as bigint, divisor));
+
+function portfolioMarginOf(model: Model, positions: readonly Held[], pricesOf: PricesOf): bigint {
+  const counted = countedOf(lossesOf(positions, pricesOf));
+  const worst = counted.reduce(max, 0n);
+  if (counted.indexOf(worst) >= 10) model.reach("X40 an extreme scenario is the worst");
+  if (positions.some(({ contract }) => contract.terms.initialPpm > 150_000)) model.reach("X40 a move above 15 %");
+  const charged = positions.filter(({ contract, size }) => !isOption(contract) || size < 0n);
+  return worst + sum(charged, (each) => max(5n * each.contract.pool.unit, additionOf(each, pricesOf(each.contract))));
+}
+
+function additionOf({ contract, size }: Held, prices: Prices): bigint {
+  const value = abs(size) * forwardOf(prices) * contract.tickValue;
+  if (isOption(contract)) return size < 0n ? divideUp(value, 100n) : 0n;
+  return divideUp(value * (amounts.maintenanceRateOf(contract) / 4n), MILLION);
+}
+
+/** X37. */
+function riseOf(contract: Contract, lots: bigint, longs: bigint): bigint {
+  if (isOption(contract)) return 0n;
+  return divideUp(
+    lots * amounts.lotValueOf(contract) * (amounts.initialRateOf(contract, longs) - BigInt(contract.terms.initialPpm)),
+    MILLION,
+  );
+}
+
+const addingOf = (position: Position, direction: bigint): bigint =>
+  max(0n, position[direction > 0n ? "buys" : "sells"] - amounts.reducibleOf(position, direction));
+
+function orderMarginOf(position: Position, direction: bigint): bigint {
+  const { contract } = position;
+  const lots = addingOf(position, direction);
+  if (lots === 0n) return 0n;
+  const lot = { contract, size: direction };
+  const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, 0n) + additionOf(lot, contract);
+  return lots * max(1n, divideUp(5n * maintenance, 4n) + riseOf(contract, 1n, contract.longs));
+}
+
+function scenarioPricesOf(contract: Contract, prices: Prices): readonly bigint[] {
+  const move = max(150_000n, BigInt(contract.terms.initialPpm));
+  const forwardAt = (halves: bigint): bigint => max(1n, (forwardOf(prices) * max(200_000n, 2n * MILLION + halves * move)) / (2n * MILLION));
+  const { marking } = prices;
+  if (marking === undefined || !isOption(contract)) return SCENARIOS.map(({ halves }) => forwardAt(halves));
+  const known = priced.get(marking);
+  if (known?.move === move) return known.prices;
+  const { kind, strike } = termsOf(contract);
+  const result = SCENARIOS.map(({ halves, factor }) => {
+    const [forward, deviation] = [Number(forwardAt(halves)), (marking.volatilityPpm / 1e6) * sqrt(marking.years) * factor];
+    return BigInt(Math.floor(priceAt(kind === "call" ? 1 : -1, forward, Number(strike), ln(forward / Number(strike)), deviation) + 0.5));
+  });
+  priced.set(marking, { move, prices: result });
+  return result;
+}

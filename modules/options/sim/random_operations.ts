@@ -1,0 +1,198 @@
+/** Random operations for the comparison, beside those of margin, which trade in series too. They look at the model's state, so that most
+ *  succeed and many lie exactly at a bound. */
+
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeStrikes, encodeWords } from "../../../types/options/series.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
+import { GUARDIAN, type Sending, VENUE } from "../../margin/sim/chain.ts";
+import * as amounts from "../../margin/sim/model/amounts.ts";
+import { largestUpTo } from "../../margin/sim/model/orders.ts";
+import type { Account, Contract } from "../../margin/sim/model/store.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { options } from "../api.ts";
+import { type Model, termsOf } from "./model/store.ts";
+import { isFair } from "./model/vaults.ts";
+
+export interface Draw {
+  readonly stream: Stream;
+  readonly model: Model;
+  readonly timeMs: number;
+}
+
+const DAY_MS = 86_400_000;
+const VAULT = 4;
+
+const rarely = <Value>({ stream }: Draw, usual: Value, odd: Value): Value => (stream.chance(0.05) ? odd : usual);
+const pick = <Item>({ stream }: Draw, items: readonly Item[]): Item | undefined => (items.length === 0 ? undefined : stream.pick(items));
+const sent = (sender: AccountId, ...operations: readonly (readonly Operation[])[]): Sending => ({ sender, operations: operations.flat() });
+
+/** Undefined where the state has nothing to do it with. */
+export function randomSending(draw: Draw): Sending | undefined {
+  const roll = draw.stream.real();
+  if (roll < 0.04) return list(draw);
+  if (roll < 0.045) return settleExpiry(draw);
+  if (roll < 0.07) return openVault(draw);
+  if (roll < 0.13) return changeShares(draw);
+  if (roll < 0.32) return manageVault(draw);
+  if (roll < 0.4) return buyFromVault(draw);
+  if (roll < 0.44) return helpFund(draw);
+  return roll < 0.68 ? offer(draw) : take(draw);
+}
+
+/** Keeps few series, so that their books meet: some that end within a minute, and some with much time value. */
+function list(draw: Draw): Sending {
+  const { stream, model, timeMs } = draw;
+  const { contracts } = model.margin.store;
+  const perpetual = rarely(draw, stream.pick(contracts.slice(0, 2)), stream.pick(contracts));
+  const known = stream.chance(0.15) ? pick(draw, model.own.expiries) : undefined;
+  const far = model.own.expiries.filter(({ expiryMs }) => expiryMs > timeMs + DAY_MS).length;
+  const aheadMs = far < 2 ? stream.pick([3, 30, 90]) * DAY_MS : stream.between(5, 70) * 1_000;
+  const expiryMs = known?.expiryMs ?? timeMs - (timeMs % 1_000) + rarely(draw, aheadMs, stream.pick([60_001, 732 * DAY_MS]));
+  const shares = Array.from({ length: stream.between(1, 2) }, () =>
+    stream.pick(aheadMs < DAY_MS ? [0.95, 1.05, 1.1] : [0.5, 0.9, 1, 1, 1.1, 1.4]),
+  );
+  const strikes = encodeStrikes(shares.map((share) => Math.max(1, Math.round(share * Number(perpetual.mark)))));
+  const input = {
+    perpetual: rarely(draw, (known?.perpetual ?? perpetual).market, 999),
+    expiryMs,
+    batchMs: stream.pick(aheadMs < DAY_MS ? [0, 2_000, 4_000, 4_000] : [0, 0, 0, 1, 2_000]),
+    hasFuture: known !== undefined || stream.chance(0.5),
+    kinds: stream.pick(["both", "calls", "puts", "puts"] as const),
+    strikes: known === undefined ? rarely(draw, strikes, encodeWords([7, 7])) : stream.pick([strikes, new Uint8Array()]),
+  };
+  const slots = slotsOf(options, "list", input);
+  // MK5: the second listing fails, and takes the first one back.
+  if (stream.chance(0.15))
+    return sent(
+      VENUE,
+      slots.map((slot) => ({ ...slot, flags: OPERATION_FLAG_LINKED })),
+      slots,
+    );
+  return sent(rarely(draw, VENUE, GUARDIAN), slots);
+}
+
+function settleExpiry(draw: Draw): Sending | undefined {
+  const expiry = pick(draw, draw.model.own.expiries);
+  const slots = expiry && slotsOf(options, "settleExpiry", { perpetual: expiry.perpetual.market, expiryMs: expiry.expiryMs });
+  return slots && sent(draw.stream.pick([VENUE, GUARDIAN, GUARDIAN]), slots, slots);
+}
+
+function openVault(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const { store } = model.margin;
+  const { market, pool } = stream.pick(store.contracts.slice(0, 2));
+  const payer = pick(
+    draw,
+    store.traders.filter((each) => each.pool === pool && amounts.spareOf(each) > 1_500n * pool.unit),
+  );
+  if (payer === undefined) return undefined;
+  const terms = {
+    from: rarely(draw, payer.id.subaccount, 9),
+    perpetual: rarely(draw, market, 999),
+    tenorDays: stream.pick([0, 1, 1, 1, 1]),
+  };
+  const grains = Number(pool.unit) * stream.pick([9, 1_500, 1_500, 5_000, 20_000]);
+  const opening = encodeMarketOperation({ type: "subaccountOpen", subaccount: VAULT });
+  return sent(payer.id.owner, [opening], slotsOf(options, "openVault", { subaccount: VAULT, ...terms, grains }));
+}
+
+function changeShares(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const [vault, account] = [pick(draw, model.own.vaults), pick(draw, model.margin.store.traders)];
+  if (vault === undefined || account === undefined) return undefined;
+  const { owner, subaccount } = account.id;
+  const key = { subaccount, vault: rarely(draw, vault.vault, 99) };
+  const [held, spare] = [vault.holders.get(owner) ?? 0n, amounts.max(0n, amounts.spareOf(account))];
+  if (held > 0n && stream.chance(0.5))
+    return sent(owner, slotsOf(options, "leaveVault", { ...key, shares: Number(stream.pick([held, held + 1n, held / 3n])) }));
+  const grains = stream.pick([spare + 9n, amounts.min(spare, 5_000n * account.pool.unit + 7n), 10n * account.pool.unit - 1n]);
+  return sent(owner, slotsOf(options, "joinVault", { ...key, grains: Number(grains) }));
+}
+
+function manageVault(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const vault = pick(draw, model.own.vaults);
+  if (vault === undefined) return undefined;
+  const { account } = vault;
+  const own = marked(draw).filter((each) => termsOf(each).perpetual.market === vault.perpetual && termsOf(each).kind === "put");
+  const series = pick(draw, rarely(draw, own, model.margin.store.series));
+  if (series === undefined) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
+  const least = largestUpTo(2n * series.mark, (price) => !isFair(series, price)) + 1n;
+  const size = largestCovered(account, series, -1n);
+  const price = stream.pick([least - 1n, least, least, series.mark]);
+  return place(draw, account, series, { lots: rarely(draw, -1n, 1n) * stream.pick([size, size + 1n, size / 2n]), price });
+}
+
+function buyFromVault(draw: Draw): Sending | undefined {
+  const offered = pick(draw, draw.model.own.vaults.flatMap(({ account }) => account.positions.filter(({ sells }) => sells > 0n)));
+  const buyer = offered && richIn(draw, offered.contract);
+  return buyer && place(draw, buyer, offered.contract, { lots: offered.sells, price: (offered.contract.mark * 11n) / 10n });
+}
+
+/** Buys a series from a fund, or gives the fund enough to hold some. */
+function helpFund(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const held = pick(draw, marked(draw).filter((series) => amounts.positionOf(series.fund, series).size !== 0n));
+  const contract = held ?? (model.margin.store.contracts[0] as Contract);
+  const [account, { market, pool }] = [richIn(draw, contract), contract];
+  if (account === undefined || (held === undefined && stream.chance(0.9))) return undefined;
+  const { owner, subaccount } = account.id;
+  if (held === undefined) return sent(owner, slotsOf(margin, "giveToFund", { market, grains: 20_000 * Number(pool.unit) }));
+  return sent(owner, slotsOf(margin, "takeFromFund", { subaccount, market, size: stream.between(1, 200) }));
+}
+
+const richIn = (draw: Draw, { pool }: Contract): Account | undefined =>
+  pick(draw, draw.model.margin.store.traders.filter((each) => each.pool === pool && amounts.equityOf(each) > 30_000n * pool.unit));
+
+const marked = ({ model }: Draw): readonly Contract[] => model.margin.store.series.filter(({ mark }) => mark > 0n);
+
+/** One of the richest accounts offers near the mark. */
+function offer(draw: Draw): Sending | undefined {
+  const { stream } = draw;
+  const series = pick(draw, marked(draw));
+  const account = series && richIn(draw, series);
+  if (series === undefined || account === undefined) return undefined;
+  const direction = stream.pick([1n, -1n]);
+  const lots = (BigInt(stream.between(5_000, 40_000)) * series.pool.unit) / amounts.lotNotionalOf(series);
+  return place(draw, account, series, {
+    lots: direction * lots,
+    price: series.mark - (direction * series.mark * BigInt(stream.below(3))) / 100n,
+  });
+}
+
+/** A small account takes all that its margin covers, often in the perpetual beside its options. */
+function take(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const series = pick(draw, marked(draw));
+  const small = model.margin.store.traders.filter(
+    (each) => each.pool === series?.pool && amounts.equityOf(each) < 30_000n * each.pool.unit,
+  );
+  const account = pick(draw, small);
+  if (series === undefined || account === undefined) return undefined;
+  const [contract, direction] = [stream.chance(0.2) ? termsOf(series).perpetual : series, stream.pick([1n, -1n, -1n])];
+  const size = largestCovered(account, contract, direction);
+  const price = contract.mark + (direction * contract.mark * BigInt(stream.pick([0, 1, 3, 3, 30]))) / 100n;
+  return place(draw, account, contract, { lots: direction * stream.pick([size, size + 1n, (size * 4n) / 5n, size / 3n]), price });
+}
+
+function largestCovered(account: Account, contract: Contract, direction: bigint): bigint {
+  const rules = contract.series?.rules ?? amounts.rulesOf(account);
+  const position = amounts.positionOf(account, contract);
+  if (contract.mark === 0n || (account.isVault && contract.series === undefined)) return 1n;
+  const most = (100_000n * contract.pool.unit) / amounts.lotNotionalOf(contract);
+  return largestUpTo(most, (lots) => rules?.covers(account, position, { direction, lots }) ?? false);
+}
+
+function place(
+  { stream, timeMs }: Draw,
+  { id }: Account,
+  { market }: Contract,
+  { lots, price }: Record<"lots" | "price", bigint>,
+): Sending {
+  const terms = { side: lots > 0n ? "buy" : "sell", size: Math.max(1, Math.abs(Number(lots))), price: Math.max(1, Number(price)) } as const;
+  const life = { mode: "limit", tillMs: timeMs + stream.between(3_000, 12_000), id: 100 + stream.below(1_000) } as const;
+  return sent(id.owner, [encodeMarketOperation({ type: "place", subaccount: id.subaccount, market, ...terms, ...life })]);
+}

@@ -1,0 +1,29 @@
+/** The module and margin against their models. `npm run margin -- --options` runs as long as one likes. */
+
+import t from "tap";
+import { options } from "../api.ts";
+import { compareOptions } from "../sim/comparison.ts";
+import { BRANCHES } from "../sim/model/store.ts";
+
+/** The first two have wide and narrow limits. The others run only while something is not reached. */
+const SEEDS = [1, 4, 2, 5, 7, 8, 10, 11];
+
+function missedBy(reached: ReadonlySet<string>): readonly string[] {
+  const results = [...reached].map((name) => name.split(": ")[1]);
+  return [
+    ...BRANCHES.filter((branch) => !reached.has(branch)),
+    ...Object.keys(options.operations).filter((name) => !reached.has(`${name}: ok`)),
+    ...Object.keys(options.errors).filter((name) => !results.includes(name)),
+  ];
+}
+
+t.test("X33, X40, X67, X93 to X100, MC1, MC4, MC5: compareOptions: modules and models are equal in every branch", async (t) => {
+  const reached = new Set<string>();
+  for (const [turn, seed] of SEEDS.entries()) {
+    if (turn >= 2 && missedBy(reached).length === 0) break;
+    const run = compareOptions({ seed, operations: 6_000 });
+    t.equal(run.difference, undefined, `seed ${seed}`);
+    for (const name of run.reached.keys()) reached.add(name);
+  }
+  t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
+});
