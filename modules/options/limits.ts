@@ -9,9 +9,11 @@ export interface OptionsLimits {
   readonly seriesMax: number;
   readonly expiriesMax: number;
   readonly dailySeriesMax: number;
+  /** X101: the last market number that a series can get. */
+  readonly marketNumberMax: number;
   /** X96: the accounts that have lots or orders in series. */
   readonly portfoliosMax: number;
-  /** X95: the positions and series that one block settles. */
+  /** X95, X102: the positions and series that one block settles. */
   readonly settledMax: number;
   /** X67: on the chain. */
   readonly vaultsMax: number;
@@ -22,6 +24,7 @@ export const OPTIONS_LIMITS: OptionsLimits = {
   seriesMax: SERIES_MAX,
   expiriesMax: EXPIRIES_MAX,
   dailySeriesMax: SERIES_MAX,
+  marketNumberMax: 65_535 - 4_096,
   portfoliosMax: 8_192,
   settledMax: 8_192,
   vaultsMax: 2 ** 20,

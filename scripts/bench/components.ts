@@ -77,6 +77,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./margin_bench.ts")).benchMargin({ accounts: MARGIN_ACCOUNTS }),
   },
   {
+    name: "options",
+    about: "new marks for 500 series and 1,000 portfolios, and a block without transactions beside them",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./options_bench.ts")).benchOptions({ series: 500, portfolios: 1_000 }),
+  },
+  {
     name: "auctions",
     about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
     relativeTo: "hash64Us",

@@ -13,7 +13,7 @@ export { openAccount, ownSlotOf, whyNotReleased } from "./accounts.ts";
 export { addCash, changePosition } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export { emitClosed } from "./events.ts";
-export { holdersOf } from "./losses.ts";
+export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
 export { type Fill, type Leg, type NewPrice, NO_LEGS, type Order, type SeriesRules } from "./series.ts";

@@ -15,11 +15,12 @@ import type { Model } from "./model/store.ts";
 import { randomSending } from "./random_operations.ts";
 
 /** So few series that random traders meet in their books. */
-const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 14 };
+const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 18 };
 const NARROW_LIMITS: OptionsLimits = {
   seriesMax: 10,
   expiriesMax: 4,
   dailySeriesMax: 40,
+  marketNumberMax: 60,
   portfoliosMax: 6,
   settledMax: 2,
   vaultsMax: 2,
@@ -35,7 +36,7 @@ export function compareOptions(given: Omit<Parameters<typeof compareMargin>[0], 
     ...given,
     later: {
       state: optionsWithLimits(limits),
-      parameters: { windowSeconds: 9, restSeconds: 8 },
+      parameters: { windowSeconds: 9, restSeconds: 40 },
       model: follower,
       draw({ stream, timeMs }) {
         const sending = stream.chance(0.5) ? randomSending({ stream, timeMs, model: follower.model as Model }) : undefined;

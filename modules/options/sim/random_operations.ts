@@ -46,13 +46,13 @@ export function randomSending(draw: Draw): Sending | undefined {
 function list(draw: Draw): Sending {
   const { stream, model, timeMs } = draw;
   const { contracts } = model.margin.store;
-  const perpetual = rarely(draw, stream.pick(contracts.slice(0, 2)), stream.pick(contracts));
+  const perpetual = rarely(draw, contracts[Number(stream.chance(0.2))] as Contract, stream.pick(contracts));
   const known = stream.chance(0.15) ? pick(draw, model.own.expiries) : undefined;
   const far = model.own.expiries.filter(({ expiryMs }) => expiryMs > timeMs + DAY_MS).length;
-  const aheadMs = far < 2 ? stream.pick([3, 30, 90]) * DAY_MS : stream.between(5, 70) * 1_000;
+  const aheadMs = far < 2 ? stream.pick([3, 30, 90]) * DAY_MS : stream.between(8, 40) * 1_000;
   const expiryMs = known?.expiryMs ?? timeMs - (timeMs % 1_000) + rarely(draw, aheadMs, stream.pick([60_001, 732 * DAY_MS]));
   const shares = Array.from({ length: stream.between(1, 2) }, () =>
-    stream.pick(aheadMs < DAY_MS ? [0.95, 1.05, 1.1] : [0.5, 0.9, 1, 1, 1.1, 1.4]),
+    stream.pick(aheadMs < DAY_MS ? [1, 1.1, 1.2, 1.3] : [0.5, 0.9, 1, 1, 1.1, 1.4]),
   );
   const strikes = encodeStrikes(shares.map((share) => Math.max(1, Math.round(share * Number(perpetual.mark)))));
   const input = {
@@ -77,13 +77,13 @@ function list(draw: Draw): Sending {
 function settleExpiry(draw: Draw): Sending | undefined {
   const expiry = pick(draw, draw.model.own.expiries);
   const slots = expiry && slotsOf(options, "settleExpiry", { perpetual: expiry.perpetual.market, expiryMs: expiry.expiryMs });
-  return slots && sent(draw.stream.pick([VENUE, GUARDIAN, GUARDIAN]), slots, slots);
+  return slots && sent(draw.stream.pick([VENUE, VENUE, GUARDIAN]), slots, slots);
 }
 
 function openVault(draw: Draw): Sending | undefined {
   const { stream, model } = draw;
   const { store } = model.margin;
-  const { market, pool } = stream.pick(store.contracts.slice(0, 2));
+  const { market, pool } = store.contracts[Number(stream.chance(0.2))] as Contract;
   const payer = pick(
     draw,
     store.traders.filter((each) => each.pool === pool && amounts.spareOf(each) > 1_500n * pool.unit),
@@ -118,8 +118,10 @@ function manageVault(draw: Draw): Sending | undefined {
   if (vault === undefined) return undefined;
   const { account } = vault;
   const own = marked(draw).filter((each) => termsOf(each).perpetual.market === vault.perpetual && termsOf(each).kind === "put");
-  const series = pick(draw, rarely(draw, own, model.margin.store.series));
-  if (series === undefined) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
+  const inTerms = own.filter((each) => model.context.markets.batchMsOf(each.market) >= 2_000 && termsOf(each).expiryMs < draw.timeMs + DAY_MS);
+  const series = pick(draw, stream.chance(0.8) ? inTerms : model.margin.store.series);
+  if (stream.chance(0.03)) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
+  if (series === undefined) return undefined;
   const least = largestUpTo(2n * series.mark, (price) => !isFair(series, price)) + 1n;
   const size = largestCovered(account, series, -1n);
   const price = stream.pick([least - 1n, least, least, series.mark]);
@@ -127,7 +129,10 @@ function manageVault(draw: Draw): Sending | undefined {
 }
 
 function buyFromVault(draw: Draw): Sending | undefined {
-  const offered = pick(draw, draw.model.own.vaults.flatMap(({ account }) => account.positions.filter(({ sells }) => sells > 0n)));
+  const offered = pick(
+    draw,
+    draw.model.own.vaults.flatMap(({ account }) => account.positions.filter(({ sells }) => sells > 0n)),
+  );
   const buyer = offered && richIn(draw, offered.contract);
   return buyer && place(draw, buyer, offered.contract, { lots: offered.sells, price: (offered.contract.mark * 11n) / 10n });
 }
@@ -135,7 +140,10 @@ function buyFromVault(draw: Draw): Sending | undefined {
 /** Buys a series from a fund, or gives the fund enough to hold some. */
 function helpFund(draw: Draw): Sending | undefined {
   const { stream, model } = draw;
-  const held = pick(draw, marked(draw).filter((series) => amounts.positionOf(series.fund, series).size !== 0n));
+  const held = pick(
+    draw,
+    marked(draw).filter((series) => amounts.positionOf(series.fund, series).size !== 0n),
+  );
   const contract = held ?? (model.margin.store.contracts[0] as Contract);
   const [account, { market, pool }] = [richIn(draw, contract), contract];
   if (account === undefined || (held === undefined && stream.chance(0.9))) return undefined;
@@ -145,7 +153,10 @@ function helpFund(draw: Draw): Sending | undefined {
 }
 
 const richIn = (draw: Draw, { pool }: Contract): Account | undefined =>
-  pick(draw, draw.model.margin.store.traders.filter((each) => each.pool === pool && amounts.equityOf(each) > 30_000n * pool.unit));
+  pick(
+    draw,
+    draw.model.margin.store.traders.filter((each) => each.pool === pool && amounts.equityOf(each) > 30_000n * pool.unit),
+  );
 
 const marked = ({ model }: Draw): readonly Contract[] => model.margin.store.series.filter(({ mark }) => mark > 0n);
 

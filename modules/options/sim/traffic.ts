@@ -3,12 +3,12 @@
  *  near puts. All wait until the module is active, and predict no result. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, type ModuleGenesis } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { price } from "../../../types/options/black.ts";
@@ -16,7 +16,7 @@ import { encodeStrikes, encodeSurfaces, SURFACE_POINTS, YEAR_SECONDS } from "../
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { FIRST_MARK, MARKET_NUMBERS, opening, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule, reportersOf } from "../../oracles/sim/reporters.ts";
+import { namesModule, sendingReportersOf } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { options } from "../api.ts";
@@ -119,7 +119,9 @@ class Clients implements ModuleTraffic {
     const gifts = MARKET_NUMBERS.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: 2_000 * UNIT }));
     this.#send(this.#maker, [...opening(0, 5_000_000), ...gifts], atUs, (codes, doneUs) => {
       this.#perpetual = codes.slice(-MARKET_NUMBERS.length).indexOf(0) + 1;
-      this.#later(doneUs + (this.#perpetual === 0 ? PAUSE_US : 1), (nowUs) => (this.#perpetual === 0 ? this.#findPerpetual(nowUs) : this.#list(nowUs)));
+      this.#later(doneUs + (this.#perpetual === 0 ? PAUSE_US : 1), (nowUs) =>
+        this.#perpetual === 0 ? this.#findPerpetual(nowUs) : this.#list(nowUs),
+      );
     });
   }
 
@@ -137,10 +139,17 @@ class Clients implements ModuleTraffic {
   }
 
   #begin(atUs: number): void {
-    for (const reporter of reportersOf(this.#context)) this.#repeat(reporter, { atUs, pauseUs: SECOND_US }, (nowUs) => this.#report(nowUs));
+    for (const reporter of sendingReportersOf(this.#context))
+      this.#repeat(reporter, { atUs, pauseUs: SECOND_US }, (nowUs) => this.#report(nowUs));
     this.#repeat(this.#maker, { atUs, pauseUs: PAUSE_US }, (nowUs) => this.#make(nowUs));
     for (const trader of this.#traders) this.#repeat(trader, { atUs, pauseUs: 2 * PAUSE_US }, () => this.#trade(trader));
-    const vault = slotsOf(options, "openVault", { subaccount: VAULT, from: 0, perpetual: this.#perpetual, tenorDays: 1, grains: 5_000 * UNIT });
+    const vault = slotsOf(options, "openVault", {
+      subaccount: VAULT,
+      from: 0,
+      perpetual: this.#perpetual,
+      tenorDays: 1,
+      grains: 5_000 * UNIT,
+    });
     const opened = encodeMarketOperation({ type: "subaccountOpen", subaccount: VAULT });
     this.#send(this.#manager, [...opening(0, 10_000), opened, ...vault], atUs, (_codes, doneUs) =>
       this.#repeat(this.#manager, { atUs: doneUs + 1, pauseUs: PAUSE_US }, () => this.#manage()),
@@ -170,7 +179,12 @@ class Clients implements ModuleTraffic {
     const bid = orderOf({ subaccount: 0, market: near.future + 2, side: "buy", price: 1_500, size: 20 });
     if (this.#opened.length === 0 || stream.chance(0.5)) return [...quotes, bid];
     const takeover = slotsOf(margin, "takeOver", { subaccount: 0, ...stream.pick(this.#opened.slice(-8)), sharePpm: 1_000_000 });
-    return [...quotes, bid, ...takeover, ...slotsOf(margin, "takeFromFund", { subaccount: 0, market: far.future + stream.below(3), size: 20 })];
+    return [
+      ...quotes,
+      bid,
+      ...takeover,
+      ...slotsOf(margin, "takeFromFund", { subaccount: 0, market: far.future + stream.below(3), size: 20 }),
+    ];
   }
 
   /** Opens another small account, which sells options, or sometimes buys the future. */

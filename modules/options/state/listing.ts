@@ -69,11 +69,15 @@ function wantedOf({ listing }: Contract, { hasFuture, kinds, strikes: bytes }: I
   return hasFuture ? [{ kind: "future", strike: 0 }, ...listedOptions] : listedOptions;
 }
 
-/** Returns false if the markets have no room. */
-function addSeries({ context, store }: Parts, { listing }: Contract, terms: ExpiryKey & Wanted & { readonly batchMs: number }): boolean {
+/** Returns false if the markets have no room, or no number for a series (X101). */
+function addSeries(
+  { context, store, limits }: Parts,
+  { listing }: Contract,
+  terms: ExpiryKey & Wanted & { readonly batchMs: number },
+): boolean {
   const { markets } = store.context;
   const market = markets.openContract({ quote: listing.asset, lot: listing.lot, tickValue: listing.tickValue });
-  if (market < 0) return false;
+  if (market < 0 || market > limits.marketNumberMax) return false;
   context.tables.series.put({ market }, { ...terms, mark: 0, longs: 0, shorts: 0 });
   store.loadSeries(market);
   if (terms.batchMs !== 0) markets.setAuction(market, terms.batchMs);

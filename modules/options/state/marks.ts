@@ -56,6 +56,8 @@ export function putExpiry({ context, store }: Parts, { key, record: before, seri
     store.editContract(each);
     each.followStatus(record.status);
   }
+  // A settling series needs no margin, so its holders are valued again although no price has changed (X41).
+  if (record.status === "settling") store.watch.notePrices();
   if (record.status !== before.status) context.emit.expiryChanged({ ...key, status: record.status, forward: record.forward });
 }
 

@@ -7,6 +7,7 @@ import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
 import { type Account, type Contract, equityOf, LOTS_MAX, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
 import type { Parts } from "./context.ts";
+import { displacePoor } from "./displacement.ts";
 import { endSecond, planMoves } from "./marks.ts";
 import * as portfolio from "./portfolio.ts";
 import { readSeries, type Series, saveSeries } from "./series.ts";
@@ -21,7 +22,10 @@ export function createRules(parts: Parts): SeriesRules {
     read: (market, known) => readSeries(parts, rules, market, known as Series | undefined),
     save: (series) => saveSeries(parts, series),
     planMoves: (perpetuals) => planMoves(parts, perpetuals),
-    endSecond: () => endSecond(parts),
+    endSecond() {
+      endSecond(parts);
+      displacePoor(parts);
+    },
     // X67: a vault's cash covers all that it can lose.
     maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
     initialOf: (account, legs, orders) => (account.isVault ? 0 : portfolio.initialOf(account, legs, orders)),

@@ -16,7 +16,8 @@ t.test("UP6, DM8, MC1, MC4, MC5: options_plan_members: series live and end under
         const tables = marginOf(context.ledger)?.tables;
         if (tables?.positions.count > 2 && !context.ledger.modules.active.some(({ api }) => api.name === "options")) seen.add("perpetuals");
         for (const event of optionsEventsOf({ result })) seen.add(event.name);
-        for (const { name, market, why } of eventsOf(result)) if (name === "positionClosed" && !tables.listings.has({ market })) seen.add(why);
+        for (const { name, market, why } of eventsOf(result))
+          if (name === "positionClosed" && !tables.listings.has({ market })) seen.add(why);
         return follower.follow(block, result);
       };
       return { follow };
@@ -24,7 +25,7 @@ t.test("UP6, DM8, MC1, MC4, MC5: options_plan_members: series live and end under
     return { ...module, createFollower };
   });
   const { violation } = runScenario(readCorpusScenario("options_plan_members").scenario, { modules: watched });
-  t.equal(violation, undefined);
+  t.equal(violation && JSON.stringify(violation), undefined);
   const wanted = ["perpetuals", "seriesListed", "seriesSettled", "vaultJoined", "roundEnded", "settled", "bankrupt"];
   t.same(
     wanted.filter((name) => !seen.has(name)),

@@ -148,3 +148,9 @@ t.test("X93: the venue settles an expiry early, the guardian only an empty one, 
   t.same(settledOf([world.run()]), [10_000, 1_192, 1_192, 10_000, 1_192, 1_192]);
   t.same([world.send("venue", op("settleContract", { market: BTC })), world.portfolio("alice").cash], ["ok", 10_000 * DOLLAR]);
 });
+
+t.test("X101: series leave the last market numbers to perpetuals and spot markets", async (t) => {
+  const world = new OptionsWorld({ optionsLimits: { marketNumberMax: 5 } });
+  t.same([world.send("venue", listOp()), world.send("venue", listOp({ hasFuture: false }))], ["noRoom", "ok"]);
+  t.equal(world.send("venue", { type: "marketOpen", market: 6, base: 2, quote: 1, lot: 100, tickValue: 1 }), "ok");
+});

@@ -5,6 +5,7 @@ import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { parseFeedList } from "../../../types/oracles/feeds.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
 import { oracles } from "../api.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean } };
@@ -25,6 +26,8 @@ export const model = implement(oracles, (context: Context) => {
     service: {
       feed: (feed: number) => tables.terms.get({ feed }),
       feedOf: (symbol: string) => feeds().find((each) => each.symbol === symbol)?.feed ?? 0,
+      reportersOf: (feed: number) => reportsOf(context, feed).map(({ reporter }) => reporter),
+      isReporter: (feed: number, account: Uint32Array) => tables.reports.has({ feed, reporter: idText<AccountId>(account, 0) }),
       boundJumps: (key: { feed: number; market: number }, jumpPpm?: number) =>
         jumpPpm === undefined ? tables.bounds.delete(key) : tables.bounds.put(key, { jumpPpm }),
       price: (feed: number) => tables.indices.get({ feed })?.price ?? 0,

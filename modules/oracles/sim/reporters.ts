@@ -5,7 +5,7 @@ import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
-import { compose } from "../../../simulator/workload/traffic.ts";
+import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../api.ts";
@@ -29,6 +29,15 @@ export function reportersOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor
   return Array.from({ length: REPORTERS }, () => actorOf(ed25519, stream.bytes(32)));
 }
 
+const senders = new WeakMap<Traffic, readonly Actor[]>();
+
+/** The same objects for all modules of one run, since an actor counts its nonces. */
+export function sendingReportersOf(context: TrafficContext): readonly Actor[] {
+  const reporters = senders.get(context.traffic) ?? reportersOf(context);
+  senders.set(context.traffic, reporters);
+  return reporters;
+}
+
 export const parametersOf = (keys: WorkloadKeys) => ({
   reporters: encodeReporters(reportersOf(keys).map(({ account }) => account)),
   feeds: SIMULATED_FEEDS,
@@ -42,7 +51,7 @@ export function startReporters(context: TrafficContext, pricesAt: (atUs: number)
   /** The newest block, from which the reporters know the time. */
   let last: { readonly timeMs: number; readonly atUs: number } | undefined;
 
-  for (const [index, reporter] of reportersOf(context).entries()) {
+  for (const [index, reporter] of sendingReportersOf(context).entries()) {
     let open = 0;
     const report = (atUs: number): void => {
       const factor = index < REPORTERS - 1 ? 1 : stream.pick([0.5, 2]);

@@ -86,6 +86,7 @@ export const model = implement(venue, (context: Context) => {
     work: { operation: 2 ** 20, beginBlock: 2 ** 24 },
     service: {
       isApproved: () => isApproved(sender.id),
+      isKey: () => helpers.position() >= 0,
       isGuardian,
       overtake(wouldUndo: (announced: Announced) => boolean): void {
         for (const entry of all().filter(wouldUndo)) end(entry, "overtaken");

@@ -6,6 +6,7 @@ import { equityOf, lotNotionalOf, max, min, rulesOf, sum } from "../../../margin
 import type { Account, Contract, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { options } from "../../api.ts";
 import type { OptionsLimits } from "../../limits.ts";
+import { displace } from "./displacement.ts";
 import { list, report, settleExpiry } from "./listing.ts";
 import { endSecond, planMoves, settleDue } from "./marks.ts";
 import * as portfolio from "./portfolio.ts";
@@ -75,7 +76,10 @@ function rulesFor(model: Model): SeriesRules {
     vaultStands: (account, series, fill) => vaultStands(model, account, series, fill),
     capLotsOf: (series) => capLotsOf(model, series),
     planMoves: (perpetuals) => planMoves(model, perpetuals),
-    endSecond: () => endSecond(model),
+    endSecond() {
+      endSecond(model);
+      displace(model);
+    },
   };
 }
 

@@ -36,7 +36,7 @@ export function list(model: Model, input: Input<"list">): Result {
       lot: perpetual.listing.lot,
       tickValue: Number(perpetual.tickValue),
     });
-    if (market < 0) return "noRoom";
+    if (market < 0 || market > limits.marketNumberMax) return "noRoom";
     const series = contractOf(market, { perpetual, expiryMs, kind, strike, rules: store.rules as SeriesRules });
     store.set(store, { series: [...store.series, series] });
     if (batchMs > 0) markets.setAuction(market, batchMs);

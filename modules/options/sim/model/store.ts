@@ -29,6 +29,7 @@ export const BRANCHES = [
   "X95 settling without a mark",
   "X96 no place",
   "X96 too little to begin",
+  "X102 account displaced",
 ] as const;
 
 export type Context = ModuleContext<typeof options> &

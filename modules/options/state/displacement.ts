@@ -1,0 +1,46 @@
+/** X102: when few places are left, accounts that have kept little of their first 1,000 units lose theirs. */
+
+import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
+import { type Account, addCash, changePosition, discountOf, emitClosed, endOrders, equityOf } from "../../margin/state/service.ts";
+import type { Parts } from "./context.ts";
+import { endRound } from "./vaults.ts";
+
+export function displacePoor(parts: Parts): void {
+  const { store, limits } = parts;
+  const { holders } = store.series;
+  const isCrowded = (): boolean => 8 * holders.size > 7 * limits.portfoliosMax;
+  if (!isCrowded()) return;
+  store.noteActivity();
+  const poor = store.accountsAt(holders).filter(isDisplaceable);
+  poor.sort((left, right) => unitsOf(left) - unitsOf(right) || left.slot - right.slot);
+  let budget = limits.settledMax;
+  for (const account of poor) {
+    if (budget <= 0 || !isCrowded()) return;
+    budget -= account.positions.length;
+    displace(parts, account);
+  }
+}
+
+const unitsOf = (account: Account): number => Math.floor(equityOf(account) / account.pool.unit);
+
+/** A position at a mark that is not current would be a free option on the fund. */
+const isDisplaceable = (account: Account): boolean =>
+  2 * unitsOf(account) < PORTFOLIO_UNITS_MIN && account.positions.every(({ size, contract }) => size === 0 || contract.isActive);
+
+/** All positions go, so that neither the account nor the fund is left with one leg of a hedge. */
+function displace(parts: Parts, account: Account): void {
+  const { store } = parts;
+  endOrders(store, account);
+  const positions = account.positions.filter(({ size }) => size !== 0);
+  for (const { contract, size } of positions) {
+    const { market, price, listing } = contract;
+    const fund = store.fundOf(contract);
+    const grains = Math.min(equityOf(account), Math.abs(size) * discountOf(contract) * listing.tickValue);
+    changePosition(store, account, contract, -size, price.mark);
+    changePosition(store, fund, contract, size, price.mark);
+    addCash(store, account, -grains);
+    addCash(store, fund, grains);
+    emitClosed(store, account, { why: "settled", market, lots: -size, price: price.mark, grains });
+  }
+  if (account.isVault && positions.length > 0) endRound(parts, account);
+}
