@@ -11,6 +11,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/margin/test/crash.test.ts",
   "modules/margin/test/model_comparison.test.ts",
   "modules/margin/test/testnet.test.ts",
+  "modules/options/test/cluster.test.ts",
+  "modules/options/test/model_comparison.test.ts",
   "modules/oracles/test/rules.test.ts",
   "test/simulator/modules/command.test.ts",
   "test/simulator/modules/determinism.test.ts",

@@ -15,13 +15,13 @@ import type { Model } from "./model/store.ts";
 import { randomSending } from "./random_operations.ts";
 
 /** So few series that random traders meet in their books. */
-const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 18 };
+const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 18, portfoliosMax: 11 };
 const NARROW_LIMITS: OptionsLimits = {
   seriesMax: 10,
   expiriesMax: 4,
   dailySeriesMax: 40,
   marketNumberMax: 60,
-  portfoliosMax: 6,
+  portfoliosMax: 8,
   settledMax: 2,
   vaultsMax: 2,
   shareholdingsMax: 4,

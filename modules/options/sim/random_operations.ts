@@ -39,7 +39,8 @@ export function randomSending(draw: Draw): Sending | undefined {
   if (roll < 0.32) return manageVault(draw);
   if (roll < 0.4) return buyFromVault(draw);
   if (roll < 0.44) return helpFund(draw);
-  return roll < 0.68 ? offer(draw) : take(draw);
+  if (roll < 0.5) return close(draw);
+  return roll < 0.72 ? offer(draw) : take(draw);
 }
 
 /** Keeps few series, so that their books meet: some that end within a minute, and some with much time value. */
@@ -58,7 +59,7 @@ function list(draw: Draw): Sending {
   const input = {
     perpetual: rarely(draw, (known?.perpetual ?? perpetual).market, 999),
     expiryMs,
-    batchMs: stream.pick(aheadMs < DAY_MS ? [0, 2_000, 4_000, 4_000] : [0, 0, 0, 1, 2_000]),
+    batchMs: stream.pick(aheadMs < DAY_MS ? [0, 2_000, 2_000, 2_000, 4_000] : [0, 0, 0, 1, 2_000]),
     hasFuture: known !== undefined || stream.chance(0.5),
     kinds: stream.pick(["both", "calls", "puts", "puts"] as const),
     strikes: known === undefined ? rarely(draw, strikes, encodeWords([7, 7])) : stream.pick([strikes, new Uint8Array()]),
@@ -118,7 +119,7 @@ function manageVault(draw: Draw): Sending | undefined {
   if (vault === undefined) return undefined;
   const { account } = vault;
   const own = marked(draw).filter((each) => termsOf(each).perpetual.market === vault.perpetual && termsOf(each).kind === "put");
-  const inTerms = own.filter((each) => model.context.markets.batchMsOf(each.market) >= 2_000 && termsOf(each).expiryMs < draw.timeMs + DAY_MS);
+  const inTerms = own.filter((each) => termsOf(each).expiryMs < draw.timeMs + DAY_MS);
   const series = pick(draw, stream.chance(0.8) ? inTerms : model.margin.store.series);
   if (stream.chance(0.03)) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
   if (series === undefined) return undefined;
@@ -187,6 +188,27 @@ function take(draw: Draw): Sending | undefined {
   const size = largestCovered(account, contract, direction);
   const price = contract.mark + (direction * contract.mark * BigInt(stream.pick([0, 1, 3, 3, 30]))) / 100n;
   return place(draw, account, contract, { lots: direction * stream.pick([size, size + 1n, (size * 4n) / 5n, size / 3n]), price });
+}
+
+/** A portfolio without free margin closes a position, which may be a hedge. */
+function close(draw: Draw): Sending | undefined {
+  const { stream, model } = draw;
+  const account = pick(
+    draw,
+    model.margin.store.traders.filter((each) => amounts.rulesOf(each) && amounts.freeMarginOf(each) === 0n),
+  );
+  const position =
+    account &&
+    pick(
+      draw,
+      account.positions.filter(({ size }) => size !== 0n),
+    );
+  if (account === undefined || position === undefined) return undefined;
+  const { contract, size } = position;
+  return place(draw, account, contract, {
+    lots: -size / BigInt(stream.between(1, 3)),
+    price: (contract.mark * (size > 0n ? 97n : 103n)) / 100n,
+  });
 }
 
 function largestCovered(account: Account, contract: Contract, direction: bigint): bigint {

@@ -26,7 +26,7 @@ export const PARAMETERS = { windowSeconds: 3, restSeconds: 1 };
 const NEAR_MS = 8_000;
 const FAR_MS = 90 * 86_400_000;
 /** The volatility in each second, again and again. The forward stays at FIRST_MARK while margin's traffic moves the index. */
-const VOLATILITIES = [0.6, 0.6, 0.6, 0.6, 1.4, 1.4, 2.6, 2.6];
+const VOLATILITIES = [0.6, 0.6, 0.6, 0.6, 1, 3, 3];
 /** The near put is in the money, so that it has a premium. */
 const NEAR_STRIKE = 11_000;
 const TRADERS = 2;

@@ -163,20 +163,26 @@ t.test("X41, X95: an early settlement ends a liquidation in the same block, as a
   world.surface = flat(1_100_000);
   world.report();
   const { events } = world.run([["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]], 1_000);
-  t.same(events.map(({ name }) => name), ["called"]);
+  t.same(
+    events.map(({ name }) => name),
+    ["called"],
+  );
   t.equal(world.tables.accounts.get({ owner: idOf("alice"), subaccount: 0 }).forcedSecond, 0);
 });
 
-t.test("X102: an account that has traded its equity away loses its place once places are scarce, and pays the fund's discount", async (t) => {
-  const world = listed(1_000, { optionsLimits: { portfoliosMax: 3 } }).open("dave", 10_000);
-  const bid = () => order("buy", 100, 1_000, { market: CALL });
-  world.tradeIn(CALL, ["alice", "bob"], 1_000, 2_100);
-  for (let round = 0; round < 5; round++) {
-    world.trade("alice", "bob", 1_000, { price: 10_500 });
-    world.trade("bob", "alice", 1_000, { price: 9_500 });
-  }
-  t.same([named(world.second(), "positionClosed"), dollars(world.portfolio("alice").equity)], [[], 409]);
-  t.same([world.send("carol", bid()), world.send("dave", bid())], ["ok", "noRoom"]);
-  t.match(named(world.second(), "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
-  t.same([world.send("dave", bid()), violationsOf(world)], ["ok", []]);
-});
+t.test(
+  "X102: an account that has traded its equity away loses its place once places are scarce, and pays the fund's discount",
+  async (t) => {
+    const world = listed(1_000, { optionsLimits: { portfoliosMax: 3 } }).open("dave", 10_000);
+    const bid = () => order("buy", 100, 1_000, { market: CALL });
+    world.tradeIn(CALL, ["alice", "bob"], 1_000, 2_100);
+    for (let round = 0; round < 5; round++) {
+      world.trade("alice", "bob", 1_000, { price: 10_500 });
+      world.trade("bob", "alice", 1_000, { price: 9_500 });
+    }
+    t.same([named(world.second(), "positionClosed"), dollars(world.portfolio("alice").equity)], [[], 409]);
+    t.same([world.send("carol", bid()), world.send("dave", bid())], ["ok", "noRoom"]);
+    t.match(named(world.second(), "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
+    t.same([world.send("dave", bid()), violationsOf(world)], ["ok", []]);
+  },
+);

@@ -2,10 +2,10 @@
  *  and the parser of the parameter `feeds` with the module. */
 
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { parseFeedList } from "../../../types/oracles/feeds.ts";
-import { idText } from "../../../ledger/tables/record_layout.ts";
 import { oracles } from "../api.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean } };
