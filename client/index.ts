@@ -154,6 +154,16 @@ export type { FeedChange } from "./oracles/feed_change.ts";
 export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
+export type { AmountInput, AmountView } from "./settlement/amounts.ts";
+export {
+  type Acceptance,
+  type DividendView,
+  type NewDividend,
+  type NewOffer,
+  type OfferView,
+  type SettlementClient,
+  settlement,
+} from "./settlement/index.ts";
 export type { Signer } from "./signer.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";

@@ -12,6 +12,7 @@ import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
+import { settlement } from "./settlement/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
 
@@ -81,5 +82,13 @@ export const MODULES: readonly ModuleEntry[] = [
     api: fees,
     state: () => import("./fees/state/index.ts"),
     node: () => import("./fees/node/index.ts"),
+  },
+  {
+    api: settlement,
+    state: () => import("./settlement/state/index.ts"),
+    node: () => import("./settlement/node.ts"),
+    sim: () => import("./settlement/sim/index.ts"),
+    testnet: () => import("./settlement/sim/testnet/index.ts"),
+    commands: () => import("./settlement/commands/index.ts"),
   },
 ];

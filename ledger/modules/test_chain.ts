@@ -50,6 +50,7 @@ export interface ModuleChain extends TestChain {
   /** Runs the slots of any operations in a new block, and returns "ok" or the name of the first slot's error. */
   send(name: string, operations: readonly Operation[]): string;
   readonly ledger: Ledger;
+  readonly genesis: Genesis;
 }
 
 const ACCOUNTS_MAX = 256;
@@ -78,7 +79,7 @@ export function openModuleChain(modules: readonly { readonly state: ModuleState;
   const run = new Run(states, planned);
   const chain = chainOf(run);
   const send: ModuleChain["send"] = (name, operations) => run.send(chain.account(name), operations);
-  return Object.assign(chain, { send, ledger: run.ledger });
+  return Object.assign(chain, { send, ledger: run.ledger, genesis: run.genesis });
 }
 
 const statesOf = (application: DefinedApplication): readonly ModuleState[] =>
@@ -132,12 +133,12 @@ class Run {
   ledger: Ledger;
   last: ExecutionResult | undefined;
   timeMs = START_MS;
-  readonly #genesis: Genesis;
+  readonly genesis: Genesis;
   readonly #blocks: ExecutableBlock[] = [];
   readonly #nonces = new Map<AccountId, number>();
 
   constructor(states: readonly ModuleState[], planned: readonly PlannedModule[]) {
-    this.#genesis = genesisOf(planned);
+    this.genesis = genesisOf(planned);
     this.ledger = this.#open(states);
   }
 
@@ -196,7 +197,7 @@ class Run {
   }
 
   #open(modules: readonly ModuleState[]): Ledger {
-    return createLedger({ genesis: this.#genesis, chainId: chainIdOf(this.#genesis), modules });
+    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules });
   }
 
   send(sender: AccountId, operations: readonly Operation[]): string {

@@ -27,6 +27,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly flaw?: boolean | undefined;
   /** Perpetuals with automatic traders, liquidations and a backstop. */
   readonly perps?: number | undefined;
+  /** Offers a second, which their counterparties accept. */
+  readonly offers?: number | undefined;
+  /** Dividends that an issuer pays, one after another. */
+  readonly dividends?: number | undefined;
   /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
   readonly feeds?: number | undefined;
   /** So many reporters send wrong prices. */

@@ -1,0 +1,107 @@
+/** Checks a ledger after each block against the model, and the invariant of X116: the module's account has exactly what it owes. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { Follower } from "../../../simulator/workload/module_model.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
+import type { ModuleEvent } from "../../../types/modules/event.ts";
+import { settlement } from "../api.ts";
+import { type Register, type SettlementEvent, SettlementModel } from "./model.ts";
+
+type Owed = ValuesOf<typeof settlement.tables.owed.key> & ValuesOf<typeof settlement.tables.owed.value>;
+
+const LAYOUTS = Object.values(settlement.events);
+
+export const eventsOf = (events: readonly ModuleEvent[] = []): readonly SettlementEvent[] =>
+  events.flatMap(({ module, event, payload }) => {
+    const layout = module === settlement.id ? LAYOUTS[event] : undefined;
+    return layout === undefined ? [] : [{ name: layout.name, ...layout.decode(payload, 0) } as SettlementEvent];
+  });
+
+export function postedOf(ledger: Ledger, account: AccountId, asset: number): bigint {
+  const record = ledger.query("account", { account, asset }).record;
+  return record === undefined ? 0n : record.creditsPosted - record.debitsPosted;
+}
+
+/** It learns of accounts from the events and the subaccounts. `known` are more of them. */
+export function createFollower(
+  { ledger, feeAsset }: { readonly ledger: Ledger; readonly feeAsset: number },
+  known: Iterable<AccountId> = [],
+): Follower {
+  const model = new SettlementModel();
+  const accounts = new Set(known);
+  return {
+    follow({ timeMs }, { moduleEvents, moduleFailures = [] }) {
+      const active = ledger.modules.active.find(({ api }) => api.id === settlement.id);
+      if (active === undefined) return undefined;
+      const failure = moduleFailures.find(({ module }) => module === settlement.name);
+      if (failure !== undefined) return `settlement.${failure.handler} failed: ${failure.message}`;
+      for (const event of eventsOf(moduleEvents)) {
+        const error = model.apply(event, timeMs);
+        if (error !== undefined) return error;
+        if (event.name === "offered") accounts.add(event.maker).add(event.taker);
+        if (event.name === "dividendPaid" && model.dividends.get(event.asset)?.register?.accounts.has(event.account) === false)
+          accounts.add(event.account);
+      }
+      const owed = entriesOf<Owed>(active.tables.owed as TableReader);
+      for (const dividend of model.dividends.values())
+        if (dividend.due === undefined) dividend.register = registerOf(ledger, dividend, { model, owed, accounts });
+      return findImbalance(ledger, active, { model, owed, feeAsset });
+    },
+  };
+}
+
+function findImbalance(
+  ledger: Ledger,
+  { account, tables }: ActiveModule,
+  { model, owed, feeAsset }: { readonly model: SettlementModel; readonly owed: readonly Owed[]; readonly feeAsset: number },
+): string | undefined {
+  const offers = entriesOf<{ readonly deposit: bigint }>(tables.offers as TableReader);
+  const [open, counts] = [model.offers.size, [offers.length, tables.expiries?.count, (tables.parties?.count ?? 0) / 2]];
+  if (counts.some((count) => count !== open)) return `X51: ${open} offers are open, and the tables have ${counts}`;
+  if (model.dividends.size === 0 && tables.notes?.count !== 0) return "X118: notes have outlived their dividend";
+  const locked = model.locked();
+  const deposits = [...offers, ...owed].map(({ deposit }) => ({ asset: feeAsset, amount: deposit }));
+  for (const { asset, amount } of [...owed, ...deposits]) locked.set(asset, (locked.get(asset) ?? 0n) + amount);
+  for (const { asset } of ledger.query("assets", { from: 0, count: 16 })) {
+    const [has, owes] = [postedOf(ledger, account, asset), locked.get(asset) ?? 0n];
+    if (has !== owes) return `X116: the module has ${has} of asset ${asset}, and owes ${owes}`;
+  }
+  return undefined;
+}
+
+function registerOf(
+  ledger: Ledger,
+  { asset, payAsset }: { readonly asset: number; readonly payAsset: number },
+  from: { readonly model: SettlementModel; readonly owed: readonly Owed[]; readonly accounts: ReadonlySet<AccountId> },
+): Register {
+  const markets = ledger.service("markets") as MarketsReader;
+  const grainOf = (of: number): bigint => 10n ** BigInt(markets.assets().find((each) => each.asset === of)?.grainDigits ?? 0);
+  const holdings = [];
+  const open = ledger.query("tableSizes").find(({ table }) => table === "subaccounts")?.count ?? 0;
+  for (let slot = 1; holdings.length < open; slot++) {
+    const id = markets.subaccountAt(slot);
+    if (id === undefined || markets.subaccount(id)?.slot !== slot) continue;
+    const { free = 0, reserved = 0 } = markets.holding({ ...id, asset }) ?? {};
+    holdings.push({ owner: id.owner, held: BigInt(free + reserved) * grainOf(asset) });
+  }
+  const [described] = ledger.query("assets", { from: asset, count: 1 });
+  const issuer = described?.issuer as AccountId;
+  const owners = new Set([...from.accounts, ...holdings.map(({ owner }) => owner), ...from.owed.map(({ account }) => account)]);
+  const accounts = new Map(Array.from(owners, (account) => [account, account === issuer ? 0n : postedOf(ledger, account, asset)]));
+  const escrow = [
+    ...Array.from(from.model.offers.values(), (each) => ({ account: each.maker, asset: each.giveAsset, amount: each.giveAmount })),
+    ...from.owed,
+  ];
+  for (const each of escrow) if (each.asset === asset) accounts.set(each.account, (accounts.get(each.account) ?? 0n) + each.amount);
+  return { supply: -postedOf(ledger, issuer, asset), accounts, holdings, payGrain: grainOf(payAsset) };
+}
+
+function entriesOf<Entry>(table: TableReader): readonly Entry[] {
+  const entries: Entry[] = [];
+  for (let page = table.list({ limit: 1_000 }); ; page = table.list({ limit: 1_000, cursor: page.cursor })) {
+    entries.push(...page.entries.map(({ key, value }) => ({ ...key, ...value }) as Entry));
+    if (page.cursor === undefined) return entries;
+  }
+}

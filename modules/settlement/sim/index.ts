@@ -1,0 +1,18 @@
+/** Settlement's part of the simulator: dealers and an issuer, a model with invariants, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
+import { settlement } from "../api.ts";
+import { createFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { dealersOf, PARAMETERS, startSettlementTraffic } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  directory: import.meta.dirname,
+  parameters: PARAMETERS,
+  genesis: (keys) => (namesModule(keys.scenario, settlement.name) ? { spenders: dealersOf(keys) } : undefined),
+  startTraffic: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementTraffic(context) : undefined),
+  createFollower: ({ ledger }) => createFollower({ ledger, feeAsset: FEE_ASSET }),
+  mutants: MUTANTS,
+};

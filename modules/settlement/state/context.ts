@@ -1,0 +1,41 @@
+/** What all parts of the module use. X116 a payment that its payee cannot take waits for that payee, and fails nothing. */
+
+import type { ModuleContext } from "../../../ledger/modules/interface.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { MarketsService } from "../../markets/state/service.ts";
+import type { settlement } from "../api.ts";
+import type { SettlementLimits } from "../limits.ts";
+
+export type Given = ModuleContext<typeof settlement> & { readonly markets: MarketsService };
+export type Context = Given & { readonly limits: SettlementLimits };
+
+export interface Payment {
+  readonly account: AccountId;
+  readonly asset: number;
+  readonly amount: bigint;
+}
+
+export const DAY_MS = 86_400_000;
+
+export const totalsOf = ({ tables }: Context) => tables.totals.get({}) ?? { offers: 0, swapped: 0, dividends: 0 };
+
+/** Adds one to a total, and returns it. */
+export function count(context: Context, name: keyof ReturnType<typeof totalsOf>): number {
+  const totals = totalsOf(context);
+  context.tables.totals.put({}, { ...totals, [name]: totals[name] + 1 });
+  return totals[name] + 1;
+}
+
+export function payOrOwe(context: Context, payment: Payment): void {
+  if (!tryPay(context, payment)) owe(context, payment, 0n);
+}
+
+export const tryPay = ({ bank }: Context, { account, asset, amount }: Payment): boolean =>
+  bank.tryPay({ to: account, asset, amount }) === "ok";
+
+export function owe({ tables, emit }: Context, payment: Payment, deposit: bigint): void {
+  const key = { asset: payment.asset, account: payment.account };
+  const before = tables.owed.get(key) ?? { amount: 0n, deposit: 0n };
+  tables.owed.put(key, { amount: before.amount + payment.amount, deposit: before.deposit + deposit });
+  emit.owing(payment);
+}

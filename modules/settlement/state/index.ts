@@ -1,0 +1,74 @@
+/** The handlers of settlement: offers (X51), dividends (X53), and what waits to be collected (X116). */
+
+import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
+import { LISTED_MAX } from "../../../types/settlement/settlement.ts";
+import { settlement } from "../api.ts";
+import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
+import { type Context, type Given, totalsOf } from "./context.ts";
+import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { accept, decline, expireOffers, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
+
+export const state = settlementWithLimits(SETTLEMENT_LIMITS);
+
+/** Other limits give other results, and so another chain. For tests that reach them. */
+export function settlementWithLimits(limits: SettlementLimits): ModuleState {
+  return implement(settlement, (given: Given) => {
+    const context: Context = { ...given, limits };
+    const { tables, bank, block, sender, parameters } = context;
+    const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer) });
+    return {
+      // A record reads whole tables, and must not fail for their size.
+      work: { beginBlock: 2 ** 30 },
+      callbacks: { holdings: listenerOf(context), pins: { isAssetPinned: (asset: number) => mayPayDividends(context, asset) } },
+      beginBlock() {
+        runDividends(context);
+        expireOffers(context);
+      },
+      operations: {
+        offer: decoded(context, "offer", (input) => makeOffer(context, input)),
+        accept: decoded(context, "accept", (input) => accept(context, input)),
+        decline: decoded(context, "decline", (input) => decline(context, input)),
+        collect: decoded(context, "collect", ({ asset }) => {
+          const key = { asset, account: sender.id };
+          const owed = tables.owed.get(key);
+          if (owed === undefined) return "nothingOwed";
+          tables.owed.delete(key);
+          bank.pay({ to: sender.id, asset, amount: owed.amount });
+          bank.pay({ to: sender.id, amount: owed.deposit });
+          return "ok";
+        }),
+        dividend: decoded(context, "dividend", (input) => announce(context, input)),
+      },
+      queries: {
+        status: () => ({
+          timeMs: block.timeMs,
+          ...parameters,
+          open: tables.offers.count,
+          announced: tables.dividends.count,
+          ...totalsOf(context),
+        }),
+        openOffers: ({ from }) => ({
+          offers: tables.offers
+            .list({ limit: LISTED_MAX, from: { offer: from } })
+            .entries.map(({ key, value }) => describe({ ...key, ...value })),
+        }),
+        offersOf: ({ account, from }) => ({
+          offers: tables.parties
+            .list({ limit: LISTED_MAX, from: { account, offer: from } })
+            .entries.flatMap(({ key }) => (key.account === account ? [describe(offerOf(context, key.offer) as Offer)] : [])),
+        }),
+        openDividends: ({ from }) => ({
+          dividends: tables.dividends
+            .list({ limit: LISTED_MAX, from: { asset: from } })
+            .entries.map(({ key, value: { payAsset, amount, recordMs, end } }) => ({
+              ...key,
+              payAsset,
+              amount,
+              recordMs,
+              isRecorded: end > 0,
+            })),
+        }),
+      },
+    };
+  });
+}

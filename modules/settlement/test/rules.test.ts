@@ -1,0 +1,198 @@
+/** The rules of settlement on the real ledger, with the model behind every block. */
+
+import t from "tap";
+import { closeSubaccount, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
+import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { t as field } from "../../../types/schema/index.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { recordMsOf } from "../commands/dividends.ts";
+import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openWorld, PEOPLE, USD } from "./world.ts";
+
+const SALE = { giveAsset: ACME, giveAmount: 100n, wantAsset: USD, wantAmount: 2_500n };
+const BID = { giveAsset: USD, giveAmount: 2_500n, wantAsset: ACME, wantAmount: 100n };
+const order = (side, price, size, id = 1) => placeOrder({ market: 1, side, price, size, id });
+
+t.test("X51: only the taker accepts, on the offer's terms, and both legs move or none", async (t) => {
+  const { chain, offer, has, slots, account } = openWorld();
+  const fees = has("ann", FEE);
+  const balances = () => [has("ann", ACME), has("ann", USD) - CASH, has("bob", ACME), has("bob", USD) - CASH, has("ann", FEE) - fees];
+  t.equal(offer("ann", "bob", SALE), "ok");
+  const accept = (name, changes) => chain.as(name).accept({ offer: 1, ...SALE, ...changes });
+  t.same([accept("cat"), accept("ann"), accept("bob", { offer: 2 })], ["notTaker", "notTaker", "offerNotFound"]);
+  for (const changes of [{ wantAmount: 1n }, { giveAmount: 101n }, { giveAsset: FEE }, { wantAsset: FEE }])
+    t.equal(accept("bob", changes), "termsDiffer");
+  const failing = transfer({ to: account("cat"), asset: USD, amount: CASH });
+  t.equal(chain.send("bob", linked([...slots("accept", { offer: 1, ...SALE }), failing])), "linkedOperationFailed");
+  t.same(balances(), [900n, 0n, 1_000n, 0n, -DEPOSIT]);
+  t.same([accept("bob"), accept("bob")], ["ok", "offerNotFound"]);
+  t.same(balances(), [900n, 2_500n, 1_100n, -2_500n, 0n]);
+  offer("ann", "bob", { ...SALE, wantAmount: CASH });
+  t.equal(accept("bob", { offer: 2, wantAmount: CASH }), "insufficientFunds");
+  t.same(balances(), [800n, 2_500n, 1_100n, -2_500n, -DEPOSIT]);
+});
+
+t.test("X51: an offer is firm until its expiry, and bad offers and a full table lock nothing", async (t) => {
+  const { chain, offer, has, account } = openWorld({ limits: { offersMax: 3, expiriesMax: 1 } });
+  const bad = [{ giveAmount: 0n }, { wantAmount: 0n }, { wantAsset: ACME }, { wantAsset: 9 }, { giveAmount: 1_001n }];
+  t.same(
+    bad.map((changes) => offer("ann", "bob", { ...SALE, ...changes })),
+    ["badLegs", "badLegs", "badLegs", "assetNotFound", "insufficientFunds"],
+  );
+  t.same(
+    [offer("ann", "ann", SALE), offer("ann", "bob", SALE, 1), offer("ann", "bob", SALE, 31 * NOTICE_MS)],
+    ["badTaker", "badExpiry", "badExpiry"],
+  );
+  t.same(
+    ["bob", "cat", "bob", "bob"].map((taker) => offer("ann", taker, SALE)),
+    ["ok", "ok", "ok", "tooManyOffers"],
+  );
+  t.same(
+    chain.queries.offersOf({ account: account("bob"), from: 0 }).offers.map((each) => each.offer),
+    [1, 3],
+  );
+  t.same(
+    ["ann", "cat", "bob"].map((name) => chain.as(name).decline({ offer: 1 })),
+    ["offerFirm", "offerFirm", "ok"],
+  );
+  offer("ann", "bob", SALE);
+  chain.advance(2_000);
+  t.equal(chain.as("bob").accept({ offer: 4, ...SALE }), "offerLapsed", "also while it waits for its return");
+  chain.advance(1);
+  t.same([has("ann", ACME), chain.tables.offers.count], [1_000n, 0]);
+});
+
+t.test("X116: a maker that closes its account stays bound, and collects the proceeds with the deposit", async (t) => {
+  const { chain, offer, has, must, account } = openWorld();
+  const fees = has("ann", FEE);
+  offer("ann", "bob", SALE);
+  must("ann", closeAccount({ asset: USD, to: account("cat") }));
+  t.equal(chain.as("bob").accept({ offer: 1, ...SALE }), "ok");
+  t.same([has("bob", ACME), has("ann", FEE), chain.as("ann").collect({ asset: USD })], [1_100n, fees - DEPOSIT, "payeeNotFound"]);
+  must("ann", openAccount({ account: account("ann"), asset: USD }));
+  t.same(
+    ["bob", "ann", "ann"].map((name) => chain.as(name).collect({ asset: USD })),
+    ["nothingOwed", "ok", "nothingOwed"],
+  );
+  t.same([has("ann", USD), has("ann", FEE)], [2_500n, fees]);
+});
+
+t.test("X53: only the issuer announces, with notice, and one dividend at a time", async (t) => {
+  const { chain, announce } = openWorld();
+  t.same([announce(4_000n, { asset: FEE }), announce(4_000n, {}, "ann")], ["notAdmitted", "notIssuer"]);
+  t.same(
+    [ACME, FEE].map((payAsset) => announce(4_000n, { payAsset })),
+    ["badPayAsset", "badPayAsset"],
+  );
+  t.equal(announce(999n), "dividendTooSmall");
+  for (const days of [1, 400]) t.equal(announce(4_000n, { recordMs: chain.timeMs + days * NOTICE_MS }), "badRecordTime");
+  t.same([announce(1_000n), announce(1_000n)], ["ok", "dividendPending"]);
+  chain.advance(NOTICE_MS - 2);
+  t.same(chain.events, []);
+  chain.advance(1);
+  t.match(chain.events[0], { name: "recorded", fields: { supply: 4_000n } });
+});
+
+t.test("X53, X115, X119, MK21: shares in accounts, orders, offers and debts are each paid once", async (t) => {
+  const { chain, offer, has, holds, must, account, announce, payOut, paidTo, events } = openWorld();
+  must("ann", deposit({ asset: ACME, grains: 601 }), order("sell", 50, 400));
+  offer("bob", "ann", SALE, 2 * NOTICE_MS);
+  offer("cat", "dan", BID);
+  must("cat", closeAccount({ asset: ACME, to: account("bob") }), closeAccount({ asset: USD, to: account("bob") }));
+  chain.as("dan").accept({ offer: 2, ...BID });
+  announce(44_001n);
+  chain.advance(NOTICE_MS);
+  payOut();
+  t.same(PEOPLE.map(paidTo), [[4_389n, 6_610n], [22_000n], [1_100n], [9_900n]]);
+  t.same([holds("ann", USD), has("ann", USD) - CASH], [661, 4_389n]);
+  t.match(chain.tables.owed.get({ asset: USD, account: account("cat") }), { amount: 1_100n });
+  t.match(events.at(-1), { name: "dividendEnded", paid: 43_999n, returned: 2n });
+});
+
+t.test("X117: a record ends offers on both sides, and orders only if the dividend is worth a tick", async (t) => {
+  const { chain, offer, must, announce, payOut, markets } = openWorld();
+  const bids = () => markets().book({ market: 1, depth: 1 }).bids.length;
+  must("ann", deposit({ asset: USD, grains: 10_000 }), order("buy", 50, 10));
+  for (const legs of [SALE, BID, { ...BID, wantAsset: FEE }]) offer("ann", "bob", legs, 3 * NOTICE_MS);
+  announce(39_999n);
+  chain.advance(NOTICE_MS);
+  payOut();
+  const accepted = [SALE, BID, { ...BID, wantAsset: FEE }].map((legs, at) => chain.as("bob").accept({ offer: at + 1, ...legs }));
+  t.same([...accepted, chain.as("ann").decline({ offer: 1 }), bids()], ["offerLapsed", "offerLapsed", "ok", "ok", 1]);
+  t.same([offer("ann", "bob", SALE), chain.as("bob").accept({ offer: 4, ...SALE })], ["ok", "ok"]);
+  announce(40_000n);
+  chain.advance(NOTICE_MS);
+  t.equal(bids(), 0);
+});
+
+t.test("X118: moving shares around the record, or closing a subaccount, changes nobody's part", async (t) => {
+  const { chain, must, announce, payOut, paidTo, has } = openWorld({ limits: { holdingsMax: 1, slotsMax: 1 }, hasTwin: true });
+  for (const name of PEOPLE) must(name, deposit({ asset: ACME, grains: 1_000 }));
+  announce(40_000n);
+  chain.advance(NOTICE_MS - 1);
+  const moving = [withdraw({ asset: ACME, grains: 400 }), withdraw({ asset: ACME, grains: 600 }), closeSubaccount()];
+  t.equal(chain.send("dan", moving), "ok", "in the record's block");
+  must("ann", withdraw({ asset: ACME, grains: 1_000 }));
+  must("dan", openSubaccount({ subaccount: 1 }), deposit({ subaccount: 1, asset: ACME, grains: 1_000 }));
+  must("bob", withdraw({ asset: ACME, grains: 1 }));
+  payOut();
+  t.same([...PEOPLE.map(paidTo), has("dan", USD) - CASH], [[10_000n], [10_000n], [10_000n], [10_000n], 10_000n]);
+});
+
+t.test("X119: a custodian's owners are paid, at most for what it has, and dust displaces nobody", async (t) => {
+  const api = defineModule({ id: 7, name: "safe", version: 1, operations: { put: { amount: field.u128 } } });
+  const owners = [];
+  const state = implement(api, (context) => ({
+    operations: { put: decoded(context, "put", ({ amount }) => context.bank.take({ asset: ACME, amount }) ?? "ok") },
+    callbacks: { custodian: { ownersOf: () => owners } },
+  }));
+  const world = openWorld({ limits: { accountsMax: 3 }, earlier: [{ state }] });
+  world.isModelled = false;
+  world.chain.send("ann", slotsOf(api, "put", { amount: 1_000n }));
+  world.must("dan", transfer({ to: world.account("cat"), asset: ACME, amount: 999n }));
+  owners.push({ account: world.account("ann"), amount: 900n }, { account: world.account("bob"), amount: 101n });
+  world.announce(4_000n);
+  world.chain.advance(NOTICE_MS);
+  world.payOut();
+  t.same(PEOPLE.map(world.paidTo), [[900n], [1_000n], [1_999n], []]);
+  t.match(world.events.at(-1), { name: "dividendEnded", returned: 101n });
+});
+
+t.test("X51, X53, X118: random offers, trades and closings agree with the model, also after every snapshot", async (t) => {
+  const world = openWorld({ limits: { holdingsMax: 1, slotsMax: 1, expiriesMax: 1 }, hasTwin: true });
+  const { chain, account } = world;
+  const stream = createStream(51, "settlement test");
+  for (const name of PEOPLE) world.must(name, deposit({ asset: USD, grains: 1e6 }), deposit({ asset: ACME, grains: 500 }));
+  for (let step = 0; step < 320; step++) {
+    const [name, other] = [stream.pick(PEOPLE), stream.pick(PEOPLE)];
+    const open = chain.queries.openOffers({ from: 0 }).offers.at(-1);
+    const { offer = 0, giveAsset = 0, giveAmount = 0n, wantAsset = 0, wantAmount = 0n } = open ?? {};
+    const taker = PEOPLE.find((each) => account(each) === open?.taker) ?? name;
+    const money = { asset: ACME, grains: stream.between(1, 60) };
+    if (step % 32 === 16 && world.announce(BigInt(stream.between(1_000, 99_999))) === "ok") chain.advance(NOTICE_MS - stream.between(1, 3));
+    if (step % 2 === 0 && open?.isFirm === true) chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount });
+    stream.pick([
+      () => world.offer(name, other, stream.pick([SALE, BID]), stream.pick([5, 2 * NOTICE_MS])),
+      () => chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount }),
+      () => chain.send(name, [stream.pick([deposit, withdraw])(money)]),
+      () => chain.send(name, linked([withdraw(money), withdraw({ ...money, grains: 1e6 })])),
+      () => chain.send(name, [order("buy", 50, stream.between(1, 20), step)]),
+      () => chain.send(name, [order("sell", 50, stream.between(1, 20), step)]),
+      () => chain.send(name, [openAccount({ account: account(name), asset: ACME }), ...world.slots("collect", { asset: ACME })]),
+      () =>
+        stream.chance(0.3) ? chain.send(name, [closeAccount({ asset: ACME, to: account(other) })]) : chain.as(name).decline({ offer }),
+    ])();
+  }
+  const countOf = (name) => world.events.filter((each) => each.name === name).length;
+  t.ok(countOf("swapped") >= 5 && countOf("dividendEnded") >= 8, `${countOf("swapped")} swaps, ${countOf("dividendEnded")} dividends`);
+});
+
+t.test("X53: --record takes a time with its zone or a span, and nothing that could mean another time", async (t) => {
+  const nowMs = Date.UTC(2027, 0, 1);
+  const later = ["2027-01-03T00:00Z", "2027-01-03 01:00:00+01:00", "2027-01-03t00:00z", "2d", " 48h "];
+  for (const text of later) t.equal(recordMsOf(text, nowMs), Date.UTC(2027, 0, 3), text);
+  for (const text of ["2027-01-03", "2027-01-03T00:00", "2027-02-30T00:00Z", "2026-01-01T00:00Z", "20270103", "-1d", "soon", ""])
+    t.throws(() => recordMsOf(text, nowMs), /--record takes/, text);
+});

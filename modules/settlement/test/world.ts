@@ -1,0 +1,75 @@
+/** A ledger with the markets and settlement. After every block the model checks it, and a twin that was restored from a snapshot before
+ *  that block must reach the same root. */
+
+import { strict as assert } from "node:assert";
+import { admitAsset, openMarket, openSubaccount } from "../../../client/market_operations.ts";
+import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
+import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { settlement } from "../api.ts";
+import { SETTLEMENT_LIMITS } from "../limits.ts";
+import { createFollower, eventsOf, postedOf } from "../sim/follower.ts";
+import { settlementWithLimits } from "../state/index.ts";
+
+export const [FEE, ACME, USD] = [1, 2, 3];
+export const DEPOSIT = 7n;
+export const NOTICE_MS = 86_400_000;
+export const PEOPLE = ["ann", "bob", "cat", "dan"];
+export const CASH = 10n ** 9n;
+
+/** The issuer has given each of PEOPLE 1,000 ACME and CASH. A grain of USD is 10 units, and a lot of ACME 1. */
+export function openWorld({ limits = {}, earlier = [], hasTwin = false } = {}) {
+  const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
+  const modules = [{ state: marketsState }, ...earlier, { state, parameters: { offerDeposit: DEPOSIT, noticeSeconds: NOTICE_MS / 1_000 } }];
+  const chain = openModuleChain(modules);
+  const { ledger, account } = chain;
+  const follower = createFollower({ ledger, feeAsset: FEE }, ["venue", "issuer", ...PEOPLE].map(account));
+  const world = { chain, account, events: [], isModelled: true };
+  const execute = ledger.execute;
+  const twin = hasTwin
+    ? createLedger({ genesis: chain.genesis, chainId: ledger.chainId, modules: modules.map((each) => each.state) })
+    : undefined;
+  ledger.execute = (block) => {
+    if (twin !== undefined && ledger.height > 0) assert.ok(twin.restore(ledger.snapshot()));
+    const result = execute(block);
+    twin?.execute(block);
+    assert.equal(twin?.root ?? ledger.root, ledger.root);
+    if (world.isModelled) assert.equal(follower.follow(block, result), undefined);
+    world.events.push(...eventsOf(result.moduleEvents));
+    return result;
+  };
+  const must = (name, ...operations) => {
+    for (const operation of operations) assert.equal(chain.send(name, [operation]), "ok");
+  };
+  must("issuer", registerAsset({ asset: ACME, decimals: 0 }), registerAsset({ asset: USD, decimals: 0 }));
+  must("venue", admitAsset({ asset: ACME, grainDigits: 0, unit: 0 }), admitAsset({ asset: USD, grainDigits: 1, unit: 1 }));
+  must("venue", openMarket({ market: 1, base: ACME, quote: USD, lot: 1, tickValue: 1 }));
+  for (const name of PEOPLE) {
+    const to = account(name);
+    const gifts = [transfer({ to, asset: ACME, amount: 1_000n }), transfer({ to, asset: USD, amount: CASH })];
+    chain.send("issuer", [...[ACME, USD].map((asset) => openAccount({ account: to, asset })), ...gifts]);
+    must(name, openSubaccount());
+  }
+  return Object.assign(world, {
+    must,
+    slots: (name, input) => slotsOf(settlement, name, input),
+    markets: () => marketsOf(ledger),
+    has: (name, asset) => postedOf(ledger, account(name), asset),
+    holds: (name, asset) => marketsOf(ledger).holding({ owner: account(name), number: 0, asset })?.free ?? 0,
+    offer: (maker, taker, legs, validMs = 1_000) =>
+      chain.as(maker).offer({ ...legs, taker: account(taker), expiryMs: chain.timeMs + validMs }),
+    /** `chain.advance(NOTICE_MS)` then takes the record. */
+    announce: (amount, changes = {}, sender = "issuer") =>
+      chain.as(sender).dividend({ asset: ACME, payAsset: USD, amount, recordMs: chain.timeMs + 1 + NOTICE_MS, ...changes }),
+    payOut() {
+      for (let left = 100; chain.tables.payouts.count > 0; left--) {
+        assert.ok(left > 0, "a payout ends");
+        chain.advance(1);
+      }
+    },
+    paidTo: (name) =>
+      world.events.filter((each) => each.name === "dividendPaid" && each.account === account(name)).map(({ amount }) => amount),
+  });
+}
