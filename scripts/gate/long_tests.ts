@@ -69,6 +69,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/markets/test/node_proofs.test.ts",
   "modules/markets/test/upgrade_plan.test.ts",
   "modules/venue/test/node.test.ts",
+  "modules/settlement/test/cluster.test.ts",
+  "modules/settlement/test/crash.test.ts",
   "test/node/network/older_peers.test.ts",
   "test/node/operator/operator_files.test.ts",
   "test/node/operator/validator_process.test.ts",
