@@ -143,8 +143,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   {
     name: "settles-on-one-sample",
     rule: "X95",
-    file: "modules/options/state/marks.ts",
-    find: "Math.ceil(windowSeconds / 3)",
+    file: "modules/options/state/series.ts",
+    find: "Math.ceil(context.parameters.windowSeconds / 3)",
     replace: "1",
     what: "After a gap, a single index is the settlement price.",
   },
@@ -261,6 +261,14 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     find: "Math.min(equityOf(account), Math.abs(size)",
     replace: "Math.min(0, Math.abs(size)",
     what: "A displaced account hands its positions to the fund at the mark, and pays nothing.",
+  },
+  {
+    name: "fixed-forward-hedges",
+    rule: "X103",
+    file: "modules/options/state/series.ts",
+    find: "Math.floor((PPM * missing) / (sampled + missing))",
+    replace: "PPM",
+    what: "A series whose settlement price is nearly fixed still counts as a full hedge.",
   },
 ];
 

@@ -5,7 +5,16 @@ import { LOT_VALUE_MAX, MARK_MAX, mulDivFloor, type NewPrice, type Pool, type Se
 import { EXPOSURE_MAX, SAMPLE_SECONDS_MAX } from "../limits.ts";
 import type { ExpiryRecord, Parts } from "./context.ts";
 import { medianSurface } from "./reports.ts";
-import { allSeries, type Expiry, expiriesOf, markingOf, type Series, type SeriesPrice } from "./series.ts";
+import {
+  allSeries,
+  type Expiry,
+  expiriesOf,
+  markingOf,
+  missingSecondsOf,
+  neededSecondsOf,
+  type Series,
+  type SeriesPrice,
+} from "./series.ts";
 
 interface Move {
   readonly expiry: Expiry;
@@ -20,7 +29,7 @@ export function planMoves(parts: Parts, perpetuals: readonly NewPrice[]): Return
   });
   const allowed = withinRange(parts, wanted);
   const moves = allowed.flatMap(({ expiry, record }): { readonly contract: Series; readonly price: SeriesPrice }[] => {
-    const marking = markingOf(expiry.key, record);
+    const marking = markingOf(parts, expiry.key, record);
     return expiry.series.map((contract) => ({ contract, price: contract.newPrice(marking, { isFinal: record.status === "settling" }) }));
   });
   return {
@@ -84,19 +93,20 @@ function nextRecord(parts: Parts, { key, record }: Expiry, { contract, price }: 
 
 /** X95: the mean index with this second's, and the seconds that it still lacks. */
 function samplesOf(
-  { context }: Parts,
+  parts: Parts,
   { key, record }: Omit<Expiry, "series">,
   index: number,
 ): { readonly sum: number; readonly sampled: number; readonly missing: number } {
-  const { windowSeconds } = context.parameters;
-  const second = Math.floor(context.block.timeMs / 1_000);
+  const { windowSeconds } = parts.context.parameters;
+  const { timeMs } = parts.context.block;
+  const second = Math.floor(timeMs / 1_000);
   const last = key.expiryMs / 1_000;
-  const needed = Math.ceil(windowSeconds / 3);
+  const needed = neededSecondsOf(parts);
   const from = Math.max(Math.floor(record.markedMs / 1_000), last - windowSeconds, second - SAMPLE_SECONDS_MAX);
   const inWindow = Math.max(0, Math.min(second, last) - from);
   const late = Math.max(0, Math.min(second - Math.max(from, last), needed - record.sampled - inWindow));
   const sampled = record.sampled + inWindow + late;
-  return { sum: record.sum + (inWindow + late) * index, sampled, missing: Math.max(0, last - second, needed - sampled) };
+  return { sum: record.sum + (inWindow + late) * index, sampled, missing: missingSecondsOf(parts, key, { markedMs: timeMs, sampled }) };
 }
 
 /** X96: no forward rises while that would take the open interest of its asset out of range. */

@@ -19,7 +19,8 @@ export const movePpmOf = ({ listing }: Contract): number => Math.max(MOVE_PPM_MI
 
 /** In grains, for a bought lot. The result of a perpetual or future holds until the next call. */
 export function lotLossesOf(contract: Contract, price: Price): Float64Array {
-  const movePpm = movePpmOf(contract);
+  const movingPpm = contract.rules === undefined ? PPM : (price as SeriesPrice).movingPpm;
+  const movePpm = Math.floor((movePpmOf(contract) * movingPpm) / PPM);
   if (contract.isOption) return optionLossesOf(contract as Series, price as SeriesPrice, movePpm);
   for (let at = 0; at < SCENARIOS; at++) linear[at] = (price.mark - moved(price.mark, movePpm, at)) * contract.listing.tickValue;
   return linear;

@@ -17,6 +17,7 @@ export interface SeriesPrice extends Price {
   readonly forward: number;
   readonly volatilityPpm: number;
   readonly years: number;
+  readonly movingPpm: number;
   /** X40: what one lot loses in each scenario with this move. Computed when it is first needed. */
   scenarios: { readonly movePpm: number; readonly losses: Float64Array } | undefined;
 }
@@ -26,6 +27,8 @@ export interface Marking {
   readonly forward: number;
   readonly volatilities: readonly number[];
   readonly years: number;
+  /** X103: the share of the forward that the mean index has not fixed yet. */
+  readonly movingPpm: number;
 }
 
 export interface Expiry {
@@ -92,8 +95,9 @@ export class Series extends Contract {
     return this.isOption && forward !== 0 ? volatilityPpmAt(volatilities, { forward, strike: this.strike, years }) : 0;
   }
 
-  #priceOf(mark: number, { forward, years }: Marking, volatilityPpm: number): SeriesPrice {
-    return { mark, lotValue: mark * this.listing.tickValue, whole: 0, fraction: 0, forward, volatilityPpm, years, scenarios: undefined };
+  #priceOf(mark: number, { forward, years, movingPpm }: Marking, volatilityPpm: number): SeriesPrice {
+    const lotValue = mark * this.listing.tickValue;
+    return { mark, lotValue, whole: 0, fraction: 0, forward, volatilityPpm, years, movingPpm, scenarios: undefined };
   }
 }
 
@@ -101,8 +105,23 @@ export const allSeries = ({ store }: Pick<Parts, "store">): readonly Series[] =>
 
 export const expiryKeyOf = ({ perpetual, expiryMs }: Series): ExpiryKey => ({ perpetual: perpetual.market, expiryMs });
 
-export function markingOf({ expiryMs }: ExpiryKey, { forward, volatilities, markedMs }: ExpiryRecord): Marking {
-  return { forward, volatilities: decodeWords(volatilities), years: yearsUntil(expiryMs, markedMs) };
+export function markingOf(parts: Parts, key: ExpiryKey, record: ExpiryRecord): Marking {
+  const { forward, volatilities, markedMs, sampled } = record;
+  const missing = missingSecondsOf(parts, key, record);
+  const movingPpm = Math.floor((PPM * missing) / (sampled + missing));
+  return { forward, volatilities: decodeWords(volatilities), years: yearsUntil(key.expiryMs, markedMs), movingPpm };
+}
+
+/** X95: the seconds that the mean index needs at least. */
+export const neededSecondsOf = ({ context }: Parts): number => Math.ceil(context.parameters.windowSeconds / 3);
+
+/** X95: the seconds that the mean index still lacks. */
+export function missingSecondsOf(
+  parts: Parts,
+  { expiryMs }: ExpiryKey,
+  { markedMs, sampled }: Pick<ExpiryRecord, "markedMs" | "sampled">,
+): number {
+  return Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000), neededSecondsOf(parts) - sampled);
 }
 
 /** By perpetual and time. */
@@ -115,8 +134,9 @@ export function expiriesOf(parts: Parts): Expiry[] {
   });
 }
 
-export function readSeries({ context, store }: Parts, rules: SeriesRules, market: number, known: Series | undefined): Series | undefined {
-  const { tables } = context;
+export function readSeries(parts: Parts, rules: SeriesRules, market: number, known: Series | undefined): Series | undefined {
+  const { store } = parts;
+  const { tables } = parts.context;
   const stored = tables.series.get({ market });
   if (stored === undefined) return undefined;
   const series = known ?? new Series(market, { perpetual: store.contract(stored.perpetual) as Contract, rules }, stored);
@@ -126,7 +146,7 @@ export function readSeries({ context, store }: Parts, rules: SeriesRules, market
   series.isPending = false;
   series.longs = stored.longs;
   series.shorts = stored.shorts;
-  series.price = series.storedPrice(stored.mark, markingOf(key, record));
+  series.price = series.storedPrice(stored.mark, markingOf(parts, key, record));
   series.watched = series.price;
   series.followStatus(record.status);
   return series;

@@ -17,7 +17,7 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
   ];
 }
 
-t.test("X33, X40, X67, X93 to X102, MC1, MC4, MC5: compareOptions: modules and models are equal in every branch", async (t) => {
+t.test("X33, X40, X67, X93 to X103, MC1, MC4, MC5: compareOptions: modules and models are equal in every branch", async (t) => {
   const reached = new Set<string>();
   for (const [turn, seed] of SEEDS.entries()) {
     if (turn >= 2 && missedBy(reached).length === 0) break;

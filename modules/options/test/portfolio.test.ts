@@ -5,7 +5,7 @@ import t from "tap";
 import { price } from "../../../types/options/black.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_world.ts";
-import { FAR_MS, listOp, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
+import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
 
 const named = ({ events }, name) => events.filter((event) => event.name === name);
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
@@ -161,13 +161,12 @@ t.test("X41, X95: an early settlement ends a liquidation in the same block, as a
   world.must(["alice", op("deposit", { asset: 1, grains: 200 * DOLLAR })]);
   world.trade("alice", "bob", 1_000, { market: ETH });
   world.surface = flat(1_100_000);
-  world.report();
-  const { events } = world.run([["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]], 1_000);
-  t.same(
-    events.map(({ name }) => name),
-    ["called"],
-  );
-  t.equal(world.tables.accounts.get({ owner: idOf("alice"), subaccount: 0 }).forcedSecond, 0);
+  const forcedSecond = () => world.tables.accounts.get({ owner: idOf("alice"), subaccount: 0 }).forcedSecond;
+  world.second();
+  const first = Math.floor(world.timeMs / 1_000);
+  t.equal(forcedSecond(), first);
+  world.second({}, [["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]]);
+  t.equal(forcedSecond(), first);
 });
 
 t.test(
@@ -186,3 +185,17 @@ t.test(
     t.same([world.send("dave", bid()), violationsOf(world)], ["ok", []]);
   },
 );
+
+t.test("X103: a future that the mean index has nearly fixed hardly hedges a perpetual", async (t) => {
+  const world = listed(10_000);
+  const [future] = world.list({ expiryMs: NEAR_MS, strikes: [] });
+  world.tradeIn(CALL, ["alice", "bob"], 100);
+  world.tradeIn(future, ["alice", "bob"], 10_000);
+  world.trade("bob", "alice", 10_000);
+  world.until(NEAR_MS - 7_000);
+  const margins = Array.from({ length: 6 }, () => {
+    world.second();
+    return Math.round(world.portfolio("alice").maintenance / DOLLAR / 50) * 50;
+  });
+  t.same(margins, [250, 500, 750, 1_000, 1_250, 1_500]);
+});

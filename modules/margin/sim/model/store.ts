@@ -59,8 +59,10 @@ export interface Pool {
 export interface Prices {
   readonly mark: bigint;
   readonly fundingSum: bigint;
-  /** X33: what the mark of a series was computed from. */
-  readonly marking?: { readonly forward: bigint; readonly volatilityPpm: number; readonly years: number } | undefined;
+  /** X33: what the mark of a series was computed from. `moving` is the share of X103, in millionths. */
+  readonly marking?:
+    | { readonly forward: bigint; readonly volatilityPpm: number; readonly years: number; readonly moving: bigint }
+    | undefined;
 }
 
 /** The marks and funding sums at which an account is valued. */

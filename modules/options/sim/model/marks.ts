@@ -25,7 +25,9 @@ export function planMoves(model: Model, perpetuals: ReadonlyMap<Contract, Prices
     const ofAsset = store.series.filter(({ pool }) => pool === expiry.perpetual.pool);
     return next.forward <= expiry.forward || sum(ofAsset, exposureOf) <= 3n * 2n ** 48n;
   });
-  const moves = new Map(allowed.flatMap(({ next }) => seriesOf(model, next).map((series) => [series, pricesOf(series, next)] as const)));
+  const moves = new Map(
+    allowed.flatMap(({ next }) => seriesOf(model, next).map((series) => [series, pricesOf(model, series, next)] as const)),
+  );
   return {
     moves,
     commit() {
@@ -136,12 +138,13 @@ function surfaceOf(model: Model, { perpetual, expiryMs }: Expiry, index: bigint)
   };
 }
 
-function pricesOf(series: Contract, { forward, volatilities, expiryMs, markedMs, status }: Expiry): Prices {
+function pricesOf({ context }: Model, series: Contract, { forward, volatilities, expiryMs, markedMs, status, sampled }: Expiry): Prices {
   const { kind, strike } = termsOf(series);
-  const years = Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000)) / 31_536_000;
+  const left = Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000));
+  const [years, missing] = [left / 31_536_000, Math.max(left, Math.ceil(context.parameters.windowSeconds / 3) - sampled)];
   const option = { forward: Number(forward), strike: Number(strike), years };
   const volatilityPpm = kind === "future" ? 0 : volatilityAt(volatilities, option);
-  const marking = { forward, volatilityPpm, years };
+  const marking = { forward, volatilityPpm, years, moving: (1_000_000n * BigInt(missing)) / BigInt(missing + sampled) };
   if (kind === "future" || status === "settling") return { mark: intrinsicOf(series, forward), fundingSum: 0n, marking };
   return { mark: max(1n, BigInt(Math.floor(price({ kind, ...option, volatility: volatilityPpm / 1e6 }) + 0.5))), fundingSum: 0n, marking };
 }

@@ -117,7 +117,7 @@ function orderMarginOf(position: Position, direction: bigint): bigint {
 }
 
 function scenarioPricesOf(contract: Contract, prices: Prices): readonly bigint[] {
-  const move = max(150_000n, BigInt(contract.terms.initialPpm));
+  const move = (max(150_000n, BigInt(contract.terms.initialPpm)) * (prices.marking?.moving ?? MILLION)) / MILLION;
   const forwardAt = (halves: bigint): bigint => max(1n, (forwardOf(prices) * max(200_000n, 2n * MILLION + halves * move)) / (2n * MILLION));
   const { marking } = prices;
   if (marking === undefined || !isOption(contract)) return SCENARIOS.map(({ halves }) => forwardAt(halves));
