@@ -1,6 +1,7 @@
 /** What tests and benchmarks of margin share: a real ledger with markets, venue, oracles and margin, two perpetuals, and reporters whose
  *  prices a test sets. Transactions have no fees and no signatures. */
 
+import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
@@ -17,6 +18,7 @@ import { DEFAULT_MARKET_FIGURES, type Side } from "../../../types/markets/market
 import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
+import { type PlannedModule, planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { encodePrices, encodeReporters } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../../../types/oracles/oracles.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
@@ -45,6 +47,9 @@ export const START_PRICE = 10_000;
 export const START_MS = 1_699_999_200_000;
 export const TRADERS = ["alice", "bob", "carol", "dave", "erin"] as const;
 export const REPORTERS = ["reporter 1", "reporter 2", "reporter 3", "reporter 4"];
+
+const VALIDATOR_SEED = sha256(asciiBytes("validator"));
+const VALIDATOR_KEY = toHex(ed25519PublicKeyOf(VALIDATOR_SEED));
 
 export interface WorldOptions {
   readonly limits?: Partial<MarginLimits>;
@@ -188,6 +193,15 @@ export class MarginWorld {
     return outcome;
   }
 
+  /** Has the validator's plan accepted, and executes the block of its height. */
+  upgrade(...modules: readonly PlannedModule[]): Outcome {
+    const { ledger } = this;
+    const plan = { name: "upgrade", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + 2, modules };
+    const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(ledger.chainId, plan));
+    this.must(["venue", planOperations({ plan, signatures: [{ publicKey: VALIDATOR_KEY, signature }] })]);
+    return this.run();
+  }
+
   /** A block with the reports of `prices`, which hold from the next second on. */
   report(changes: Readonly<Record<number, number>> = {}): void {
     Object.assign(this.prices, changes);
@@ -279,7 +293,7 @@ function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [
       keygenWindowMs: 2_000,
       builderBondMin: 0n,
     },
-    validators: [{ ...keys, ed25519PublicKey: toHex(sha256(asciiBytes("validator"))), weight: 1 }],
+    validators: [{ ...keys, ed25519PublicKey: VALIDATOR_KEY, weight: 1 }],
     assets: [USD, COIN].map((asset) => ({ asset, decimals: 6, issuer: idOf("issuer") })),
     balances: names.flatMap((name) => [USD, COIN].map((asset) => ({ account: idOf(name), asset, amount: 10n ** 18n }))),
     markets,

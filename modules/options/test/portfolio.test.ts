@@ -2,10 +2,13 @@
  *  10,000 lots are on 10,000 dollars and cost 1,192. */
 
 import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { price } from "../../../types/options/black.ts";
+import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_world.ts";
-import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
+import { options } from "../api.ts";
+import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp, PARAMETERS } from "./options_world.ts";
 
 const named = ({ events }, name) => events.filter((event) => event.name === name);
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
@@ -198,4 +201,28 @@ t.test("X103: a future that the mean index has nearly fixed hardly hedges a perp
     return Math.round(world.portfolio("alice").maintenance / DOLLAR / 50) * 50;
   });
   t.same(margins, [250, 500, 750, 1_000, 1_250, 1_500]);
+});
+
+t.test("UP6: a plan adds options beside open perpetuals, and later plans, applied or dropped, keep every portfolio", async (t) => {
+  const world = new OptionsWorld({ isPlanned: true }).open("alice", 5_000).open("bob", 100_000);
+  world.trade("alice", "bob", 10_000);
+  world.must(["alice", order("sell", 1_000, 10_500)]);
+  const before = world.health("alice");
+  t.equal(world.send("venue", listOp()), "moduleInactive");
+  world.upgrade(plannedModuleOf(options, PARAMETERS));
+  t.same({ ...world.health("alice"), timeMs: 0 }, { ...before, timeMs: 0 });
+  world.list();
+  world.tradeIn(PUT, ["alice", "bob"], 10_000);
+  world.addTwin();
+  const figures = () => ({ ...world.portfolio("alice"), timeMs: 0 });
+  const held = figures();
+  world.upgrade(...world.genesis.plan.modules.filter(({ id }) => id === margin.id));
+  t.same([world.ledger.modules.upgrades.last.isApplied, figures()], [true, held]);
+  t.throws(() => world.upgrade(plannedModuleOf(options, { ...PARAMETERS, windowSeconds: 0 })), /must be from 1/);
+  t.same([world.ledger.modules.upgrades.last.isApplied, figures()], [false, held]);
+  world.twins.length = 0;
+  world.addTwin();
+  world.second({ [BTC]: 9_500 });
+  world.tradeIn(PUT, ["bob", "alice"], 10_000);
+  t.same(violationsOf(world), []);
 });

@@ -36,7 +36,9 @@ export class OptionsModel {
   constructor(limits: OptionsLimits) {
     const reach = (name: string): void => void this.reached.set(name, (this.reached.get(name) ?? 0) + 1);
     this.state = implement(options, (context: Context) => {
-      const model: Model = { context, margin: context.margin, own: new OwnStore(), limits, reach };
+      // UP6: every plan creates the module anew, and the series keep their rules.
+      const model: Model = Object.assign(this.model ?? { own: new OwnStore(), limits, reach }, { context, margin: context.margin });
+      this.model = model;
       const handlerOf = <N extends Name>(name: N) =>
         decoded(context, name, (input) => {
           const result = OPERATIONS[name](model, input as Input<N>);
@@ -49,10 +51,7 @@ export class OptionsModel {
         operations: Object.fromEntries(handlers) as Handlers<typeof options>["operations"],
         queries: { expiries: unanswered, chain: unanswered, portfolio: unanswered, vaults: unanswered, vault: unanswered },
         work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
-        activate: () => {
-          this.model = model;
-          context.margin.store.set(context.margin.store, { rules: rulesFor(model) });
-        },
+        activate: () => context.margin.store.set(context.margin.store, { rules: rulesFor(model) }),
         beginBlock: () => settleDue(model),
       };
     });
