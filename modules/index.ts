@@ -7,6 +7,7 @@ import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
 import { fees } from "./fees/api.ts";
+import { guards } from "./guards/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
@@ -77,6 +78,10 @@ export const MODULES: readonly ModuleEntry[] = [
     api: options,
     state: () => import("./options/state/index.ts"),
     sim: () => import("./options/sim/index.ts"),
+  },
+  {
+    api: guards,
+    state: () => import("./guards/state/index.ts"),
   },
   {
     api: fees,

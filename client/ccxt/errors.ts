@@ -18,7 +18,7 @@ export class Refusal extends Error {
 /** The values of `ClientError.reason` that each class stands for. */
 export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = {
   AuthenticationError: ["noAccount", "unknownSender", "signerFailed"],
-  PermissionDenied: ["noRight", "notServing"],
+  PermissionDenied: ["noRight", "notServing", "subaccountPaused", "withdrawalLimit", "sealedOnly"],
   BadRequest: ["badInput", "otherChain"],
   BadSymbol: ["marketNotFound", "contractNotFound"],
   NotSupported: ["moduleInactive", "otherDeclaration"],

@@ -270,6 +270,7 @@ async function send(connection: Connection, { terms, operations }: Prepared, { i
 function refusalOf({ state, why, outcome, terms }: Found): ErrorName | undefined {
   if (state !== "canceled" || outcome?.filledSize !== 0) return undefined;
   if (why === "wouldTake") return "OrderImmediatelyFillable";
+  if (why === "paused") return "PermissionDenied";
   if (why === "money") return "InsufficientFunds";
   return terms.mode === "fillOrKill" ? "OrderNotFillable" : undefined;
 }

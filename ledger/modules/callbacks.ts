@@ -26,6 +26,6 @@ export interface DeclaredModules {
   /** In the order of the module list. */
   calleesOf<Callbacks>(name: string): readonly Callee<Callbacks>[];
   /** For a service, whose work counts for its caller (MK7). */
-  readonly frame: { spend(work: number): void; spendToWrite(work: number): void; readonly isHalted: boolean };
+  readonly frame: { spend(work: number): void; spendToWrite(work: number): void; abort(code: number): never; readonly isHalted: boolean };
   readonly block: BlockInfo;
 }

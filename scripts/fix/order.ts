@@ -71,6 +71,7 @@ export const ORDER_REJECT_REASONS: Fields = {
   orderAboveLimit: "3",
   freeTooLow: "3",
   tooManyOrders: "3",
+  subaccountPaused: "3",
   unknownOrder: "5",
   duplicate: "6",
   stale: "8",

@@ -36,6 +36,7 @@ const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
   sameOwner: "It met another order of its owner.",
   money: "Funds or margin do not cover it, or its rest is below the minimum.",
   marketClosed: "The market is closed.",
+  paused: "The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
 };
 const TOO_LATE = { reason: "tooLate", text: "The order has ended." };
 const UNKNOWN = { reason: "unknownOrder", text: "No order has this ClOrdID." };

@@ -44,6 +44,9 @@ export const MARKET_CODES = {
   cancelTooCostly: 86,
   quoteNumberAhead: 95,
   orderAboveLimit: 96,
+  subaccountPaused: 97,
+  withdrawalLimit: 98,
+  sealedOnly: 99,
 } as const;
 export type MarketCodeName = keyof typeof MARKET_CODES;
 
@@ -108,4 +111,13 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
     "The order is worth more than the owner allows for one order.",
     "Check price and size, or let the owner raise the limit.",
   ),
+  subaccountPaused: describe(
+    "The guards have paused the subaccount. It can still cancel, deposit and reduce positions.",
+    "See why with `sealstone guard`. The pause ends by itself, or at once with the owner's `sealstone resume`.",
+  ),
+  withdrawalLimit: describe(
+    "This is more than is left of the owner's daily limit for withdrawals.",
+    "Wait until it has refilled, or let the second key lift it with `sealstone guard lift`.",
+  ),
+  sealedOnly: describe("The subaccount has front-run others, so its takers must be sealed for a time.", "Seal the order."),
 };

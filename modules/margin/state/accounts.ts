@@ -1,5 +1,6 @@
 /** What an owner does with a margin account: money in and out (X35, X50, X55), its mode (X30), top-ups (X52) and offers (X44). */
 
+import type { AccountId } from "../../../types/ids.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { offersOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
 import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
@@ -24,14 +25,16 @@ export function deposit(store: Store, input: { readonly subaccount: number; read
   return "ok";
 }
 
-export function withdraw(store: Store, account: Account, grains: number): Outcome {
-  const { bank, emit, block, sender } = store.context;
+/** X69: `safeAccount` gets the money in place of the sender, and then no daily limit applies. */
+export function withdraw(store: Store, account: Account, grains: number, safeAccount?: AccountId): Outcome {
+  const { bank, emit, block, sender, markets } = store.context;
   const { pool } = account;
   const refusal = whyNotReleased(account, grains);
   if (refusal !== undefined) return refusal;
   const own = Math.min(grains, account.paidIn);
   if (grains - own > allowanceOf(pool, block.timeMs)) return "allowanceUsedUp";
-  bank.pay({ to: sender.id, ...amountOf(pool, grains) });
+  if (safeAccount === undefined) markets.countOutflow(account.slot, pool.asset, grains);
+  bank.pay({ to: safeAccount ?? sender.id, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
   addCash(store, account, -grains);
   account.paidIn -= own;
@@ -46,6 +49,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   if (slot === 0) return "subaccountNotFound";
   const target = whyNotReleased(account, grains) ?? openAccount(store, to, account.pool);
   if (typeof target === "string") return target;
+  store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
   addCash(store, account, -grains);
   addCash(store, target, grains);
@@ -77,6 +81,8 @@ export function setTopUp(
   const slot = ownSlotOf(store, source);
   if (grains > 0 && slot === account.slot) return "sameSubaccount";
   if (grains > 0 && slot === 0) return "subaccountNotFound";
+  const more = grains - (source === account.topUpSource ? account.topUpLimit : 0);
+  if (more > 0) store.context.markets.countOutflow(slot, account.pool.asset, more);
   store.editAccount(account);
   account.topUpSource = source;
   account.topUpLimit = grains;

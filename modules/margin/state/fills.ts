@@ -82,6 +82,8 @@ export class Fills {
     size = Math.min(size, Math.max(0, capLotsOf(contract) - contract.longs) + buyer.reducible + seller.reducible);
     if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
     this.#setFees(contract, size, price, taker);
+    trade.buyerFee = buyer.fee;
+    trade.sellerFee = seller.fee;
     const longs = contract.longs + Math.max(0, size - buyer.reducible) - Math.min(size, seller.reducible);
     // X97: X35 looks at each side alone, and a portfolio's margin need not cover the other fee.
     const { account } = buyer;
@@ -99,6 +101,7 @@ export class Fills {
     const buyer = this.#buyer;
     const seller = this.#seller;
     this.#setFees(contract, size, price, trade.taker);
+    if (trade.isUnrewarded) for (const side of [buyer, seller]) side.fee = Math.max(0, side.fee);
     this.#book(buyer, contract, trade, trade.buyerOpen);
     this.#book(seller, contract, trade, trade.sellerOpen);
     trade.buyerFee = buyer.fee;

@@ -9,7 +9,7 @@ export interface MarginService {
 }
 
 export { LOT_VALUE_MAX, LOTS_MAX, MARK_MAX, POSITION_UNITS_MIN } from "../limits.ts";
-export { openAccount, ownSlotOf, whyNotReleased } from "./accounts.ts";
+export { openAccount, ownSlotOf, whyNotReleased, withdraw } from "./accounts.ts";
 export { addCash, changePosition } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export { emitClosed } from "./events.ts";

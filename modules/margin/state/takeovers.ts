@@ -66,6 +66,7 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
     emitClosed(store, account, { why: "takeover", market: contract.market, lots: -lots, price: mark, grains: 0 });
     emitTaken(store, { taker, contract, lots, price: mark });
   }
+  store.context.markets.countOutflow(account.slot, account.pool.asset, Math.max(0, equity), { isForced: true });
   addCash(store, account, -equity);
   addCash(store, taker, equity);
   store.editPool(account.pool);
@@ -101,6 +102,8 @@ export function sellFromFund(store: Store, sale: FundSale): void {
 
 /** `gain` is the equity that comes with the legs. */
 function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
+  // X68
+  if (store.context.markets.pausedTillMsOf(taker.slot) > store.context.block.timeMs) return "noRight";
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;

@@ -24,6 +24,7 @@ const WHY_GONE: Readonly<Record<GoneReason, string>> = {
   sameOwner: "it met an order of the same owner",
   money: "the subaccount had too little money or margin, or the rest was below the minimum order",
   marketClosed: "the venue closed the market",
+  paused: "the guards paused the subaccount; see sealstone guard",
 };
 
 const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : new Date(ms).toISOString().replace(/\.\d+Z$/, "Z"));

@@ -22,6 +22,7 @@ import type { MarketBlockContext } from "./market_block.ts";
 import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { MarketParty } from "./party.ts";
+import type { FillListener } from "./service.ts";
 
 const { ok } = OPERATION_CODES;
 
@@ -86,6 +87,11 @@ export class AccountExecutor {
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
       if (holdings.free(holding) !== 0) return CODES.subaccountNotEmpty;
     }
+    const refused = this.#askListener((listener) => {
+      listener.afterClose(slot);
+      return ok;
+    });
+    if (refused !== ok) return refused;
     subaccounts.end(slot);
     if (!this.#isDeposit) return ok;
     const [payer, payee] = [this.#costAccount(), this.#accountOf(this.#feeAsset)];
@@ -136,6 +142,10 @@ export class AccountExecutor {
     const payer = this.#vaultOf(number);
     const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code !== ok) return code;
+    const refused = this.#askListener((listener) =>
+      listener.beforeOutflow(subaccount, number, grains, false) ? ok : CODES.withdrawalLimit,
+    );
+    if (refused !== ok) return refused;
     this.#move(payer, payee, this.#amount);
     assets.setInteger(asset, MARKET_ASSET.held, assets.getInteger(asset, MARKET_ASSET.held) - grains);
     holdings.change(holding, -grains, 0);
@@ -198,6 +208,12 @@ export class AccountExecutor {
     copyWords(agents.prepare(slot), recordOffset(slot) + AGENT.owner, key, 0, ID_WORDS);
     agents.set(slot, AGENT.number, number);
     return ok;
+  }
+
+  /** X120: a listener that fails here fails the operation. */
+  #askListener(question: (listener: FillListener) => number): number {
+    const { listener } = this.#state;
+    return listener === undefined ? ok : listener.operate(question, listener.callbacks);
   }
 
   #endRights(agent: number): void {

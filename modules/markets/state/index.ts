@@ -17,12 +17,14 @@ import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { holdingListenerOf } from "./holders.ts";
+import { LISTENER } from "./listener.ts";
 import { MarketBlock } from "./market_block.ts";
 import { MarketExecutor } from "./market_executor.ts";
 import { FIELD } from "./market_layout.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
 import { ModuleService } from "./module_service.ts";
+import type { FillListener } from "./service.ts";
 import { addAsset, addMarket } from "./venue_executor.ts";
 
 /** X8: the height and parameters with which a chain that began without markets gets them. */
@@ -145,6 +147,7 @@ function start(
       block.begin(context);
     },
     setContext(context) {
+      markets.listener = declared.calleeOf<FillListener>(LISTENER);
       markets.marks.beginBlock(context.timeMs);
       executor.setContext(context);
     },

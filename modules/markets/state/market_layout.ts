@@ -55,6 +55,9 @@ export const SUBACCOUNT = {
   penaltyTillMs: 22,
   /** The slot of its first QUOTE_NUMBER record. */
   quoteNumbers: 24,
+  /** X120: the second until which its takers must be sealed, and the end of its pause. Only a listener sets them. */
+  sealedTillSecond: 25,
+  pausedTillMs: 26,
   ...POOLED,
   keyWords: 9,
 } as const;
@@ -87,6 +90,9 @@ export const ORDER = {
   market: 3,
   base: 4,
   quote: 5,
+  /** X120: as in `FillSide`. Both are zero on a chain without a listener. */
+  reference: 6,
+  bookReference: 7,
   flags: 8,
   price: 9,
   size: 10,

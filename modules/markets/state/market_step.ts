@@ -8,14 +8,17 @@ import { assert } from "../../../types/assert.ts";
 import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
+import type { Writable } from "../../../types/writable.ts";
 import type { EventLog } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
+import { SURVIVES_PAUSE } from "./guarded.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
+import { StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { Band, TradedPrices } from "./reference.ts";
-import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "./service.ts";
+import { CANCEL, type Clearing, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
 /** X73: these orders close positions of any size. */
@@ -37,8 +40,6 @@ export interface Room {
   vainLooks: number;
 }
 
-type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
-
 export class MarketStep {
   readonly state: MarketsState;
   readonly book: OrderBook;
@@ -52,10 +53,11 @@ export class MarketStep {
   timeMs = 0;
   market = 0;
   clearing: Clearing | undefined;
+  readonly listener = new StepListener();
   readonly #prices = new TradedPrices();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
   readonly #trade: Writable<Trade> = {
-    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0 },
+    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0, isUnrewarded: false },
     ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0 },
   };
   /** X27: the current 30-day period. */
@@ -91,11 +93,14 @@ export class MarketStep {
     this.#unit = assets.getInteger(assets.find(this.#assetKey), MARKET_ASSET.unit);
     this.#earned = 0;
     this.#prices.clear();
+    const [asset, isContract] = [markets.get(market, MARKET.quote), this.clearing !== undefined];
+    this.listener.begin(this.state.listener, { market, isContract, asset, unit: this.#unit, tickValue: this.#tickValue });
   }
 
   /** Credits the venue with the taker fees less the maker rebates (X27), and notes the prices (X54). */
   finish(): void {
     const { holdings, markets, venueSubaccount, version } = this.state;
+    this.listener.end();
     if (version > 1) this.#prices.store(markets, this.market, this.timeMs);
     if (this.#earned === 0) return;
     assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
@@ -148,7 +153,21 @@ export class MarketStep {
       if (orders.records.get(earlier, ORDER.flags) === flags) size = Math.min(size + this.sizeOf(earlier), 2 ** 32 - 1);
       this.cancel(earlier, GONE_REASONS.cancelled);
     }
-    return orders.add({ subaccount, market: this.market, base: 0, quote: 0, id, flags, price, size, tillMs: 0, status: STATUS.taking });
+    const order = orders.add({
+      subaccount,
+      market: this.market,
+      base: 0,
+      quote: 0,
+      id,
+      flags,
+      price,
+      size,
+      tillMs: 0,
+      status: STATUS.taking,
+    });
+    if (this.listener.isOn && (flags & ORDER_FLAGS.forced) === 0)
+      for (const word of [ORDER.reference, ORDER.bookReference]) orders.records.set(order, word, this.band.reference);
+    return order;
   }
 
   /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
@@ -157,7 +176,10 @@ export class MarketStep {
     if (marks.isMarked(resting)) return GONE_REASONS.cancelled;
     const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
     if (tillMs !== 0 && tillMs <= this.timeMs) return GONE_REASONS.time;
-    const silentAfter = subaccounts.getInteger(orders.records.get(resting, ORDER.subaccount), SUBACCOUNT.cancelAfter);
+    const subaccount = orders.records.get(resting, ORDER.subaccount);
+    const isPaused = this.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > this.timeMs;
+    if (isPaused && (this.flagsOf(resting) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
+    const silentAfter = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
     const isSilent = silentAfter !== 0 && silentAfter < this.height;
     return isSilent && (this.flagsOf(resting) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
   }
@@ -196,14 +218,18 @@ export class MarketStep {
     this.marketRoom--;
   }
 
-  /** Trades the smaller of the two open sizes, or what the clearing allows of it. Returns false if the clearing cancelled an order
-   *  instead. */
+  /** Trades the smaller of the two open sizes, or what the clearing allows of it. Returns false if the clearing or the listener
+   *  cancelled an order instead. */
   trade(pair: Pair): boolean {
     const { buyer, seller, price } = pair;
     const trade = this.#trade;
     trade.size = Math.min(this.sizeOf(buyer), this.sizeOf(seller));
+    trade.isUnrewarded = false;
+    if (this.clearing === undefined) this.#setSpotFees(pair);
+    else if (!this.#mayClear(this.clearing, pair)) return false;
+    if (this.listener.isOn && !this.#isAllowed(pair)) return false;
     if (this.clearing === undefined) this.#settleSpot(pair);
-    else if (!this.#clear(this.clearing, pair)) return false;
+    else this.#clear(this.clearing, pair);
     const { size, buyerFee, sellerFee } = trade;
     const taker = pair.taker === "auction" ? "both" : pair.taker;
     this.log.fill({ market: this.market, price, size, taker, buyer, seller, buyerFee, sellerFee });
@@ -212,18 +238,52 @@ export class MarketStep {
     return true;
   }
 
-  #settleSpot({ buyer, seller, price, taker }: Pair): void {
-    const { orders, holdings, version } = this.state;
-    const { records } = orders;
-    const { size } = this.#trade;
-    const value = price * size * this.#tickValue;
+  /** X120: what the listener would say to this fill of a `fillOrKill` order, after the earlier ones with the same number. */
+  verdictInTrial(pair: Pair, { size, trial }: { readonly size: number; readonly trial: number }): number {
+    this.#trade.size = size;
+    this.#setSpotFees(pair);
+    return this.#verdictOf(pair, trial);
+  }
+
+  #isAllowed(pair: Pair): boolean {
+    const verdict = this.#verdictOf(pair, 0);
+    this.#trade.isUnrewarded = verdict === VERDICT.unrewarded;
+    if (verdict <= VERDICT.unrewarded) return true;
+    assert(!this.listener.fill.isFirm, "X120: a firm fill is not refused");
+    this.cancel(verdict === VERDICT.refuseBuyer ? pair.buyer : pair.seller, GONE_REASONS.paused);
+    return false;
+  }
+
+  #verdictOf({ buyer, seller, price, taker }: Pair, trial: number): number {
+    const trade = this.#trade;
+    trade.price = price;
+    trade.taker = TAKERS[taker];
+    return this.listener.ask(this.state.orders.records.table, buyer, seller, trade, trial);
+  }
+
+  #setSpotFees({ buyer, seller, price, taker }: Pair): void {
+    const { records } = this.state.orders;
+    const trade = this.#trade;
+    const value = price * trade.size * this.#tickValue;
     const buyerQuote = records.get(buyer, ORDER.quote);
     const sellerQuote = records.get(seller, ORDER.quote);
     const isAuction = taker === "auction";
-    const buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, value) : this.#feeOf(buyerQuote, value, taker !== "sell");
-    const sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, value) : this.#feeOf(sellerQuote, value, taker !== "buy");
-    this.#trade.buyerFee = buyerFee;
-    this.#trade.sellerFee = sellerFee;
+    trade.buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, value) : this.#feeOf(buyerQuote, value, taker !== "sell");
+    trade.sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, value) : this.#feeOf(sellerQuote, value, taker !== "buy");
+  }
+
+  #settleSpot({ buyer, seller, price, taker }: Pair): void {
+    const { orders, holdings, version } = this.state;
+    const { records } = orders;
+    const trade = this.#trade;
+    if (trade.isUnrewarded) {
+      trade.buyerFee = Math.max(0, trade.buyerFee);
+      trade.sellerFee = Math.max(0, trade.sellerFee);
+    }
+    const { size, buyerFee, sellerFee } = trade;
+    const value = price * size * this.#tickValue;
+    const buyerQuote = records.get(buyer, ORDER.quote);
+    const sellerQuote = records.get(seller, ORDER.quote);
     this.#earned += buyerFee + sellerFee;
     const needed = orders.needOf(buyer);
     this.#reduce(buyer, size);
@@ -234,12 +294,12 @@ export class MarketStep {
     holdings.change(records.get(seller, ORDER.base), 0, -size * this.#lot);
     holdings.change(sellerQuote, value - sellerFee, 0);
     if (version > 1) this.#prices.add(price, size);
-    if (isAuction && this.haveOneOwner(buyer, seller)) return;
+    if (trade.isUnrewarded || (taker === "auction" && this.haveOneOwner(buyer, seller))) return;
     holdings.addVolume(buyerQuote, this.#period, value);
     holdings.addVolume(sellerQuote, this.#period, value);
   }
 
-  #clear(clearing: Clearing, { buyer, seller, price, taker }: Pair): boolean {
+  #mayClear(clearing: Clearing, { buyer, seller, price, taker }: Pair): boolean {
     const { records } = this.state.orders;
     const trade = this.#trade;
     trade.market = this.market;
@@ -261,10 +321,14 @@ export class MarketStep {
       return false;
     }
     trade.size = allowed;
-    clearing.fill(trade);
-    this.#reduce(buyer, allowed);
-    this.#reduce(seller, allowed);
     return true;
+  }
+
+  #clear(clearing: Clearing, { buyer, seller }: Pair): void {
+    const { size } = this.#trade;
+    clearing.fill(this.#trade);
+    this.#reduce(buyer, size);
+    this.#reduce(seller, size);
   }
 
   #feeOf(holding: number, value: number, isTaker: boolean): number {

@@ -1,6 +1,7 @@
 /** The state of the markets: six tables and a meta record (X5). Its root is hash_tree_root of Container { assets, markets, subaccounts, holdings,
  *  orders, agents, meta }. All but meta are lists of ByteVector[128], with the depths of MARKET_DEPTHS. */
 
+import type { Callee } from "../../../ledger/modules/callbacks.ts";
 import type { HashBatch } from "../../../ledger/tables/hash_batch.ts";
 import { MetaRecord } from "../../../ledger/tables/meta_record.ts";
 import { ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
@@ -20,7 +21,7 @@ import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, STATUS, SUBACCOUNT } from ".
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
 import { QuoteNumbers } from "./quote_numbers.ts";
-import type { Clearing, Governor } from "./service.ts";
+import type { Clearing, FillListener, Governor } from "./service.ts";
 
 export interface MarketsOptions {
   readonly parameters: MarketParameters;
@@ -56,6 +57,8 @@ export class MarketsState {
   isMatching = false;
   /** X64: true while the governor runs an operation of the venue. */
   isGovernorActing = false;
+  /** X120: looked up before each block and each dry run. */
+  listener: Callee<FillListener> | undefined;
 
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;

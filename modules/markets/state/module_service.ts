@@ -24,13 +24,15 @@ import {
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
+import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { writeGrains } from "./integers.ts";
+import { LISTENER } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
-import type { Custodian, MarketsService } from "./service.ts";
+import type { Custodian, FillListener, Guarding, MarketsService } from "./service.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -46,6 +48,7 @@ export interface ServiceParts {
 export class ModuleService implements MarketsService {
   readonly parameters: MarketParameters;
   readonly venueSubaccount: number;
+  readonly guarding: Guarding;
   readonly #id: number;
   readonly #parts: ServiceParts;
   readonly #state: MarketsState;
@@ -63,6 +66,11 @@ export class ModuleService implements MarketsService {
     this.#state = parts.state;
     this.#frame = parts.declared.frame;
     this.#party = new MarketParty(parts.state, this.#envelope);
+    this.guarding = createGuarding(parts.state, {
+      checked: (subaccount) => this.#guarded(subaccount),
+      beforeWrite: () => this.#beforeWrite(1),
+      beforeChange: (work) => this.#beforeChange(work),
+    });
   }
 
   asset(asset: number): MarketAsset | undefined {
@@ -266,6 +274,22 @@ export class ModuleService implements MarketsService {
     const { holdings, limits } = this.#state;
     const hasRoom = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, asset) !== 0;
     return hasRoom && this.#isOpen(subaccount) && this.#addFree(subaccount, asset, grainsOf(grains));
+  }
+
+  countOutflow(subaccount: number, asset: number, grains: number, { isForced } = { isForced: false }): void {
+    const listener = this.#parts.declared.calleeOf<FillListener>(LISTENER);
+    if (listener?.callbacks.beforeOutflow(subaccount, asset, grainsOf(grains), isForced) === false)
+      this.#frame.abort(CODES.withdrawalLimit);
+  }
+
+  pausedTillMsOf(subaccount: number): number {
+    return this.#isOpen(subaccount) ? this.#state.subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) : 0;
+  }
+
+  #guarded(subaccount: number): number {
+    if (this.#parts.declared.calleeOf(LISTENER, this.#id) === undefined) throw new TypeError("only the listener restricts a subaccount");
+    if (!this.#isOpen(subaccount)) throw new TypeError(`there is no subaccount in slot ${subaccount}`);
+    return subaccount;
   }
 
   executeAsVenue(words: Uint32Array): number {

@@ -100,6 +100,9 @@ export class OrderExecutor {
     if (terms.state === MARKET_STATES.noTakers && !isMaker) return CODES.takersRefused;
     if (mode === ORDER_OPTIONS.fillOrKill && terms.isInAuction) return CODES.takersRefused;
     if (mode === ORDER_OPTIONS.fillOrKill && terms.clearing !== undefined) return CODES.optionUnknown;
+    const mayOpen = (options & ORDER_FLAGS.reduceOnly) === 0;
+    if (terms.isPaused && mayOpen) return CODES.subaccountPaused;
+    if (terms.isSealedOnly && mayOpen && !isMaker && !this.#reader.isSealed) return CODES.sealedOnly;
     const { orders, marks, version } = this.#state;
     if (!marks.settle(terms.subaccount)) return CODES.cancelTooCostly;
     if (orders.find(terms.subaccount, id) !== 0) return CODES.orderExists;
@@ -224,6 +227,7 @@ export class OrderExecutor {
     const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
     if (this.#terms.state === MARKET_STATES.cancelsOnly && bidSize + askSize !== 0) return CODES.marketClosed;
+    if (this.#terms.isPaused && bidSize + askSize !== 0) return CODES.subaccountPaused;
     if (!this.#state.marks.settle(this.#terms.subaccount)) return CODES.cancelTooCostly;
     const buy = { flags: ORDER_FLAG_QUOTE, price: this.#terms.cut(0, bid), size: bidSize, tillMs };
     const sell = { flags: ORDER_FLAG_QUOTE | ORDER_OPTIONS.sell, price: this.#terms.cut(ORDER_OPTIONS.sell, ask), size: askSize, tillMs };
@@ -280,6 +284,7 @@ export class OrderExecutor {
     if (orders.records.get(slot, ORDER.price) === price && orders.records.get(slot, ORDER.size) === size) return;
     orders.replace(slot, { price, size, more: orders.need(this.#terms.market, flags, price, size) - reserved });
     orders.records.set(slot, ORDER.status, STATUS.entering);
+    this.#terms.noteReferences(slot, flags);
   }
 
   /** X17: the lots of a side that money or margin covers. `reserved` is what the order in `slot` holds. */
@@ -317,7 +322,9 @@ export class OrderExecutor {
     if (isSpot && terms.quote === 0) terms.quote = holdings.open(terms.subaccount, markets.get(terms.market, MARKET.quote));
     const { subaccount, market, base, quote } = terms;
     const { id, flags, price, size, tillMs, status } = order;
-    return orders.add({ subaccount, market, base, quote, id, flags, price, size, tillMs, status });
+    const slot = orders.add({ subaccount, market, base, quote, id, flags, price, size, tillMs, status });
+    terms.noteReferences(slot, flags);
+    return slot;
   }
 
   #validateParty(at: number, right: number, market: number): number {

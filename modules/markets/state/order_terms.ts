@@ -1,11 +1,12 @@
 /** What an order is checked against: the terms of its market, the best prices and the band from before the block, and the holdings of its
  *  subaccount. They are loaded once for the operations of a transaction that share a market and a subaccount. */
 
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
-import { MARKET, MARKET_ASSET, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";
+import { MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { Band } from "./reference.ts";
@@ -26,6 +27,9 @@ export class OrderTerms {
   quote = 0;
   clearing: Clearing | undefined;
   isInAuction = false;
+  /** X120 */
+  isPaused = false;
+  isSealedOnly = false;
   readonly #state: MarketsState;
   readonly #band = new Band();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
@@ -60,6 +64,20 @@ export class OrderTerms {
     this.#valueMax = subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) * unit || Number.POSITIVE_INFINITY;
     this.isInAuction = isInAuction(this.#state, market);
     this.#band.load(this.#state, market, timeMs);
+    if (this.#state.listener === undefined) return;
+    this.isPaused = subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > timeMs;
+    this.isSealedOnly = 1_000 * subaccounts.get(subaccount, SUBACCOUNT.sealedTillSecond) > timeMs;
+  }
+
+  /** X120: writes the references into the record of an order that is being accepted. */
+  noteReferences(order: number, flags: number): void {
+    if (this.#state.listener === undefined) return;
+    const { reference } = this.#band;
+    const words = this.#state.orders.records.prepare(order);
+    const at = recordOffset(order);
+    const nearer = (flags & ORDER_OPTIONS.sell) !== 0 ? Math.min(reference, this.#ask || reference) : Math.max(reference, this.#bid);
+    words[at + ORDER.reference] = reference;
+    words[at + ORDER.bookReference] = reference === 0 || this.clearing !== undefined ? reference : nearer;
   }
 
   /** X77: the limit with which an order is accepted. */

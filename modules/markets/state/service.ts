@@ -26,7 +26,9 @@ export interface Trade {
   readonly seller: number;
   readonly sellerFlags: number;
   readonly sellerOpen: number;
-  /** Written by `fill`, for the event: grains, negative for a rebate. Both start at 0. */
+  /** X120: neither side may get a rebate. It is false in `mayFill`. */
+  readonly isUnrewarded: boolean;
+  /** Written by `fill` for the event, and by `mayFill` for the listener: grains, negative for a rebate. Both start at 0. */
   buyerFee: number;
   sellerFee: number;
 }
@@ -66,6 +68,70 @@ export interface Clearing {
   triggeredOrders(market: number, send: SendOrder): void;
   /** Runs at the end of the market's step. False, like a throw in any call of the step, takes the step back and halts the market (X47). */
   check(market: number): boolean;
+}
+
+/** What `beforeFill` returns. `unrewarded`: the fill happens, without a rebate and without adding to anybody's volume (X27). */
+export const VERDICT = { fill: 0, unrewarded: 1, refuseBuyer: 2, refuseSeller: 3 } as const;
+
+export interface FillSide {
+  readonly subaccount: number;
+  /** Of ORDER_FLAGS. */
+  readonly flags: number;
+  readonly limit: number;
+  /** X54: the reference when the order was accepted; 0: there was none, or the order is forced. */
+  readonly reference: number;
+  /** The same, or in a spot market the best price of the order's own side before that block, if that is nearer to the other side. */
+  readonly bookReference: number;
+  /** Negative for a rebate. */
+  readonly fee: number;
+}
+
+/** A fill that is about to happen. The object is reused, so a listener must not keep it. */
+export interface PendingFill {
+  readonly market: number;
+  readonly isContract: boolean;
+  /** The quote asset, with its grains in a unit. */
+  readonly asset: number;
+  readonly unit: number;
+  readonly tickValue: number;
+  readonly price: number;
+  readonly size: number;
+  /** As in `Trade`. */
+  readonly taker: number;
+  /** The taker was not sealed, and no clearing has sent it. */
+  readonly isOpenTaker: boolean;
+  /** It belongs to an auction or to a `fillOrKill` order, and must not be refused. */
+  readonly isFirm: boolean;
+  /** Above 0, it is only a question: the fills with one number are those that a `fillOrKill` order would have. */
+  readonly trial: number;
+  readonly buyer: FillSide;
+  readonly seller: FillSide;
+}
+
+/** One module offers this as `callbacks: { fillListener }` (MK18). */
+export interface FillListener {
+  /** Runs before the first `beforeFill` of a market's step. An earlier step may have been taken back (X47). */
+  beginStep(): void;
+  /** Returns one of VERDICT. The order of a refused side ends with `paused`. */
+  beforeFill(fill: PendingFill): number;
+  /** Runs at the end of a step that had a `beginStep`. */
+  endStep(): void;
+  /** Money leaves a subaccount. False refuses that, unless it is forced. */
+  beforeOutflow(subaccount: number, asset: number, grains: number, isForced: boolean): boolean;
+  /** The slot may belong to another subaccount from the next block on. */
+  afterClose(subaccount: number): void;
+}
+
+/** X120: what the listener may do with an open subaccount. All but `endPausedOrders` also work in a market's step. */
+export interface Guarding {
+  setPause(subaccount: number, tillMs: number): void;
+  /** Ends the orders that a pause does not allow. */
+  endPausedOrders(subaccount: number): void;
+  /** Until then its takers must be sealed. The time is rounded up to a second. */
+  setSealedOnly(subaccount: number, tillMs: number): void;
+  sealedTillMsOf(subaccount: number): number;
+  /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54). */
+  spotWorthOf(subaccount: number, asset: number): number;
 }
 
 /** X64: a module offers this as `callbacks: { governor }`. The markets then ask it, in place of comparing the sender with the venue. */
@@ -169,6 +235,14 @@ export interface MarketsService {
   spotMarketsOf(base: number): readonly Market[];
   /** Ends all orders of a spot market. */
   endSpotOrders(market: number, reason: number): void;
+
+  /** X120: call it in an operation that takes money out of a subaccount at its owner's wish. If the listener refuses, it aborts the operation
+   *  with `withdrawalLimit`. A forced outflow is only counted. */
+  countOutflow(subaccount: number, asset: number, grains: number, options?: { readonly isForced: boolean }): void;
+  /** X120: the time until which a subaccount is paused. */
+  pausedTillMsOf(subaccount: number): number;
+  /** Only for the module that offers the `fillListener`. */
+  readonly guarding: Guarding;
 
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;

@@ -10,7 +10,7 @@ import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";
 import { MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { findMiddle, middleOf } from "./middle.ts";
-import { ORDER_FLAGS, type SendOrder } from "./service.ts";
+import { ORDER_FLAGS, type SendOrder, VERDICT } from "./service.ts";
 
 export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
 
@@ -25,6 +25,7 @@ export interface MarketWork {
 
 export class MarketTrading {
   readonly #step: MarketStep;
+  #trials = 0;
 
   constructor(step: MarketStep) {
     this.#step = step;
@@ -46,6 +47,7 @@ export class MarketTrading {
       this.#crossAtMid(sealed);
       this.#takeAll(sealed);
       clearing?.triggeredOrders(market, this.#sender(ORDER_FLAGS.triggered));
+      step.listener.fill.isOpenTaker = true;
       this.#takeAll(open);
     } else {
       for (const takers of [sealed, open]) {
@@ -179,10 +181,39 @@ export class MarketTrading {
     const { fillOrKillOrdersMax, fillOrKillOrdersMin } = state.limits;
     const looksMax = room.vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
     const { trades, looks } = this.#tradesToFill(order, looksMax);
-    if (trades !== undefined && trades <= tradesLeft + (state.version > 1 ? 1 : 0)) return undefined;
+    if (trades !== undefined && trades <= tradesLeft + (state.version > 1 ? 1 : 0)) {
+      const reason = this.#step.listener.isOn ? this.#whyRefused(order) : undefined;
+      if (reason !== undefined) room.vainLooks -= looks;
+      return reason;
+    }
     room.vainLooks -= looks;
     const isCutShort = looks === looksMax && looksMax < fillOrKillOrdersMax;
     return trades !== undefined || isCutShort ? GONE_REASONS.room : this.#whyUnfilled(order);
+  }
+
+  /** X120: the listener hears of all fills of a fillOrKill order beforehand, since it cannot refuse one of them alone. */
+  #whyRefused(order: number): number | undefined {
+    const step = this.#step;
+    const { book, market } = step;
+    const isSell = step.isSell(order);
+    const trial = ++this.#trials;
+    let missing = step.sizeOf(order);
+    for (let price = book.best(market, !isSell); ; price = book.worse(market, !isSell, price)) {
+      const first = book.first(market, !isSell, price);
+      let resting = first;
+      do {
+        if (this.#whyNoTrade(order, resting) === undefined) {
+          const [buyer, seller] = isSell ? [resting, order] : [order, resting];
+          const size = Math.min(missing, step.sizeOf(resting));
+          const verdict = step.verdictInTrial({ buyer, seller, price, taker: isSell ? "sell" : "buy" }, { size, trial });
+          if (verdict > VERDICT.unrewarded)
+            return isSell === (verdict === VERDICT.refuseSeller) ? GONE_REASONS.paused : GONE_REASONS.unfilled;
+          missing -= size;
+          if (missing === 0) return undefined;
+        }
+        resting = book.behind(resting);
+      } while (resting !== first);
+    }
   }
 
   /** Returns how many trades would fill the order, and how many resting orders were scanned. `trades` is undefined if the first

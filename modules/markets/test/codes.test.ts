@@ -183,7 +183,8 @@ const ROWS: readonly Row[] = [
 ];
 
 t.test("X19: every code of the markets has a row, and a meaning", async (t) => {
-  const shown = new Set(ROWS.map(({ code }) => code));
+  // Only a listener brings the last three about (X120). modules/guards/test shows each.
+  const shown = new Set([...ROWS.map(({ code }) => code), "subaccountPaused", "withdrawalLimit", "sealedOnly"]);
   t.strictSame(
     Object.keys(MARKET_CODES).filter((name) => !shown.has(name as MarketCodeName)),
     [],

@@ -1,0 +1,38 @@
+/** Connects the guards to the kernel and to the markets (SPEC.md). */
+
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { guards } from "../api.ts";
+import type { GuardsContext } from "./context.ts";
+import { GuardsListener } from "./listener.ts";
+import { beginBlock, pause, resume, setLimits } from "./pauses.ts";
+import { lift, protect, rescue, strikeChange } from "./protection.ts";
+import { createQueries } from "./queries.ts";
+
+/** Ending an order calls margin, whose work differs between nodes. The limits of the markets and of this module bound it instead. */
+const UNREACHED = Number.MAX_SAFE_INTEGER;
+/** X57: a week. */
+const MEASURE_SECONDS_MAX = 604_800;
+
+export const state = implement(guards, (context: GuardsContext) => ({
+  operations: {
+    setLimits: decoded(context, "setLimits", (input) => setLimits(context, input)),
+    pause: decoded(context, "pause", (input) => pause(context, input)),
+    resume: decoded(context, "resume", (input) => resume(context, input)),
+    protect: decoded(context, "protect", (input) => protect(context, input)),
+    strikeChange: decoded(context, "strikeChange", (input) => strikeChange(context, input)),
+    lift: decoded(context, "lift", (input) => lift(context, input)),
+    rescue: decoded(context, "rescue", (input) => rescue(context, input)),
+  },
+  queries: createQueries(context),
+  callbacks: { fillListener: new GuardsListener(context) },
+  activate() {
+    const { pauseSeconds, sealedSeconds, changeSeconds, lossUnitsMin } = context.parameters;
+    if (
+      Math.min(pauseSeconds, changeSeconds, lossUnitsMin) < 1 ||
+      Math.max(pauseSeconds, sealedSeconds, changeSeconds) > MEASURE_SECONDS_MAX
+    )
+      throw new Error(`guards: pauseSeconds, changeSeconds and lossUnitsMin must be above 0, and no time above ${MEASURE_SECONDS_MAX} s`);
+  },
+  beginBlock: () => beginBlock(context),
+  work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, callback: UNREACHED },
+}));

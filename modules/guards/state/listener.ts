@@ -1,0 +1,83 @@
+/** The guards as the markets' listener (X120). What it keeps in memory lasts for one market's step. */
+
+import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import { type FillListener, type PendingFill, VERDICT } from "../../markets/state/service.ts";
+import type { GuardsContext } from "./context.ts";
+import { SideLoss } from "./losses.ts";
+import { countFrontRun, countWash, Takers } from "./patterns.ts";
+import { forgetSubaccount, startPause } from "./pauses.ts";
+import { countOutflow } from "./protection.ts";
+import { Tally } from "./tally.ts";
+
+export class GuardsListener implements FillListener {
+  readonly #context: GuardsContext;
+  readonly #buyer: SideLoss;
+  readonly #seller: SideLoss;
+  readonly #takers = new Takers();
+  /** The first `#used` are those of this step, in the order of their first fill. */
+  readonly #tallies: Tally[] = [];
+  #used = 0;
+  /** By the slot of a subaccount, its position in `#tallies`. It counts only if the tally there has that slot. */
+  #positions = new Uint32Array(1_024);
+  readonly #step = { market: 0, unit: 0 };
+
+  constructor(context: GuardsContext) {
+    this.#context = context;
+    this.#buyer = new SideLoss(context, 1);
+    this.#seller = new SideLoss(context, -1);
+  }
+
+  beginStep(): void {
+    this.#used = 0;
+    this.#takers.clear();
+  }
+
+  /** The taker is looked at first, so that one who is refused costs no maker its order. */
+  beforeFill(fill: PendingFill): number {
+    const buyer = this.#tallyOf(fill.buyer.subaccount, fill);
+    const seller = this.#tallyOf(fill.seller.subaccount, fill);
+    const isSellerFirst = fill.taker === EVENT_TAKERS.sell;
+    if (isSellerFirst && !this.#seller.allows(seller, fill.seller, fill)) return VERDICT.refuseSeller;
+    if (!this.#buyer.allows(buyer, fill.buyer, fill)) return VERDICT.refuseBuyer;
+    if (!isSellerFirst && !this.#seller.allows(seller, fill.seller, fill)) return VERDICT.refuseSeller;
+    this.#buyer.count(buyer, fill);
+    this.#seller.count(seller, fill);
+    if (fill.trial !== 0) return VERDICT.fill;
+    this.#takers.count(buyer, seller, fill);
+    return countWash(this.#context, buyer, seller, fill) ? VERDICT.unrewarded : VERDICT.fill;
+  }
+
+  endStep(): void {
+    const context = this.#context;
+    for (let position = 0; position < this.#used; position++) {
+      const tally = this.#tallies[position] as Tally;
+      const { slot, asset, pausingLoss: loss, limit } = tally;
+      countFrontRun(context, tally, this.#step);
+      if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
+      tally.store(context);
+    }
+  }
+
+  beforeOutflow(subaccount: number, asset: number, grains: number, isForced: boolean): boolean {
+    return countOutflow(this.#context, { slot: subaccount, asset, grains, isForced });
+  }
+
+  afterClose(subaccount: number): void {
+    forgetSubaccount(this.#context, subaccount);
+  }
+
+  #tallyOf(slot: number, fill: PendingFill): Tally {
+    if (slot >= this.#positions.length) {
+      const grown = new Uint32Array(2 * slot);
+      grown.set(this.#positions);
+      this.#positions = grown;
+    }
+    const position = this.#positions[slot] as number;
+    if (position < this.#used && (this.#tallies[position] as Tally).slot === slot) return this.#tallies[position] as Tally;
+    this.#step.market = fill.market;
+    this.#step.unit = fill.unit;
+    if (this.#used === this.#tallies.length) this.#tallies.push(new Tally());
+    this.#positions[slot] = this.#used;
+    return (this.#tallies[this.#used++] as Tally).load(this.#context, slot, fill.asset);
+  }
+}

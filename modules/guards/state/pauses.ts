@@ -1,0 +1,112 @@
+/** X68, X123: how a pause begins and ends, and who sets a subaccount's limits. The markets keep its end, and enforce it. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
+import { protectionOf } from "./protection.ts";
+import { Tally, talliedAssetsOf } from "./tally.ts";
+
+/** X123: what one block does for earlier pauses. */
+const ENDED_ORDERS_MAX = 65_536;
+const PAUSES_MAX = 1_000;
+
+export const NO_LIMITS: Row<"limits"> = { lossUnits: 0, monitor: NOBODY };
+
+export function setLimits(context: GuardsContext, { owner, subaccount, ...limits }: Input<"setLimits">): Outcome {
+  const { markets, tables, emit } = context;
+  const slot = markets.subaccountOf(owner, subaccount);
+  const refusal = slot === 0 ? "subaccountNotFound" : whyNotInCharge(context, owner);
+  if (refusal !== undefined) return refusal;
+  removeLimits(context, slot);
+  if (limits.lossUnits !== 0 || limits.monitor !== NOBODY) {
+    if (tables.limits.count >= ROWS_MAX.limits) return "noRoom";
+    tables.limits.put({ slot }, limits);
+  }
+  if (limits.monitor !== NOBODY) tables.monitors.put({ monitor: limits.monitor, slot }, {});
+  emit.limitsSet({ owner, subaccount, ...limits });
+  return "ok";
+}
+
+export function pause(context: GuardsContext, { owner, subaccount, reason }: Input<"pause">): Outcome {
+  const { markets, tables, sender } = context;
+  const slot = markets.subaccountOf(owner, subaccount);
+  if (slot === 0) return "subaccountNotFound";
+  const allowed = { owner, secondKey: protectionOf(context, owner)?.secondKey, monitor: tables.limits.get({ slot })?.monitor };
+  const why = (["owner", "secondKey", "monitor"] as const).find((role) => allowed[role] === sender.id);
+  if (why === undefined) return "mayNotPause";
+  startPause(context, slot, { why, asset: 0, loss: 0, limit: 0, reason });
+  return "ok";
+}
+
+export function resume(context: GuardsContext, { owner, subaccount }: Input<"resume">): Outcome {
+  const { markets, block, emit } = context;
+  const slot = markets.subaccountOf(owner, subaccount);
+  const refusal = slot === 0 ? "subaccountNotFound" : whyNotInCharge(context, owner);
+  if (refusal !== undefined) return refusal;
+  if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
+  // An order from before the pause must not come back to life.
+  if (context.tables.ending.has({ slot })) return "stillEnding";
+  removePause(context, slot);
+  markets.guarding.setPause(slot, 0);
+  for (const asset of talliedAssetsOf(context, slot)) {
+    const tally = new Tally().load(context, slot, asset);
+    tally.net = tally.gross = 0;
+    tally.store(context);
+  }
+  emit.resumed({ owner, subaccount });
+  addToTotal(context, "resumed");
+  return "ok";
+}
+
+/** Its orders end in the next block. In a full table the pause holds all the same, and is not listed. */
+export function startPause(context: GuardsContext, slot: number, cause: Row<"pauses">): void {
+  const { markets, tables, block, parameters, emit } = context;
+  const tillMs = block.timeMs + 1_000 * parameters.pauseSeconds;
+  removePause(context, slot);
+  markets.guarding.setPause(slot, tillMs);
+  if (tables.pauses.count < ROWS_MAX.pauses) tables.pauses.put({ tillMs, slot }, cause);
+  if (tables.ending.count < ROWS_MAX.pauses) tables.ending.put({ slot }, {});
+  emit.paused({ ...idAt(context, slot), ...cause, tillMs });
+  addToTotal(context, "paused");
+}
+
+export function beginBlock(context: GuardsContext): void {
+  const { tables, markets, block } = context;
+  let left = ENDED_ORDERS_MAX;
+  for (const { key } of tables.ending.count === 0 ? [] : tables.ending.list({ limit: PAUSES_MAX }).entries) {
+    if (left <= 0) break;
+    left -= markets.openOrderCount(key.slot);
+    markets.guarding.endPausedOrders(key.slot);
+    tables.ending.delete(key);
+  }
+  for (let removed = 0; removed < PAUSES_MAX && tables.pauses.count > 0; removed++) {
+    const [first] = tables.pauses.list({ limit: 1 }).entries;
+    if (first === undefined || first.key.tillMs > block.timeMs) break;
+    tables.pauses.delete(first.key);
+  }
+}
+
+/** X123: the next subaccount in this slot inherits nothing. */
+export function forgetSubaccount(context: GuardsContext, slot: number): void {
+  removePause(context, slot);
+  removeLimits(context, slot);
+  for (const asset of talliedAssetsOf(context, slot)) context.tables.tallies.delete({ slot, asset });
+}
+
+/** X69: a second key takes the owner's place. */
+function whyNotInCharge(context: GuardsContext, owner: AccountId): Outcome | undefined {
+  const secondKey = protectionOf(context, owner)?.secondKey;
+  if (context.sender.id === (secondKey ?? owner)) return undefined;
+  return secondKey === undefined ? "notOwner" : "notSecondKey";
+}
+
+function removePause({ markets, tables }: GuardsContext, slot: number): void {
+  tables.pauses.delete({ tillMs: markets.pausedTillMsOf(slot), slot });
+  tables.ending.delete({ slot });
+}
+
+function removeLimits({ tables }: GuardsContext, slot: number): void {
+  const monitor = tables.limits.get({ slot })?.monitor;
+  if (monitor === undefined) return;
+  tables.limits.delete({ slot });
+  tables.monitors.delete({ monitor, slot });
+}

@@ -1,0 +1,190 @@
+/** Pauses on a real ledger. A lot is worth a dollar at the first price, so a fill of n lots that is 1% off loses n cents. */
+
+import t from "tap";
+import { BTC, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/test/margin_world.ts";
+import { about, eventsOf, GuardsWorld } from "./guards_world.ts";
+
+const filled = ({ marketEvents }) => marketEvents.reduce((lots, event) => lots + (event.type === "fill" ? event.size : 0), 0);
+const gone = ({ marketEvents }) => marketEvents.flatMap((event) => (event.type === "gone" ? [event.why] : []));
+const makes = (side, size, price, fields = {}) => order(side, size, price, { mode: "postOnly", ...fields });
+const takes = (side, size, price, fields = {}) => order(side, size, price, { mode: "immediateOrCancel", ...fields });
+const spot = { market: SPOT };
+
+/** Alice has 20,000 dollars, and carol is her agent. */
+function perps(options = {}) {
+  const world = new GuardsWorld(options).open("alice", 20_000).open("bob", 10_000_000);
+  const rights = { type: "agentSet", subaccount: 0, market: 0xffff_ffff, key: idOf("carol"), rights: "trade", tillMs: 0 };
+  world.must(["carol", { type: "agentServe", subaccount: 0, owner: idOf("alice") }], ["alice", rights]);
+  return world;
+}
+
+/** The reference is 100.00. */
+function spots(dollars = 10_000) {
+  const world = new GuardsWorld().openSpot("alice", dollars).openSpot("bob", 10_000_000).openSpot("carol", 10_000_000);
+  world.must(["bob", makes("sell", 100, 10_000, spot)], ["carol", takes("buy", 100, 10_000, spot)]);
+  return world;
+}
+
+/** Alice's agent buys 10,000 lots 5% above the mark, and so loses 500 dollars. */
+const overpay = (world, size = 10_000) => world.must(["bob", makes("sell", size, 10_500)], ["carol", takes("buy", size, 10_500)]);
+
+t.test("X68: a bot loses a tenth of its worth, the next fill does not happen, and only the owner resumes", async (t) => {
+  const world = perps();
+  world.must(["carol", makes("buy", 100, 9_900, { market: ETH })]);
+  for (let round = 0; round < 4; round++) t.equal(filled(overpay(world)), 10_000);
+  world.must(["carol", makes("sell", 100, 10_900, { isReduceOnly: true })]);
+  world.addTwin();
+  const refused = overpay(world);
+  t.strictSame([filled(refused), gone(refused)], [0, ["paused"]]);
+  t.match(eventsOf(refused), [{ name: "paused", owner: idOf("alice"), why: "loss", tillMs: world.timeMs + 900_000 }]);
+  t.equal(world.health("alice").equity, 18_000 * DOLLAR);
+  world.addTwin();
+  t.strictSame(gone(world.run()), ["paused"], "the reduce-only order stays");
+  const quote = { type: "quote", subaccount: 0, market: BTC, layer: 0, bid: 9_000, bidSize: 100, ask: 0, askSize: 0, tillMs: 0, number: 0 };
+  const tried = [
+    ["carol", takes("buy", 100, 10_000)],
+    ["alice", quote],
+    ["carol", about("resume", "alice")],
+    ["bob", about("resume", "alice")],
+    ["carol", about("setLimits", "alice", { lossUnits: 1e9 })],
+  ];
+  t.strictSame(world.run(tried).codes, ["subaccountPaused", "subaccountPaused", "notOwner", "notOwner", "notOwner"]);
+  const resumed = world.must(["alice", about("resume", "alice")], ["carol", takes("buy", 10_000, 10_500)]);
+  t.equal(filled(resumed), 10_000, "at once, and with a new count");
+  t.equal(world.send("alice", about("resume", "alice")), "notPaused");
+  t.match(world.ask("overview", {}), { paused: 1, resumed: 1, pausedNow: 0 });
+});
+
+t.test("X57, X122: a paused subaccount cancels, deposits and reduces within m/2, and the pause ends by itself", async (t) => {
+  const world = perps({ parameters: { pauseSeconds: 3 } });
+  world.trade("alice", "bob", 1_000);
+  world.must(["alice", about("pause", "alice")]);
+  world.must(
+    ["carol", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }],
+    ["alice", op("deposit", { asset: USD, grains: 1 })],
+  );
+  const closeAt = (price) => world.must(["bob", makes("buy", 100, price)], ["carol", takes("sell", 100, price, { isReduceOnly: true })]);
+  t.strictSame([filled(closeAt(9_749)), filled(closeAt(9_750))], [0, 100]);
+  for (let second = 0; second < 4; second++) world.second();
+  t.equal(world.send("carol", makes("buy", 100, 9_000)), "ok");
+  t.match(world.ask("overview", {}), { pausedNow: 0 });
+});
+
+t.test("X121: fees count, the count drains in ten minutes, and an owner's limit replaces the default", async (t) => {
+  const world = perps({ fees: { takerPpm: 1_000 } });
+  world.must(["alice", about("setLimits", "alice", { lossUnits: 600 })]);
+  overpay(world);
+  t.match(world.status("alice").counts, [{ loss: 510.5 * DOLLAR, limit: 600 * DOLLAR }]);
+  world.run([], 300_000);
+  t.equal(world.status("alice").counts[0].loss, 255.25 * DOLLAR);
+  world.run([], 300_000);
+  t.equal(world.status("alice").counts[0].loss, 0);
+  const other = perps();
+  other.must(["alice", about("setLimits", "alice", { lossUnits: 499 })]);
+  t.equal(filled(overpay(other)), 0);
+});
+
+t.test("X68: a thief gains nothing by quotes, triggers, many fills in a block, or another market", async (t) => {
+  const quoting = perps();
+  t.equal(filled(quoting.must(["carol", makes("buy", 50_000, 10_500)], ["bob", takes("sell", 50_000, 10_500)])), 0);
+  const triggering = perps();
+  const stop = { id: 1, market: BTC, side: "buy", kind: "stop", isReduceOnly: false, triggerPrice: 10_001, limit: 10_500, size: 50_000 };
+  triggering.must(["carol", op("placeTrigger", stop)], ["bob", makes("sell", 50_000, 10_500)]);
+  t.strictSame(gone(triggering.second({ [BTC]: 10_001 })), ["paused"]);
+  const splitting = perps();
+  const both = (make) => [BTC, ETH].flatMap((market) => Array.from({ length: 30 }, () => make({ market })));
+  const outcome = splitting.must(
+    ["bob", ...both((at) => makes("sell", 1_000, 10_500, at))],
+    ["carol", ...both((at) => takes("buy", 1_000, 10_500, at))],
+  );
+  t.equal(filled(outcome), 40_000);
+  t.ok([quoting, triggering, splitting].every((world) => world.isPaused("alice") && !world.isPaused("bob")));
+});
+
+t.test("X120: a fillOrKill order is refused whole, for either side, and an auction's fill stands", async (t) => {
+  const asks = () => Array.from({ length: 3 }, () => makes("sell", 10_000, 10_900, spot));
+  const world = spots(100_000);
+  world.must(["alice", about("setLimits", "alice", { lossUnits: 2_000 })], ["bob", ...asks()]);
+  const killed = world.must(["alice", order("buy", 30_000, 10_900, { ...spot, mode: "fillOrKill" })]);
+  t.strictSame([filled(killed), gone(killed), world.isPaused("alice")], [0, ["paused"], true]);
+  world.must(["alice", about("resume", "alice")]);
+  t.equal(filled(world.must(["alice", order("buy", 20_000, 10_900, { ...spot, mode: "fillOrKill" })])), 20_000);
+  const making = spots(100_000);
+  const bids = Array.from({ length: 3 }, () => makes("buy", 10_000, 10_900, spot));
+  making.must(["alice", about("setLimits", "alice", { lossUnits: 2_000 }), ...bids]);
+  const unfilled = making.must(["bob", order("sell", 30_000, 10_900, { ...spot, mode: "fillOrKill" })]);
+  t.strictSame([filled(unfilled), gone(unfilled), making.isPaused("alice")], [0, ["unfilled"], false]);
+  making.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 1 }]);
+  const auction = [making.must(["bob", order("sell", 30_000, 10_900, spot)]), making.run()];
+  t.strictSame([filled(auction[0]) + filled(auction[1]), making.isPaused("alice")], [30_000, true]);
+});
+
+t.test("X68: in a spot market the limit is a tenth of all holdings, and a lagging reference hides no loss", async (t) => {
+  const world = spots(10_000);
+  const quotes = () => ["bob", makes("buy", 5_000, 10_400, spot), makes("sell", 5_000, 10_800, spot)];
+  world.run([], 60_000);
+  world.must(["bob", makes("sell", 100, 10_000, spot)], ["carol", takes("buy", 100, 10_000, spot)]);
+  let rounds = 0;
+  for (; !world.isPaused("alice") && rounds < 30; rounds++) {
+    world.must(quotes());
+    world.run([["alice", takes("buy", 5_000, 10_800, spot), takes("sell", 5_000, 10_400, spot)]]);
+  }
+  t.ok(rounds >= 9 && rounds <= 11, `each round loses 200 dollars and fees; it took ${rounds}`);
+});
+
+t.test("X121: nobody gets a maker paused by a moving mark, by round trips at a premium, or by a liquidation", async (t) => {
+  const world = perps();
+  world.must(["alice", about("setLimits", "alice", { lossUnits: 100 }), makes("buy", 50_000, 10_001)]);
+  world.second({ [BTC]: 9_300 });
+  t.equal(filled(world.must(["bob", takes("sell", 50_000, 9_300)])), 50_000);
+  const premium = perps();
+  for (let round = 0; round < 20; round++) {
+    premium.must(["alice", makes("buy", 50_000, 10_200), makes("sell", 50_000, 10_201)]);
+    t.equal(filled(premium.must(["bob", takes("sell", 50_000, 10_200), takes("buy", 50_000, 10_201)])), 100_000);
+  }
+  const falling = perps();
+  falling.must(["alice", about("setLimits", "alice", { lossUnits: 1 })]);
+  falling.trade("alice", "bob", 190_000);
+  falling.must(["bob", makes("buy", 190_000, 9_250)]);
+  t.ok(filled(falling.second({ [BTC]: 9_350 })) > 0);
+  t.notOk([world, premium, falling].some((each) => each.isPaused("alice")));
+});
+
+t.test("X121: nobody gets a spot maker paused by setting the reference and emptying the book", async (t) => {
+  const world = new GuardsWorld().openSpot("alice", 10_000).openSpot("bob", 10_000_000).openSpot("carol", 10_000_000);
+  world.must(["bob", makes("sell", 5_000_000, 9_200, spot)], ["carol", takes("buy", 5_000_000, 9_200, spot)]);
+  let lots = 0;
+  for (let round = 0; round < 20; round++) {
+    world.must(["alice", makes("buy", 9_000, 9_990, spot), makes("sell", 9_000, 10_010, spot)]);
+    lots += filled(world.must(["bob", takes("sell", 9_000, 9_990, spot)], ["carol", takes("buy", 9_000, 10_010, spot)]));
+  }
+  t.strictSame([lots, world.isPaused("alice")], [360_000, false]);
+  const joining = spots(100_000);
+  joining.must(["alice", about("setLimits", "alice", { lossUnits: 10 })], ["carol", makes("buy", 100, 10_800, spot)]);
+  joining.must(["alice", makes("buy", 50_000, 10_800, spot)]);
+  t.equal(filled(joining.must(["bob", takes("sell", 50_100, 10_800, spot)])), 50_100, "joining the best bid loses nothing");
+});
+
+t.test("X123: only the owner and its monitor pause, and the next subaccount in a slot inherits nothing", async (t) => {
+  const world = perps();
+  const pausing = (name) => world.send(name, about("pause", "alice", { reason: "odd sizes" }));
+  t.strictSame(["bob", "carol", "venue", "guardian", "dave"].map(pausing), Array(5).fill("mayNotPause"));
+  world.must(["alice", about("setLimits", "alice", { monitor: idOf("dave") }), makes("buy", 100, 10_000)]);
+  t.strictSame(world.ask("monitored", { monitor: idOf("dave"), from: 0 }).subaccounts, [{ owner: idOf("alice"), subaccount: 0 }]);
+  const outcome = world.run([
+    ["dave", about("pause", "alice", { reason: "odd sizes" })],
+    ["alice", about("resume", "alice")],
+    ["dave", about("resume", "alice")],
+    ["bob", takes("sell", 100, 10_000)],
+  ]);
+  t.strictSame([outcome.codes, filled(outcome)], [["ok", "stillEnding", "notOwner", "ok"], 0]);
+  t.match(world.status("alice").pause, [{ why: "monitor", reason: "odd sizes" }]);
+  world.must(["alice", about("setLimits", "alice")]);
+  t.equal(pausing("dave"), "mayNotPause");
+  const opening = { type: "subaccountOpen", subaccount: 0 };
+  world.must(["erin", opening, about("setLimits", "erin", { lossUnits: 1, monitor: idOf("erin") }), about("pause", "erin")]);
+  world.must(["erin", { type: "subaccountClose", subaccount: 0 }]);
+  world.must(["dave", opening]);
+  t.match(world.status("dave"), { lossUnits: 0, pause: { length: 0 } });
+  t.equal(world.send("erin", about("pause", "dave")), "mayNotPause");
+});

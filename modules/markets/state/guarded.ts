@@ -1,0 +1,62 @@
+/** X120: what the markets read and do for their listener. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { GRAINS_MAX } from "../limits.ts";
+import { HOLDING, MARKET, ORDER, SUBACCOUNT } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { type Guarding, ORDER_FLAGS } from "./service.ts";
+
+/** The flags of the orders that a paused subaccount keeps. */
+export const SURVIVES_PAUSE = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced;
+
+/** The checks of the service (X83). `checked` returns its argument, or throws. */
+interface Checks {
+  checked(subaccount: number): number;
+  beforeWrite(): void;
+  beforeChange(work: number): void;
+}
+
+export function createGuarding(state: MarketsState, { checked, beforeWrite, beforeChange }: Checks): Guarding {
+  const { subaccounts, orders } = state;
+  return {
+    setPause(subaccount, tillMs) {
+      beforeWrite();
+      subaccounts.setInteger(checked(subaccount), SUBACCOUNT.pausedTillMs, tillMs);
+    },
+    endPausedOrders(subaccount) {
+      beforeChange(1 + orders.lists.countOf(checked(subaccount)));
+      endPausedOrders(state, subaccount);
+    },
+    setSealedOnly(subaccount, tillMs) {
+      beforeWrite();
+      subaccounts.set(checked(subaccount), SUBACCOUNT.sealedTillSecond, Math.ceil(tillMs / 1_000));
+    },
+    sealedTillMsOf: (subaccount) => 1_000 * subaccounts.get(checked(subaccount), SUBACCOUNT.sealedTillSecond),
+    spotWorthOf: (subaccount, asset) => spotWorthOf(state, checked(subaccount), asset),
+  };
+}
+
+/** X84: in descending order of slot. */
+function endPausedOrders({ orders }: MarketsState, subaccount: number): void {
+  const slots: number[] = [];
+  for (let slot = orders.lists.firstOf(subaccount); slot !== 0; slot = orders.lists.next(slot)) slots.push(slot);
+  for (const slot of Uint32Array.from(slots).sort().reverse())
+    if ((orders.records.get(slot, ORDER.flags) & SURVIVES_PAUSE) === 0) orders.end(slot, GONE_REASONS.paused);
+}
+
+/** At most GRAINS_MAX. */
+function spotWorthOf({ holdings, markets }: MarketsState, subaccount: number, quote: number): number {
+  const held = new Map<number, number>();
+  for (let slot = holdings.firstOf(subaccount); slot !== 0; slot = holdings.next(slot))
+    held.set(holdings.records.get(slot, HOLDING.asset), holdings.free(slot) + holdings.reserved(slot));
+  let worth = held.get(quote) ?? 0;
+  held.delete(quote);
+  for (let market = 1; market <= markets.count && held.size > 0; market++) {
+    const [base, mean] = [markets.get(market, MARKET.base), markets.get(market, MARKET.mean)];
+    if (mean === 0 || markets.get(market, MARKET.quote) !== quote) continue;
+    const lots = Math.floor((held.get(base) ?? 0) / markets.getInteger(market, MARKET.lot));
+    worth = Math.min(GRAINS_MAX, worth + lots * mean * markets.getInteger(market, MARKET.tickValue));
+    held.delete(base);
+  }
+  return worth;
+}
