@@ -1,0 +1,57 @@
+/** What users and reporters can grow, and where it ends. */
+
+import t from "tap";
+import { encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../../../types/options/series.ts";
+import { violationsOf } from "../../margin/test/conservation.ts";
+import { BTC, DOLLAR, order } from "../../margin/test/margin_world.ts";
+import { FAR_MS, listOp, OptionsWorld, optionsOp } from "./options_world.ts";
+
+t.test("X33, MK20: only a report that would be stored is urgent", async (t) => {
+  const world = new OptionsWorld();
+  world.list();
+  const isUrgent = (sender, afterMs, expiryMs = FAR_MS) => {
+    const surfaces = encodeSurfaces([{ feed: 1, expiryMs, forward: 10_000, volatilities: SURFACE_POINTS.map(() => 600_000) }]);
+    const bytes = world.bytesOf([sender, optionsOp("report", { timeMs: world.timeMs + afterMs, surfaces })]);
+    return world.ledger.plain.urgentClaims(bytes, 0, bytes.length) !== undefined;
+  };
+  const claims = [
+    isUrgent("reporter 1", 1),
+    isUrgent("alice", 1),
+    isUrgent("reporter 1", -2_000),
+    isUrgent("reporter 1", 1, FAR_MS + 1_000),
+  ];
+  t.same(claims, [true, false, false, false]);
+});
+
+t.test("X93: settling series early makes no room for more on the same day", async (t) => {
+  const world = new OptionsWorld({ optionsLimits: { dailySeriesMax: 3 } });
+  world.must(["venue", listOp(), optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]);
+  t.same([world.send("venue", listOp()), world.run([["venue", listOp()]], 86_400_000).codes], ["noRoom", ["ok"]]);
+});
+
+t.test("X96: the series of an asset end at 2^48 grains, and no forward rises beyond three times that", async (t) => {
+  const world = new OptionsWorld({ terms: { capUnits: 560_000_000 } }).open("alice", 100_000_000).open("bob", 1_500_000_000);
+  const [market] = world.list({ strikes: [] });
+  const size = 300_000_000;
+  world.must(["bob", order("sell", size, 10_000, { market, mode: "postOnly" })], ["alice", order("buy", size, 10_000, { market })]);
+  t.equal(world.series(market).openInterest, Math.floor(2 ** 48 / DOLLAR));
+  const markAt = (price) => {
+    world.prices[BTC] = price;
+    world.until(world.timeMs + 4_000);
+    return [world.series(market).mark, world.ask("expiries", {}).expiries[0].status];
+  };
+  t.same([29_900, 30_100, 29_000].flatMap(markAt), [29_900, "live", 29_900, "stale", 29_000, "live"]);
+  t.same(violationsOf(world), []);
+});
+
+t.test("X67: vaults are listed in pages", async (t) => {
+  const world = new OptionsWorld().open("alice", 10_000);
+  const plans = Array.from({ length: LISTED_VAULTS_MAX + 1 }, (_, index) => {
+    const open = optionsOp("openVault", { subaccount: index + 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 10 * DOLLAR });
+    return ["alice", { type: "subaccountOpen", subaccount: index + 1 }, open] as const;
+  });
+  world.must(...plans);
+  const first = world.ask("vaults", { from: 0 });
+  t.same([first.vaults.length, first.next], [LISTED_VAULTS_MAX, LISTED_VAULTS_MAX + 1]);
+  t.match(world.ask("vaults", { from: first.next }), { vaults: { length: 1, 0: { vault: first.next, cash: 10 * DOLLAR } }, next: 0 });
+});
