@@ -8,6 +8,7 @@ import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
+import { lending } from "./lending/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
@@ -78,6 +79,10 @@ export const MODULES: readonly ModuleEntry[] = [
     api: options,
     state: () => import("./options/state/index.ts"),
     sim: () => import("./options/sim/index.ts"),
+  },
+  {
+    api: lending,
+    state: () => import("./lending/state/index.ts"),
   },
   {
     api: guards,

@@ -4,11 +4,13 @@ import type { AccountId } from "../../../types/ids.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { offersOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
 import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
+import { collateralValueOf, staleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { isDepositValid } from "./listing.ts";
+import { mulDivFloor } from "./numbers.ts";
 import { type Account, MODE, type Pool, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, grossValueOf, initialOf } from "./valuation.ts";
+import { debtOf, equityOf, grossValueOf, positionsInitialOf } from "./valuation.ts";
 
 export function deposit(store: Store, input: { readonly subaccount: number; readonly asset: number; readonly grains: number }): Outcome {
   const { bank, emit, sender } = store.context;
@@ -32,11 +34,11 @@ export function withdraw(store: Store, account: Account, grains: number, safeAcc
   const refusal = whyNotReleased(account, grains);
   if (refusal !== undefined) return refusal;
   const own = Math.min(grains, account.paidIn);
-  if (grains - own > allowanceOf(pool, block.timeMs)) return "allowanceUsedUp";
+  if (grains - own > allowanceOf(pool, block.timeMs) || grains > pool.held) return "allowanceUsedUp";
   if (safeAccount === undefined) markets.countOutflow(account.slot, pool.asset, grains);
   bank.pay({ to: safeAccount ?? sender.id, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
-  addCash(store, account, -grains);
+  takeOut(store, account, grains);
   account.paidIn -= own;
   pool.allowance -= grains - own;
   emit.withdrawn({ ...store.keyOf(account), asset: pool.asset, grains });
@@ -51,8 +53,8 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   if (typeof target === "string") return target;
   store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
-  addCash(store, account, -grains);
   addCash(store, target, grains);
+  takeOut(store, account, grains);
   account.paidIn -= own;
   addPaidIn(target, own);
   store.context.emit.moved({ ...store.keyOf(account), to, grains });
@@ -67,7 +69,7 @@ export function setMode(store: Store, account: Account, mode: "cross" | "isolate
 }
 
 export function closeAccount(store: Store, account: Account): Outcome {
-  if (account.cash !== 0 || account.positions.length + account.triggers.length > 0) return "notEmpty";
+  if (account.cash !== 0 || account.positions.length + account.triggers.length > 0 || account.collateral !== undefined) return "notEmpty";
   if (!store.context.markets.unclaim(account.slot)) return "notEmpty";
   store.removeAccount(account);
   return "ok";
@@ -122,13 +124,33 @@ export function whyNotReleased(account: Account, grains: number): MarginError | 
   return grains > releasableOf(account) ? "marginTooLow" : undefined;
 }
 
-const hasUnknownMark = ({ positions }: Account): boolean =>
+export const hasUnknownMark = ({ positions }: Account): boolean =>
   positions.some(({ size, contract }) => size !== 0 && (contract.status === STATUS.stale || contract.status === STATUS.grace));
 
+/** X39: it borrows what it lacks. */
+function takeOut(store: Store, account: Account, grains: number): void {
+  const before = debtOf(account);
+  addCash(store, account, -grains);
+  const borrowed = debtOf(account) - before;
+  if (borrowed > 0) account.collateral?.rules.noteBorrowed(account.slot, borrowed);
+}
+
 function releasableOf(account: Account): number {
+  const { collateral, pool } = account;
+  const equity = equityOf(account);
+  if (collateral === undefined) return Math.max(0, equity - keptOf(account));
+  const value = collateralValueOf(collateral, "lotValue");
+  const spare = value - staleValueOf(collateral) - keptOf(account);
+  // X109: a debt and its initial margin are eleven tenths of it.
+  const debtMax = spare <= 0 ? spare : Math.min(mulDivFloor(spare, 10, 11), debtOf(account) + collateral.rules.creditOf(pool.asset));
+  return Math.max(0, equity - value + debtMax);
+}
+
+/** X35: the equity that a withdrawal must leave for positions, orders and triggers. */
+export function keptOf(account: Account): number {
   const forTriggers = account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
   const forSeries = account.rules?.reserveOf(account) ?? 0;
-  return Math.max(0, equityOf(account) - Math.max(initialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers, forSeries));
+  return Math.max(positionsInitialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers, forSeries);
 }
 
 /** X30: the margin account of a subaccount of the sender, which exists. */

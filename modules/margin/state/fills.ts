@@ -3,12 +3,13 @@
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import { CANCEL, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
 import { addCash, changePosition } from "./bookings.ts";
+import { type Collateral, collateralValueOf, debtNeedOf, staleValueOf } from "./collateral.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen } from "./orders.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { capLotsOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf } from "./valuation.ts";
+import { capLotsOf, discountOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf } from "./valuation.ts";
 
 const SENT = ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
 const ONLY_REDUCES = ORDER_FLAGS.forced | ORDER_FLAGS.reduceOnly;
@@ -194,7 +195,11 @@ function feeAt(side: Side, contract: Contract, size: number, price: number, take
 /** X35: does the fill stand for this side? `longs` is the open interest after it. */
 function stands(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
   const { account, held } = side;
-  const equity = side.equityAfter(contract, size, price) - side.fee;
+  let equity = side.equityAfter(contract, size, price) - side.fee;
+  if (account.collateral !== undefined && !side.isForced && !closesNearMark(side, contract, size, price)) {
+    equity = equityBesideDebt(side, account.collateral, equity);
+    if (equity < 0) return false;
+  }
   const rules = contract.rules ?? account.rules;
   if (rules !== undefined && !account.isFund) {
     const { isForced, isAuction } = side;
@@ -211,4 +216,16 @@ function stands(side: Side, contract: Contract, size: number, price: number, lon
   if (size > side.reducible || equity < 0) return false;
   const maintenance = maintenanceOf(account);
   return !isProductBelow(equity, maintenance, side.equity, maintenance - keepOf(contract, held) + keepOf(contract, after));
+}
+
+const closesNearMark = (side: Side, contract: Contract, size: number, price: number): boolean =>
+  size <= side.reducible && (side.isSell ? contract.price.mark - price : price - contract.price.mark) <= discountOf(contract);
+
+/** X109, X110: what is left of `equity`, that after a fill, for the margin of positions. -1 if the pool does not lend what the fill needs. */
+function equityBesideDebt(side: Side, collateral: Collateral, equity: number): number {
+  const value = collateralValueOf(collateral, "lotValue");
+  const debt = Math.max(0, value - equity);
+  const borrowed = Math.max(0, debt - Math.max(0, value - side.equity));
+  if (debt > 0 && borrowed >= collateral.rules.creditOf(side.account.pool.asset)) return -1;
+  return equity - debtNeedOf(debt) - staleValueOf(collateral);
 }

@@ -8,7 +8,7 @@ import { emitLiquidating } from "./events.ts";
 import { smallest } from "./numbers.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
 import type { Store } from "./store.ts";
-import { discountOf, equityOf, hasActiveLots, keepOf, maintenanceOf, rankOf } from "./valuation.ts";
+import { discountOf, equityOf, hasActiveLots, keepOf, maintenanceOf, positionsMaintenanceOf, rankOf } from "./valuation.ts";
 
 /** Above every slot of a subaccount, so that a rank and a slot make one number that sorts by both. */
 const SLOTS = 2 ** 26;
@@ -82,7 +82,7 @@ const forcedSizeOf = ({ pool, notional }: Contract, lots: number): number =>
 /** X98: the active perpetual or future whose forced order lowers the portfolio's maintenance margin the most, if any does. */
 function mostRelievingOf(account: Account): Contract | undefined {
   let chosen: Contract | undefined;
-  let least = maintenanceOf(account);
+  let least = positionsMaintenanceOf(account);
   for (const { contract, size } of account.positions) {
     if (size === 0 || !contract.isActive || contract.isOption) continue;
     const lots = -Math.sign(size) * forcedSizeOf(contract, Math.abs(size));

@@ -111,7 +111,7 @@ export function collectFees(store: Store, asset: number): Outcome {
   const pool = store.pools.get(asset);
   if (pool === undefined) return "wrongAsset";
   const grains = pool.fees;
-  if (grains === 0) return "badAmount";
+  if (grains === 0 || grains > pool.held) return "badAmount";
   bank.pay({ to: markets.parameters.venue, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
   pool.fees = 0;
@@ -157,7 +157,7 @@ function areTermsValid({ context, contracts }: Store, terms: Terms & Pick<Openin
 }
 
 /** X45: the fund's account, which an earlier contract may have left. Undefined if the markets have no room for it. */
-function openFund(
+export function openFund(
   store: Store,
   pool: Pool,
   { feed, subaccount }: { readonly feed: number; readonly subaccount: number },

@@ -5,6 +5,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { HELD_MAX } from "../limits.ts";
 import { addCash, changePosition, payIn } from "./bookings.ts";
+import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
@@ -65,9 +66,11 @@ function passToFunds(store: Store, account: Account): void {
   endOrders(store, account);
   const positions = account.positions.filter(({ size }) => size !== 0);
   const losses = positions.map(lossOf);
-  const equity = equityOf(account);
   const loss = sumOf(losses);
-  const parts = losses.map((each) => mulDivFloor(equity, each, loss));
+  passToLenders(account, loss);
+  if (positions.length === 0) return;
+  const equity = equityOf(account);
+  const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(equity, each, loss)));
   const largest = losses.indexOf(Math.max(...losses));
   parts[largest] = (parts[largest] as number) + equity - sumOf(parts);
   for (const [index, { contract, size }] of positions.entries()) {
@@ -83,6 +86,16 @@ function passToFunds(store: Store, account: Account): void {
   store.editPool(pool);
   pool.bankrupt++;
   pool.fundPaid += deficit;
+}
+
+/** X112: the lenders get the collateral, and a part of the equity in proportion to its loss beside that of the positions. */
+function passToLenders(account: Account, positionsLoss: number): void {
+  const { collateral } = account;
+  if (collateral === undefined) return;
+  const value = collateralValueOf(collateral, "lotValue");
+  const loss = Math.max(0, value - collateralValueOf(collateral, "watched"));
+  const part = loss === 0 ? 0 : mulDivFloor(equityOf(account), loss, loss + positionsLoss);
+  collateral.rules.seize(account.slot, value - part);
 }
 
 /** The markets call the clearing for each order, in a scope of its own. */

@@ -44,6 +44,7 @@ export function advanceSecond(store: Store): void {
     setStatus(store, contract, results.get(contract) === "moved" ? STATUS.live : waiting);
   }
   store.series.rules?.endSecond();
+  store.collateral?.endSecond();
   for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
   tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
   cancelOrdersOfUnsafe(store);
@@ -107,6 +108,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   const isKept = store.context.attempt(() => {
     const dated = store.series.rules?.planMoves(moves);
     for (const { contract, price } of [...moves, ...(dated?.moves ?? [])]) contract.watched = price;
+    store.collateral?.planMoves();
     store.watch.notePrices();
     const contracts = moves.map(({ contract }) => contract);
     result = absorbLosses(store, contracts) ? "moved" : "waiting";
@@ -116,6 +118,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
       contract.fundingPpm = fundingPpm;
     }
     if (result === "moved") dated?.commit();
+    if (result === "moved") store.collateral?.commitMoves();
     watchPresentPrices(store);
     return checkStep(store, "new marks");
   });
@@ -124,7 +127,8 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   return isKept ? result : "failed";
 }
 
-function watchPresentPrices({ contracts, series, watch }: Store): void {
+function watchPresentPrices({ contracts, series, collateral, watch }: Store): void {
+  collateral?.watchPresent();
   for (const contract of [...contracts, ...series.all]) contract.watched = contract.price;
   watch.notePrices();
 }

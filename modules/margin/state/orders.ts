@@ -3,10 +3,11 @@
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
+import { debtNeedOf } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, initialOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
+import { debtOf, equityOf, initialOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
 
 /** X67, X93: 0, or the code of the markets that refuses an order whatever its size. */
 export function refusalOf(account: Account, contract: Contract, flags: number, price: number): number {
@@ -61,7 +62,7 @@ function spareBeside(account: Account, contract: Contract): number {
   for (const position of account.positions) {
     if (position.contract !== contract) spare -= needOf(position.contract, worstOf(position));
   }
-  return spare;
+  return spare - debtNeedOf(debtOf(account));
 }
 
 /** Adds open lots and whole orders to a position that is being edited. Both are negative where they end. */

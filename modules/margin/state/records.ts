@@ -4,6 +4,7 @@ import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
+import type { Collateral } from "./collateral.ts";
 import { WORD } from "./numbers.ts";
 import type { SeriesRules } from "./series.ts";
 
@@ -198,6 +199,8 @@ export class Account implements Row {
   rules: SeriesRules | undefined = undefined;
   /** X67: its owner only trades with it. */
   isVault = false;
+  /** X38: set while it has any. */
+  collateral: Collateral | undefined = undefined;
 
   constructor(slot: number, pool: Pool) {
     this.slot = slot;
@@ -210,7 +213,7 @@ export class Account implements Row {
 
   /** X41: no bound on the prices of its perpetuals tells when something is due, so it is valued at every change of a price. */
   get isScanned(): boolean {
-    return this.rules !== undefined;
+    return this.rules !== undefined || this.collateral !== undefined;
   }
 
   positionIn(contract: Contract): Position | undefined {

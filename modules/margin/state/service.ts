@@ -8,11 +8,23 @@ export interface MarginService {
   readonly store: Store;
 }
 
-export { LOT_VALUE_MAX, LOTS_MAX, MARK_MAX, POSITION_UNITS_MIN } from "../limits.ts";
-export { openAccount, ownSlotOf, whyNotReleased, withdraw } from "./accounts.ts";
-export { addCash, changePosition } from "./bookings.ts";
+export {
+  GAP_MS,
+  GRACE_MS,
+  HELD_MAX,
+  LOT_VALUE_MAX,
+  LOTS_MAX,
+  MARK_MAX,
+  POSITION_UNITS_MIN,
+  PRICE_MAX,
+  SHARE_UNITS_MIN,
+} from "../limits.ts";
+export { hasUnknownMark, keptOf, openAccount, ownSlotOf, whyNotReleased, withdraw } from "./accounts.ts";
+export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
+export * from "./collateral.ts";
 export { emitClosed } from "./events.ts";
+export { isDepositValid, openFund } from "./listing.ts";
 export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";

@@ -5,6 +5,7 @@ import type { ValuesOf, WordTable } from "../../../ledger/modules/interface.ts";
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import { MARKET_STATES, type MarketAsset } from "../../../types/markets/markets.ts";
 import type { MarginLimits } from "../limits.ts";
+import type { CollateralRules } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { type AccountKey, Keys } from "./keys.ts";
 import { Account, Contract, type Listing, MODE, Pool, Position, type Row, STATUS, type Trigger } from "./records.ts";
@@ -26,6 +27,7 @@ export class Store implements Undoable {
   readonly offers = new Map<number, number>();
   readonly watch: WatchList = new WatchList(this);
   readonly series = new SeriesList();
+  collateral: CollateralRules | undefined;
   /** The perpetuals, by market. */
   contracts: readonly Contract[] = [];
   /** MC1: the grains that the flushed edits since the last check have created. */
@@ -319,6 +321,7 @@ export class Store implements Undoable {
   #loadPool(asset: number): void {
     const { tables, markets } = this.context;
     const entry = tables.pools.find(Uint32Array.of(asset), 0);
+    this.collateral?.loadPrices(asset);
     if (entry === 0) return void this.pools.delete(asset);
     const pool = this.pools.get(asset) ?? new Pool(markets.asset(asset) as MarketAsset);
     this.pools.set(asset, pool);
@@ -382,6 +385,7 @@ export class Store implements Undoable {
     });
     this.series.noteHolder(account);
     account.isVault = this.series.rules?.isVault(account.slot) ?? false;
+    account.collateral = this.collateral?.read(account.slot);
     for (const [, id] of this.#keys.entriesBelow(triggers, account)) {
       this.#attach(account, { ...(triggers.get({ ...this.keyOf(account), id }) as Trigger), id, slot: account.slot });
     }

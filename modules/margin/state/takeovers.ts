@@ -10,7 +10,17 @@ import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract } from "./records.ts";
 import type { Leg } from "./series.ts";
 import type { Store } from "./store.ts";
-import { discountOf, equityOf, initialOf, isOpenToTakeover, keepOf, maintenanceOf, needOf, worstOf } from "./valuation.ts";
+import {
+  discountOf,
+  equityOf,
+  initialOf,
+  isOpenToTakeover,
+  keepOf,
+  maintenanceOf,
+  needOf,
+  positionsMaintenanceOf,
+  worstOf,
+} from "./valuation.ts";
 
 export interface Takeover {
   readonly taker: Account;
@@ -50,7 +60,7 @@ export function planTakeover(
   if (sharePpm !== WHOLE_SHARE_PPM && value < SHARE_UNITS_MIN * account.pool.unit) return "badShare";
   if (account.rules !== undefined) {
     const given = legs.map(({ contract, lots }) => ({ contract, lots: -lots }));
-    relief = maintenanceOf(account) - account.rules.maintenanceOf(account, given, "price");
+    relief = positionsMaintenanceOf(account) - account.rules.maintenanceOf(account, given, "price");
     // X98: the share would only remove a hedge.
     if (relief <= 0) return "notOpenToTakeover";
   }

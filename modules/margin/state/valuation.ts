@@ -1,6 +1,7 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
+import { collateralValueOf, debtKeepOf, debtNeedOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -15,19 +16,24 @@ export const owedOf = (position: Position, price: Price): number =>
 export const worthOf = (position: Position, price: Price): number => position.size * price.lotValue - owedOf(position, price);
 
 /** X30. */
-export function equityOf({ cash, positions }: Account): number {
-  let equity = cash;
+export function equityOf({ cash, positions, collateral }: Account): number {
+  let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "lotValue");
   for (const position of positions) equity += worthOf(position, position.contract.price);
   return equity;
 }
 
 /** At the `watched` prices. */
-export function watchedEquityOf({ cash, positions }: Account): number {
-  let equity = cash;
+export function watchedEquityOf({ cash, positions, collateral }: Account): number {
+  let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "watched");
   for (const position of positions) equity += worthOf(position, position.contract.watched);
   return equity;
 }
 
+/** X39: what equity without collateral lacks to 0. */
+export const debtOf = (account: Account): number =>
+  account.collateral === undefined ? 0 : Math.max(0, collateralValueOf(account.collateral, "lotValue") - equityOf(account));
+
+/** Without the margin of a debt. */
 export function watchedMaintenanceOf(account: Account): number {
   if (account.rules !== undefined) return account.rules.maintenanceOf(account, NO_LEGS, "watched");
   let maintenance = 0;
@@ -76,7 +82,10 @@ export function keepOf(contract: Contract, size: number, lotValue = contract.pri
 export const worstOf = ({ size, buys, sells }: Position, lots = 0): number => Math.max(size + lots + buys, sells - size - lots);
 
 /** X35: with open orders. */
-export function initialOf(account: Account): number {
+export const initialOf = (account: Account): number => positionsInitialOf(account) + debtNeedOf(debtOf(account));
+export const maintenanceOf = (account: Account): number => positionsMaintenanceOf(account) + debtKeepOf(debtOf(account));
+
+export function positionsInitialOf(account: Account): number {
   const { positions, rules } = account;
   if (rules !== undefined) return rules.initialOf(account, NO_LEGS, "withOrders");
   let initial = 0;
@@ -84,7 +93,7 @@ export function initialOf(account: Account): number {
   return initial;
 }
 
-export function maintenanceOf(account: Account): number {
+export function positionsMaintenanceOf(account: Account): number {
   const { positions, rules } = account;
   if (rules !== undefined) return rules.maintenanceOf(account, NO_LEGS, "price");
   let maintenance = 0;

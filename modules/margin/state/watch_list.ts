@@ -9,6 +9,7 @@
  *  in the order of memory. */
 
 import { POSITION_UNITS_MIN } from "../limits.ts";
+import { collateralValueOf, Debts, debtKeepOf } from "./collateral.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
@@ -42,6 +43,8 @@ export class WatchList {
   readonly topUps = new SlotSet();
   /** X70: those with more triggers than they cover. */
   readonly uncovered = new SlotSet();
+  /** X39: of all accounts but funds. */
+  readonly debts = new Debts();
   readonly #store: Watched;
   readonly #due: number[] = [];
   /** The accounts that have neither bounds nor a copy of their lots. */
@@ -154,7 +157,9 @@ export class WatchList {
     const found = this.#store.accounts[slot];
     const account = found?.mode === MODE.fund ? undefined : found;
     const scanned = account?.isScanned ? FLAG.isScanned : 0;
-    if (scanned !== ((this.#flags[slot] as number) & FLAG.isScanned)) this.#scanned.toggle(slot);
+    const wasScanned = (this.#flags[slot] as number) & FLAG.isScanned;
+    if (wasScanned !== 0) this.debts.forget(slot);
+    if (scanned !== wasScanned) this.#scanned.toggle(slot);
     let first = 0;
     for (const { entry, size, whole, fraction, contract } of scanned === 0 ? (account?.positions ?? []) : []) {
       if (size === 0) continue;
@@ -181,7 +186,9 @@ export class WatchList {
     const account = this.#store.accounts[slot] as Account;
     const at = ACCOUNT.length * slot;
     const equity = watchedEquityOf(account);
-    const maintenance = watchedMaintenanceOf(account);
+    const debt = account.collateral === undefined ? 0 : Math.max(0, collateralValueOf(account.collateral, "watched") - equity);
+    const maintenance = watchedMaintenanceOf(account) + debtKeepOf(debt);
+    this.debts.set(slot, account.pool.asset, debt);
     const reserve = this.#accounts[at + ACCOUNT.reserve] as number;
     this.#accounts[at + ACCOUNT.equity] = equity;
     this.#accounts[at + ACCOUNT.maintenance] = maintenance;

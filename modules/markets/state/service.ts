@@ -225,6 +225,14 @@ export interface MarketsService {
   /** The reverse. Returns false, and moves nothing, if the caller's account has too little or the markets have no room for it. */
   giveFree(subaccount: number, asset: number, grains: number): boolean;
 
+  /** X111: sends a forced sale in a spot market from the free money of one of the caller's own subaccounts, before the markets trade. It
+   *  is `immediateOrCancel`, takes among the sealed takers, and has the id SENT_ORDER_ID_FIRST + `market`. Returns false, and changes
+   *  nothing, if the markets have no room for it. */
+  sendSale(sale: Readonly<Record<"subaccount" | "market" | "limit" | "size", number>>): boolean;
+  /** The lots of that sale that are still open, because it waits for an auction. */
+  openSaleSize(subaccount: number, market: number): number;
+  endSale(subaccount: number, market: number): void;
+
   /** X115: every holding has a slot below this. */
   holdingsEnd(): number;
   /** Up to `limit` holdings of an asset with slots from `from` and below `until`, and the slot at which to go on. */

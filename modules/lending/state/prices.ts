@@ -1,0 +1,60 @@
+/** What a lot of collateral counts for in each second (X38, X110). Margin calls these while it moves its marks. */
+
+import { GAP_MS, GRACE_MS, LOT_VALUE_MAX, mulDivFloor, type Pool, PPM, rateCeil } from "../../margin/state/service.ts";
+import { RISE_PPM_PER_SECOND } from "../limits.ts";
+import { type Listing, type Parts, secondOf } from "./context.ts";
+import { changeListing } from "./listings.ts";
+
+export const afterHaircut = ({ record }: Listing, indexValue: number): number => mulDivFloor(indexValue, PPM - record.haircutPpm, PPM);
+
+export const capOf = ({ store }: Parts, { record, spot }: Listing): number => record.capUnits * (store.pools.get(spot.quote) as Pool).unit;
+
+/** The grains that a lot is worth at the index, rounded down. 0 without a valid index. */
+function indexValueOf({ context }: Parts, { record, spot }: Listing): number {
+  const { oracles, markets, bank } = context;
+  if (!oracles.isValid(record.feed)) return 0;
+  // The digits of one whole coin in grains.
+  const digitsOf = (asset: number): number => bank.open({ asset }).decimals - (markets.asset(asset)?.grainDigits ?? 0);
+  const exponent = digitsOf(spot.quote) - digitsOf(spot.base) - (oracles.feed(record.feed)?.decimals ?? 0);
+  const [product, scale] = [BigInt(oracles.price(record.feed)) * BigInt(spot.lot), 10n ** BigInt(Math.abs(exponent))];
+  const value = Number(exponent < 0 ? product / scale : product * scale);
+  return value < LOT_VALUE_MAX ? value : 0;
+}
+
+export function planMoves(parts: Parts): void {
+  for (const listing of parts.listings.values()) listing.watched = moveOf(parts, listing)?.lotValue ?? listing.lotValue;
+}
+
+export function commitMoves(parts: Parts): void {
+  for (const listing of parts.listings.values()) {
+    const move = moveOf(parts, listing);
+    if (move !== undefined) changeListing(parts, listing, { ...move, movedSecond: secondOf(parts), isLive: true, validMs: nowOf(parts) });
+  }
+}
+
+/** For the listings that have not moved in this second. */
+export function endSecond(parts: Parts): void {
+  for (const listing of parts.listings.values()) {
+    if (listing.record.movedSecond === secondOf(parts)) continue;
+    const valid = indexValueOf(parts, listing) === 0 ? {} : { validMs: nowOf(parts), graceUntilMs: graceUntilMsOf(parts, listing) };
+    changeListing(parts, listing, { ...valid, isLive: false });
+  }
+}
+
+const nowOf = ({ context }: Parts): number => context.block.timeMs;
+
+/** X42, when the index is valid. */
+function graceUntilMsOf(parts: Parts, { record }: Listing): number {
+  return record.lots > 0 && nowOf(parts) - record.validMs >= GAP_MS ? nowOf(parts) + GRACE_MS : record.graceUntilMs;
+}
+
+/** Undefined: its value stays. */
+function moveOf(parts: Parts, listing: Listing): { readonly indexValue: number; readonly lotValue: number } | undefined {
+  const { lots, lotValue: before, movedSecond } = listing.record;
+  const indexValue = indexValueOf(parts, listing);
+  if (indexValue === 0 || nowOf(parts) < graceUntilMsOf(parts, listing)) return undefined;
+  const seconds = Math.min(secondOf(parts) - movedSecond, GAP_MS / 1_000);
+  const risen = before === 0 ? Number.POSITIVE_INFINITY : before + rateCeil(before, seconds * RISE_PPM_PER_SECOND);
+  const capped = lots === 0 ? Number.POSITIVE_INFINITY : Math.max(before, Math.floor(capOf(parts, listing) / lots));
+  return { indexValue, lotValue: Math.min(afterHaircut(listing, indexValue), risen, capped) };
+}

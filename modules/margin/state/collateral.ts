@@ -1,0 +1,81 @@
+/** X38, X39: other assets that a later module keeps for margin accounts and prices, and the debts that they secure. Accounts are named by
+ *  their slots, and pools by their quote asset. */
+
+/** What one lot of an asset counts for, after the haircut. */
+export interface CollateralPrice {
+  readonly lotValue: number;
+  /** `lotValue`, or the new one while the marks move (X45). */
+  readonly watched: number;
+  /** It follows a valid index. */
+  readonly isLive: boolean;
+}
+
+/** What an account has posted. It has at least one holding. */
+export interface Collateral {
+  readonly rules: CollateralRules;
+  readonly holdings: readonly { readonly price: CollateralPrice; readonly lots: number }[];
+}
+
+/** What margin asks of the module that keeps collateral. Only `commitMoves`, `endSecond`, `seize` and `noteBorrowed` write. */
+export interface CollateralRules {
+  /** Reads an account's collateral from the tables. */
+  read(slot: number): Collateral | undefined;
+  /** Reads the prices of a pool's collateral again after a rollback. */
+  loadPrices(asset: number): void;
+
+  /** Sets `watched` to this second's prices. `commitMoves` runs if they hold, and `watchPresent` in any case. */
+  planMoves(): void;
+  commitMoves(): void;
+  watchPresent(): void;
+  endSecond(): void;
+  /** X45: the lenders take all of an account's collateral, and pay it these grains. */
+  seize(slot: number, grains: number): void;
+
+  /** X39: by how much the debts in an asset may still grow. */
+  creditOf(asset: number): number;
+  /** An account has borrowed money that it took out. */
+  noteBorrowed(slot: number, grains: number): void;
+}
+
+export function collateralValueOf({ holdings }: Collateral, prices: "lotValue" | "watched"): number {
+  let value = 0;
+  for (const { price, lots } of holdings) value += lots * (prices === "watched" ? price.watched : price.lotValue);
+  return value;
+}
+
+/** X110: the part of its value that rests on an old index. */
+export function staleValueOf({ holdings }: Collateral): number {
+  let value = 0;
+  for (const { price, lots } of holdings) if (!price.isLive) value += lots * price.lotValue;
+  return value;
+}
+
+/** X109: the initial and the maintenance margin of a debt. */
+export const debtNeedOf = (debt: number): number => Math.ceil(debt / 10);
+export const debtKeepOf = (debt: number): number => Math.ceil(debt / 20);
+
+/** The sum of the debts in each asset. The watch list keeps it, so it holds after `refresh`. */
+export class Debts {
+  readonly #bySlot = new Map<number, { readonly asset: number; grains: number }>();
+  readonly #sums = new Map<number, number>();
+
+  sumOf(asset: number): number {
+    return this.#sums.get(asset) ?? 0;
+  }
+
+  set(slot: number, asset: number, grains: number): void {
+    const known = this.#bySlot.get(slot);
+    if (grains === (known?.grains ?? 0)) return;
+    this.#sums.set(asset, this.sumOf(asset) + (grains - (known?.grains ?? 0)));
+    if (known === undefined) this.#bySlot.set(slot, { asset, grains });
+    else known.grains = grains;
+  }
+
+  /** Call before `set` if the slot may have another account by now. */
+  forget(slot: number): void {
+    const known = this.#bySlot.get(slot);
+    if (known === undefined) return;
+    this.#sums.set(known.asset, this.sumOf(known.asset) - known.grains);
+    this.#bySlot.delete(slot);
+  }
+}
