@@ -89,7 +89,8 @@ export class LedgerState implements KernelState {
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
     this.assets = new AssetStore({ batch, undo });
-    this.tree = new ModuleTree({ batch, undo, seed, hashPair: this.hashPair });
+    const hasArchive = (api: ModuleApi): boolean => options.modules.some((module) => module.api === api && module.isPrivileged === true);
+    this.tree = new ModuleTree({ batch, undo, seed, hashPair: this.hashPair, hasher: options.hasher, hasArchive });
     this.#unclaimed = [new RecordTable({ depth: FIELD_DEPTHS.builders[0], batch, keepsBefore: false })];
     this.#fields = this.#hashFields();
   }

@@ -26,10 +26,19 @@ import {
 } from "./modules/tree_listing.ts";
 import { recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
-import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
+import { HISTORY_DEPTH, ZERO_ROOTS } from "./tables/pair_hasher.ts";
 import { META, RECORD_BYTES } from "./tables/record_layout.ts";
-import { PAGE_RECORDS, type RecordTable } from "./tables/record_table.ts";
-import { isListing, listingFields, listTable, PAGES_MAX, rootOfListing, type TableListing } from "./tables/table_listing.ts";
+import { PAGE_RECORDS } from "./tables/record_table.ts";
+import {
+  isListing,
+  type ListedTable,
+  listingFields,
+  listTable,
+  PAGES_MAX,
+  pageRootOf,
+  rootOfListing,
+  type TableListing,
+} from "./tables/table_listing.ts";
 
 interface SnapshotManifest {
   readonly meta: Uint8Array;
@@ -123,7 +132,7 @@ const listingsOf = ({ tables, tree }: SnapshotManifest): readonly TableListing[]
   ...(tree?.modules.flatMap((module) => module.tables) ?? []),
 ];
 
-const tablesOf = (state: LedgerState): readonly RecordTable[] => [...state.tables, ...state.tree.tables];
+const tablesOf = (state: LedgerState): readonly ListedTable[] => [...state.tables, ...state.tree.tables];
 
 /** Call between blocks: the state's root is `root`. */
 export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot {
@@ -230,17 +239,6 @@ function rootOfManifest({ meta, tables, marketsMeta, edge: nodes, tree }: Snapsh
     history: history.load(heightIn(meta) + 1, nodes) ? history.root() : zero,
   };
   return rootOfFields({ accounts, senders, pendings, assets, builders, ...fields }, hashPair);
-}
-
-/** Level by level, in `scratch`, which has the size of a page: a level of n bytes stands at n. Where a page has no record there is an empty leaf. */
-function pageRootOf(chunk: Uint8Array, { hashPairs }: PairHasher, scratch: Uint8Array): Uint8Array {
-  const levelOf = (bytes: number): Uint8Array => scratch.subarray(bytes, 2 * bytes);
-  const halves = levelOf(scratch.length / 2).subarray(0, chunk.length / 2);
-  hashPairs(chunk, halves);
-  const leaves = levelOf(PAGE_RECORDS * 32).fill(0, chunk.length / 4);
-  hashPairs(halves, leaves.subarray(0, chunk.length / 4));
-  for (let bytes = leaves.length; bytes > 32; bytes /= 2) hashPairs(levelOf(bytes), levelOf(bytes / 2));
-  return levelOf(32);
 }
 
 function pageBytes(count: number, page: number): number {

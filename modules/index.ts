@@ -14,6 +14,7 @@ import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
+import { rent } from "./rent/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
@@ -87,6 +88,11 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: guards,
     state: () => import("./guards/state/index.ts"),
+  },
+  {
+    api: rent,
+    state: () => import("./rent/state/index.ts"),
+    node: () => import("./rent/node.ts"),
   },
   {
     api: fees,

@@ -3,7 +3,7 @@
  *  choose the result codes. */
 
 import { TABLE_DEPTHS } from "../limits.ts";
-import type { HashBatch } from "../tables/hash_batch.ts";
+import type { HashBatch, NodeList } from "../tables/hash_batch.ts";
 import { compareKeys, KeyOrder } from "../tables/key_order.ts";
 import { RecordIndex } from "../tables/record_index.ts";
 import { ACCOUNT, ACCOUNT_FLAG_ISSUER, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
@@ -16,6 +16,7 @@ const ACTION_APPENDED = 1;
 const ACTION_TAKEN = 2;
 const ACTION_OPENED = 3;
 const ACTION_CLOSED = 4;
+const ACTION_DEBITED = 5;
 
 /** The fields of a new account beside its key. */
 export interface AccountTerms {
@@ -37,6 +38,8 @@ export class AccountStore implements Undoable {
   readonly #counts = new Map<number, number>();
   /** Increases whenever an account is closed or a closing is rolled back. A cached slot may then belong to another account. */
   closings = 0;
+  /** CS1: while it is set, it gets the slot of each account that is debited. */
+  debited: NodeList | undefined;
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
     this.table = new RecordTable({ depth: TABLE_DEPTHS.accounts, batch: options.batch, keepsBefore: true });
@@ -104,8 +107,28 @@ export class AccountStore implements Undoable {
     words[at + ACCOUNT.next] = slot;
   }
 
+  /** CS9: moves an account without pending transfers to the lowest free slot, and returns that. */
+  moveDown(slot: number): number {
+    const record = this.table.words(slot).slice(recordOffset(slot), recordOffset(slot) + RECORD_WORDS);
+    this.close(slot);
+    const moved = this.open(record, { flags: record[ACCOUNT.flags] as number, sender: 0, depositor: 0 });
+    copyWords(this.table.prepare(moved), recordOffset(moved) + ACCOUNT.sender, record, ACCOUNT.sender, RECORD_WORDS - ACCOUNT.sender);
+    return moved;
+  }
+
+  /** CS9: shortens the table by up to so many free slots. No rollback undoes this. */
+  dropFreeEnd(countMax: number): void {
+    for (let dropped = 0; dropped < countMax && this.#free.remove(this.table.count - 1); dropped++) this.table.shrink();
+  }
+
+  setWord(slot: number, word: number, value: number): void {
+    this.#undo.saveRecord(this.table, slot);
+    this.table.prepare(slot)[recordOffset(slot) + word] = value;
+  }
+
   undo(action: number, slot: number): void {
-    if (action === ACTION_APPENDED) this.table.removeNewest();
+    if (action === ACTION_DEBITED) this.#forgetDebit();
+    else if (action === ACTION_APPENDED) this.table.removeNewest();
     else if (action === ACTION_TAKEN) this.#free.insert(slot, 0);
     else if (action === ACTION_OPENED) this.#remove(slot);
     else {
@@ -124,8 +147,7 @@ export class AccountStore implements Undoable {
   }
 
   setSender(slot: number, sender: number): void {
-    this.#undo.saveRecord(this.table, slot);
-    this.table.prepare(slot)[recordOffset(slot) + ACCOUNT.sender] = sender;
+    this.setWord(slot, ACCOUNT.sender, sender);
   }
 
   /** L7: available = credits posted − debits posted − debits pending; the issuer of the asset has no bound but overflow. */
@@ -166,11 +188,13 @@ export class AccountStore implements Undoable {
 
   /** Moves an amount. The caller has checked funds and overflow, and asserts that this returns true (no carry). */
   move(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
+    if (this.debited !== undefined) this.#noteDebit(this.debited, payer);
     return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && this.#add(payee, ACCOUNT.creditsPosted, amount, from);
   }
 
   /** Adds an amount to the pending balances of both accounts. */
   reserve(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
+    if (this.debited !== undefined) this.#noteDebit(this.debited, payer);
     return this.#add(payer, ACCOUNT.debitsPending, amount, from) && this.#add(payee, ACCOUNT.creditsPending, amount, from);
   }
 
@@ -191,11 +215,11 @@ export class AccountStore implements Undoable {
   rebuild(): boolean {
     const { table } = this;
     const key = new Uint32Array(ACCOUNT.keyWords);
-    for (let slot = 1; slot < table.count; slot++) if (this.#isFree(slot)) this.#free.insert(slot, 0);
+    for (let slot = 1; slot < table.count; slot++) if (this.isFree(slot)) this.#free.insert(slot, 0);
     let linked = 1;
     const open = table.count - this.#free.count;
     for (let slot = this.#next(0); slot !== 0; slot = this.#next(slot)) {
-      if (slot >= table.count || linked === open || this.#isFree(slot)) return false;
+      if (slot >= table.count || linked === open || this.isFree(slot)) return false;
       if (linked > 1 && compareKeys(table, slot, key) <= 0) return false;
       copyWords(key, 0, table.words(slot), recordOffset(slot), ACCOUNT.keyWords);
       this.#index.insert(slot);
@@ -204,6 +228,17 @@ export class AccountStore implements Undoable {
       linked++;
     }
     return linked === open;
+  }
+
+  #noteDebit(debited: NodeList, slot: number): void {
+    if (debited.count > 0 && debited.items[debited.count - 1] === slot) return;
+    debited.push(slot);
+    this.#undo.saveAction(this, ACTION_DEBITED, slot);
+  }
+
+  /** A group or a dry run is rolled back between transactions, when there is no list. */
+  #forgetDebit(): void {
+    if (this.debited !== undefined) this.debited.count--;
   }
 
   #takeSlot(): number {
@@ -220,7 +255,7 @@ export class AccountStore implements Undoable {
   }
 
   /** No account has the zero id. */
-  #isFree(slot: number): boolean {
+  isFree(slot: number): boolean {
     const words = this.table.words(slot);
     const at = recordOffset(slot);
     for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== 0) return false;

@@ -53,6 +53,13 @@ export class AssetStore implements Undoable {
     return Array.from(numbers.sort().subarray(0, count), (asset) => this.describe(asset));
   }
 
+  /** CS9: the issuer's account has moved. */
+  setIssuerSlot(asset: number, issuerSlot: number): void {
+    const slot = this.slotOf(asset);
+    this.#undo.saveRecord(this.table, slot);
+    this.table.prepare(slot)[recordOffset(slot) + ASSET.issuerSlot] = issuerSlot;
+  }
+
   add(options: { readonly asset: number; readonly decimals: number; readonly issuer: Uint32Array; readonly issuerSlot: number }): void {
     const slot = this.#takeSlot();
     const words = this.table.prepare(slot);

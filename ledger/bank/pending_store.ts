@@ -113,7 +113,9 @@ export class PendingStore implements Undoable {
     for (let slot = 1; slot < this.table.count; slot++) {
       const state = this.field(slot, PENDING.state);
       if (state < PENDING_STATES.pending || state > PENDING_STATES.expired) return false;
-      if (this.field(slot, PENDING.payerSlot) >= accountCount || this.field(slot, PENDING.payeeSlot) >= accountCount) return false;
+      // CS9: the table of accounts may have shrunk since a transfer was resolved.
+      const slotMax = Math.max(this.field(slot, PENDING.payerSlot), this.field(slot, PENDING.payeeSlot));
+      if (state === PENDING_STATES.pending && slotMax >= accountCount) return false;
       if (this.field(slot, PENDING.queued) >= this.table.count) return false;
       this.#link(slot);
       const expiresAtMs = this.expiresAtMs(slot);

@@ -8,6 +8,8 @@ import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/t
 import { accountKey, takesDeposits } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../limits.ts";
+import type { KernelState } from "../modules/kernel_state.ts";
+import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
@@ -24,7 +26,6 @@ export class StorageExecutor {
   readonly #words: Uint32Array;
   readonly #feeAsset: number;
   readonly #deposits = new Uint32Array(3 * AMOUNT_WORDS);
-  readonly #feeSlot: number;
   /** Slot of STORAGE_DEPOSIT_ACCOUNT; 0 on a chain that takes no deposits. */
   readonly #depositSlot: number;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
@@ -42,7 +43,6 @@ export class StorageExecutor {
     writeAmount(this.#deposits, ACCOUNT_ONLY, accountDeposit);
     writeAmount(this.#deposits, ACCOUNT_AND_NONCES, 2n * accountDeposit);
     writeAmount(this.#deposits, ASSET_AND_ACCOUNT, assetDeposit + accountDeposit);
-    this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, feeAsset));
     this.#depositSlot = takesDeposits(parameters) ? state.accounts.find(accountKey(STORAGE_DEPOSIT_ACCOUNT, feeAsset)) : 0;
     assert(!takesDeposits(parameters) || this.#depositSlot !== 0, "the deposit account is open since genesis");
   }
@@ -52,7 +52,18 @@ export class StorageExecutor {
     return this.#depositSlot;
   }
 
-  openAccount(at: number): number {
+  /** CS1: on a chain with rent, the account is opened only if that is paid too. */
+  openAccount(at: number, tenancy: Tenancy | undefined): number {
+    if (tenancy === undefined) return this.#open(at);
+    const { undo, accounts } = this.#state;
+    undo.open();
+    const code = this.#open(at) || tenancy.payOpening(accounts.find(this.#key), this.#payer());
+    if (code === CODES.ok) undo.close();
+    else undo.rollBack();
+    return code;
+  }
+
+  #open(at: number): number {
     const words = this.#words;
     const reader = this.#reader;
     if (reader.hasIndex(at) || reader.hasAmount(at) || reader.hasReference(at)) return CODES.reservedField;
@@ -161,15 +172,8 @@ export class StorageExecutor {
     return depositor;
   }
 
-  /** Refunds a deposit. If the depositor's account is closed or would overflow, FEE_ACCOUNT gets it. If that would overflow too, it stays
-   *  in the deposit account. */
   #giveBack(deposit: number, depositor: number): void {
-    if (depositor === 0) return;
-    const { accounts, nonces } = this.#state;
-    copyWords(this.#depositorKey, ACCOUNT.id, nonces.idOf(depositor), 0, ID_WORDS);
-    const own = accounts.find(this.#depositorKey);
-    const payee = own !== 0 && accounts.canCredit(own, this.#deposits, deposit) ? own : this.#feeSlot;
-    if (accounts.canCredit(payee, this.#deposits, deposit)) this.#move(this.#depositSlot, payee, this.#deposits, deposit);
+    refundDeposit(this.#state, { feeAsset: this.#feeAsset, depositor, amount: this.#deposits.subarray(deposit) });
   }
 
   /** Slot of the sender's account in the fee asset. */
@@ -190,6 +194,20 @@ export class StorageExecutor {
     this.#key[ACCOUNT.asset] = asset;
     return this.#key;
   }
+}
+
+/** L24: refunds a deposit. If the depositor's account is closed or would overflow, FEE_ACCOUNT gets it. If that would overflow too, it stays in
+ *  the deposit account. */
+export function refundDeposit(
+  { accounts, nonces }: KernelState,
+  { feeAsset, depositor, amount }: { readonly feeAsset: number; readonly depositor: number; readonly amount: Uint32Array },
+): void {
+  if (depositor === 0) return;
+  const own = accounts.find(Uint32Array.of(...nonces.idOf(depositor), feeAsset));
+  const payee = own !== 0 && accounts.canCredit(own, amount, 0) ? own : accounts.find(accountKey(FEE_ACCOUNT, feeAsset));
+  if (!accounts.canCredit(payee, amount, 0)) return;
+  const isExact = accounts.move(accounts.find(accountKey(STORAGE_DEPOSIT_ACCOUNT, feeAsset)), payee, amount, 0);
+  assert(isExact, "L7: a deposit in range does not carry");
 }
 
 function isZero(words: Uint32Array, at: number, count: number): boolean {

@@ -72,6 +72,8 @@ export interface ModuleHooks {
   serviceFor?(id: number): unknown;
   /** The account that holds the module's funds. It cannot send transactions. */
   readonly reservedAccount?: AccountId | undefined;
+  /** CS2: the ids whose accounts must not be evicted. */
+  pinnedIds?(): readonly AccountId[];
   /** Executes the operation kinds that the module's declaration claims. */
   readonly operations?: OperationHandler | undefined;
   /** By the first byte of a transaction. */

@@ -7,6 +7,7 @@ import type { Urgency } from "../../types/transactions/urgency.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
 import type { LegacyState } from "./legacy.ts";
+import type { Tenancy } from "./tenancy.ts";
 
 export type * from "./context.ts";
 export type * from "./reader.ts";
@@ -19,6 +20,8 @@ export interface ModuleState {
   readonly create?: ((context: ModuleContext) => Handlers) | undefined;
   /** In place of `create`, for a module whose declaration has a `legacy` placement (L28). */
   readonly legacy?: LegacyState | undefined;
+  /** MK25: it has an archive, finds `kernel` in its context, and may have `tenancy` among its handlers. */
+  readonly isPrivileged?: boolean;
 }
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
@@ -75,6 +78,8 @@ type Section<Name extends string, T> = keyof T extends never ? { readonly [K in 
 export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** What later modules that name this one in `needs` find in their context, under this module's name. */
   readonly service?: unknown;
+  /** MK25: ignored unless the module is privileged. */
+  readonly tenancy?: Tenancy;
   /** MK18: by name, what a module with a legacy placement may call, such as the markets' `clearing`. */
   readonly callbacks?: Readonly<Record<string, object>>;
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,

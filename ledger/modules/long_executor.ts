@@ -14,8 +14,8 @@ import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { PendingOperation } from "./interface.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
-/** MK20: a transaction that is only asked about has not been hashed. */
-const UNHASHED = "0".repeat(64) as TransactionHash;
+/** MK20, CS5: a transaction that is only asked about has not been hashed. */
+export const UNHASHED = "0".repeat(64) as TransactionHash;
 
 const wordOf = (slot: number): number => PAYLOAD.operations + slot * OPERATION.words;
 

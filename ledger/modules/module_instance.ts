@@ -13,6 +13,7 @@ import { WORK_DEFAULTS } from "./limits.ts";
 import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
 import { ModuleTable } from "./module_table.ts";
 import type { StoredModule } from "./module_tree.ts";
+import type { Tenancy } from "./tenancy.ts";
 
 /** What all modules of one ledger share. */
 export interface Environment extends BankOptions {
@@ -29,6 +30,7 @@ export interface ModuleInstance {
   readonly stored: StoredModule;
   readonly parameters: Values;
   readonly service: unknown;
+  readonly tenancy: Tenancy | undefined;
   readonly callbacks: Readonly<Record<string, object>>;
   readonly callbackWorkMax: number;
   /** What an operation may return. */
@@ -54,7 +56,7 @@ export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "plann
 
 /** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
 export function instantiate(
-  { api, create }: ModuleState,
+  { api, create, isPrivileged }: ModuleState,
   stored: StoredModule,
   environment: Environment,
   services: Readonly<Record<string, unknown>>,
@@ -83,6 +85,7 @@ export function instantiate(
     stored,
     parameters: context.parameters,
     service: handlers.service,
+    tenancy: isPrivileged === true ? handlers.tenancy : undefined,
     callbacks: handlers.callbacks ?? {},
     callbackWorkMax: work.callback,
     codes: new Set(Object.values(context.codes)),

@@ -59,7 +59,7 @@ export function createModulesReader(current: () => Parts): ModulesReader {
 function activeModulesOf(parts: Parts): readonly ActiveModule[] {
   const { state, runtime } = parts;
   const legacy = state.tree.modules.filter(({ api }) => api.legacy !== undefined);
-  return [...legacy, ...runtime.instances.map(({ stored }) => stored)].map(({ api, planned, fromHeight, stores }) => {
+  return [...legacy, ...runtime.instances.map(({ stored }) => stored)].map(({ api, planned, fromHeight, stores, archive }) => {
     const instance = runtime.instanceOf(api.id);
     return {
       api,
@@ -67,6 +67,7 @@ function activeModulesOf(parts: Parts): readonly ActiveModule[] {
       fromHeight,
       parameters: instance?.parameters ?? {},
       account: moduleAccountOf(api.id),
+      archive,
       tables: Object.setPrototypeOf(
         Object.fromEntries(stores.map((store) => [store.api.name, tableReaderOf(store)])),
         null,

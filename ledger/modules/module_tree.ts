@@ -3,9 +3,9 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
-import type { HashPair } from "../proofs/state_root.ts";
+import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
-import type { RecordTable } from "../tables/record_table.ts";
+import type { ListedTable } from "../tables/table_listing.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { NO_UPGRADES, type UpgradeRecord, upgradeRecordCodec } from "../upgrades/upgrade_record.ts";
@@ -18,10 +18,12 @@ export interface StoredModule extends ModuleSettings {
   readonly events: HistoryList;
   /** In the order of declaration. */
   readonly stores: readonly EntryStore[];
+  /** MK24: of a privileged module. */
+  readonly archive: Archive | undefined;
 }
 
-export interface TreeOptions extends EntryStoreOptions {
-  readonly hashPair: HashPair;
+export interface TreeOptions extends EntryStoreOptions, ArchiveOptions {
+  readonly hasArchive: (api: ModuleApi) => boolean;
 }
 
 export class ModuleTree implements Undoable {
@@ -58,8 +60,8 @@ export class ModuleTree implements Undoable {
   }
 
   /** In the order of snapshots. */
-  get tables(): readonly RecordTable[] {
-    return this.modules.flatMap(({ stores }) => stores.map(({ table }) => table));
+  get tables(): readonly ListedTable[] {
+    return this.modules.flatMap(tablesOf);
   }
 
   moduleOf(id: number): StoredModule | undefined {
@@ -73,7 +75,9 @@ export class ModuleTree implements Undoable {
       (table) => previous?.stores.find((store) => shapeOf(store.api) === shapeOf(table)) ?? new EntryStore(table, this.#options),
     );
     const events = previous?.events ?? new HistoryList(0, this.#options.hashPair);
-    return { api, planned: settings.planned, fromHeight: settings.fromHeight, settingsLeaf: settingsLeafOf(settings), events, stores };
+    const archive = this.#options.hasArchive(api) ? (previous?.archive ?? new Archive(this.#options)) : undefined;
+    const { planned, fromHeight } = settings;
+    return { api, planned, fromHeight, settingsLeaf: settingsLeafOf(settings), events, stores, archive };
   }
 
   /** UP8: keeps modules and tables for a chain that counts its heights from 0. */
@@ -102,8 +106,12 @@ export class ModuleTree implements Undoable {
 }
 
 /** The leaves of a module that are not zero. */
-export function rootsOf({ settingsLeaf, events, stores }: StoredModule): readonly Uint8Array[] {
-  return [settingsLeaf, events.root(), ...stores.map(({ table }) => table.root())];
+export function rootsOf(module: StoredModule): readonly Uint8Array[] {
+  return [module.settingsLeaf, module.events.root(), ...tablesOf(module).map((table) => table.root())];
+}
+
+export function tablesOf({ stores, archive }: StoredModule): readonly ListedTable[] {
+  return [...stores.map(({ table }) => table), ...(archive === undefined ? [] : [archive])];
 }
 
 /** Equal for two tables exactly if they are declared alike. */

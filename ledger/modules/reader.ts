@@ -4,6 +4,7 @@ import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
 import type { PlannedModule, SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { Archive } from "../tables/archive.ts";
 import type { TableReader } from "./context.ts";
 
 export interface ModulesReader {
@@ -29,6 +30,8 @@ export interface ActiveModule {
   readonly parameters: Values;
   readonly account: AccountId;
   readonly tables: Readonly<Record<string, TableReader>>;
+  /** MK24: of a privileged module. */
+  readonly archive?: Pick<Archive, "release"> | undefined;
   /** The input must pass the checks of the query's fields. */
   query(name: string, input: Values): QueryResult;
 }

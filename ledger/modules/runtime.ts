@@ -23,10 +23,13 @@ import { FramedCallee } from "./framed_callee.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
+import type { Tenancy } from "./tenancy.ts";
 
 export class ModuleRuntime implements DeclaredModules {
   readonly frame = new Frame();
   readonly environment: Environment;
+  /** MK25: undefined on a chain without rent. */
+  tenancy: Tenancy | undefined;
   /** Does any module have the hook `admit`? Without one, a transfer costs this one check. */
   hasAdmit = false;
   /** Told when the active modules change, and of each step that a hook runs (FE14). */
@@ -92,6 +95,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#admits = instances.flatMap(({ admit }) => admit ?? []);
     this.#prices = instances.flatMap(({ price }) => price ?? []);
     this.hasAdmit = this.#admits.length > 0;
+    this.tenancy = instances.find(({ tenancy }) => tenancy !== undefined)?.tenancy;
     this.#callees = instances.flatMap((instance) =>
       Object.keys(instance.callbacks).map((name) => ({
         id: instance.stored.api.id,

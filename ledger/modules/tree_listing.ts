@@ -15,7 +15,7 @@ import { isListing, listingFields, listTable, rootOfListing, type TableListing }
 import { findKnown, missingModulesOf } from "../upgrades/known_modules.ts";
 import { type UpgradeRecord, upgradeRecordCodec } from "../upgrades/upgrade_record.ts";
 import { type ModuleSettings, modulesTreeOf, type SparseTree, settingsLeafOf } from "./module_root.ts";
-import type { ModuleTree } from "./module_tree.ts";
+import { type ModuleTree, tablesOf } from "./module_tree.ts";
 
 interface ModuleListing extends ModuleSettings {
   /** The entries of the event history, and its right edge. */
@@ -31,7 +31,7 @@ export interface TreeListing {
   readonly modules: readonly ModuleListing[];
 }
 
-type Known = readonly { readonly api: ModuleApi }[];
+type Known = readonly { readonly api: ModuleApi; readonly isPrivileged?: boolean }[];
 
 const moduleType = ssz.container(
   {
@@ -69,12 +69,12 @@ export function treeListingFromSsz(value: TreeSsz): TreeListing | undefined {
 
 /** Undefined: the chain has had no plan. */
 export function listTree({ record, modules }: ModuleTree): TreeListing | undefined {
-  const listed = modules.map(({ planned, fromHeight, events, stores }) => ({
-    planned,
-    fromHeight,
-    eventCount: events.count,
-    eventEdge: [...events.edge()],
-    tables: stores.map(({ table }) => ({ depth: table.depth, ...listTable(table) })),
+  const listed = modules.map((module) => ({
+    planned: module.planned,
+    fromHeight: module.fromHeight,
+    eventCount: module.events.count,
+    eventEdge: [...module.events.edge()],
+    tables: tablesOf(module).map((table) => ({ depth: table.depth, ...listTable(table) })),
   }));
   return record && { record, modules: listed };
 }
@@ -96,6 +96,7 @@ export function matchesDeclarations({ modules }: TreeListing, known: Known, heig
   if (missing !== undefined) throw new MissingModulesError(missing);
   return modules.every(({ planned, tables }) => {
     const declared = Object.values(findKnown(known, planned)?.api.tables ?? {}).map((table) => tableLayoutOf(table).treeDepth);
+    if (findKnown(known, planned)?.isPrivileged === true) declared.push(TREE_DEPTH_MAX);
     return declared.join() === tables.map(({ depth }) => depth).join();
   });
 }

@@ -10,7 +10,7 @@ export const ID_WORDS = 8;
 
 /** Key: account id and asset. `next` is the slot of the next key in order (L10). `sender` is the slot of the nonce window (L3), in the
  *  fee asset only. `depositor` is the nonce window of whoever paid the deposit, or 0 (L23). A closed account's record is zero except for
- *  `next`, which links to itself (L24). */
+ *  `next`, which links to itself (L24). The three words about days are zero on a chain without rent (CS1). */
 export const ACCOUNT = {
   id: 0,
   asset: 8,
@@ -18,6 +18,9 @@ export const ACCOUNT = {
   next: 10,
   sender: 11,
   depositor: 12,
+  lapseDay: 13,
+  usedDay: 14,
+  activeDays: 15,
   debitsPending: 16,
   debitsPosted: 20,
   creditsPending: 24,

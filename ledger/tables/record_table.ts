@@ -26,6 +26,7 @@ const FIRST_LEAF = PAGE_RECORDS;
 const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
 /** How many trailing words of a record are saved before its first change. In an account they hold the asset and the balances. */
 export const BEFORE_WORDS = 24;
+const BEFORE_RECORDS_KEPT = 2 ** 18;
 
 interface Page extends NodeHeap {
   readonly words: Uint32Array;
@@ -58,6 +59,7 @@ export class RecordTable {
   #pages: Page[] = [];
   #top: NodeHeap = emptyHeap(0, PAGE_DEPTH);
   #topDepth = 0;
+  #hasShrunk = false;
   /** As of the last `root()`. */
   #root: Uint8Array | undefined;
   readonly #batch: HashBatch;
@@ -112,6 +114,12 @@ export class RecordTable {
     this.count--;
   }
 
+  /** CS9: `removeNewest` for good. The next root frees the pages that become empty. */
+  shrink(): void {
+    this.removeNewest();
+    this.#hasShrunk = true;
+  }
+
   /** Brings the tree up to date and returns the table's root; clears `dirty`. */
   root(): Uint8Array {
     // Most blocks change few tables, so the root is cached. Every change of a record or of the count marks a record dirty.
@@ -127,6 +135,7 @@ export class RecordTable {
       this.#batch.hashNodes([this.#top], level, TOP_SHIFT);
       level = parentsOf([this.#top], level, TOP_SHIFT);
     }
+    this.#releaseMemory();
     const fromDepth = PAGE_DEPTH + this.#topDepth;
     const { depth, count } = this;
     this.#root = listRoot(nodeBytes(this.#top.nodes, 1), { fromDepth, depth, count }, (left, right) => this.#batch.hashPair(left, right));
@@ -187,6 +196,14 @@ export class RecordTable {
     this.prepare(0);
     while (this.count < count) this.append();
     for (const [index, bytes] of pages.entries()) new Uint8Array((this.#pages[index] as Page).words.buffer).set(bytes);
+  }
+
+  /** Pages behind the last record are hashed as empty by now (CS9). `before` is as large as the table after a restore. */
+  #releaseMemory(): void {
+    if (this.#hasShrunk) this.#pages.length = Math.ceil(this.count / PAGE_RECORDS);
+    this.#hasShrunk = false;
+    if (this.before !== undefined && this.before.length > BEFORE_RECORDS_KEPT * BEFORE_WORDS)
+      this.before = new Uint32Array(64 * BEFORE_WORDS);
   }
 
   #pasts(): readonly PagePast[] {

@@ -12,6 +12,7 @@ import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/am
 import type { StorageExecutor } from "../bank/storage_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
+import type { BlockContext } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
@@ -60,7 +61,16 @@ export class OperationExecutor {
   }
 
   /** Runs the operations of the transaction in the reader; one code for each slot. */
-  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }): Outcome {
+  run(context: BlockContext): Outcome {
+    const { tenancy } = this.#runtime;
+    if (tenancy === undefined) return this.#runAll(context);
+    tenancy.begin();
+    const outcome = this.#runAll(context);
+    tenancy.end(this.#reader);
+    return outcome;
+  }
+
+  #runAll({ timeMs, rules }: BlockContext): Outcome {
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;
@@ -138,7 +148,11 @@ export class OperationExecutor {
     const kind = head & 0xff;
     const hasReservedFlag = ((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0;
     if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#admit(at) || this.#transfer(at);
-    if (this.#isLong(operation) && this.#long.hasPlan) return this.#long.execute(operation, end, this.#reader.hash);
+    if (this.#isLong(operation) && this.#long.hasPlan) {
+      // CS4: a revival may open an account of the sender.
+      this.#payerAsset = -1;
+      return this.#long.execute(operation, end, this.#reader.hash);
+    }
     const handler = this.#handlers[kind];
     if (handler === undefined && (!isKernelOperation(kind) || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
@@ -150,7 +164,7 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.void) return this.#void(at);
     // The remaining kinds may open or close an account of the sender, so the cached slot is dropped.
     this.#payerAsset = -1;
-    if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at);
+    if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at, this.#runtime.tenancy);
     if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
     if (kind === OPERATION_KINDS.closeAsset) return this.#storage.closeAsset(at);
     return this.#storage.closeAccount(at, operation === this.#reader.operationCount - 1);
@@ -279,7 +293,7 @@ export class OperationExecutor {
   #isPayeeOf(slot: number): boolean {
     const { accounts, pendings } = this.#state;
     const payee = pendings.field(slot, PENDING.payeeSlot);
-    return this.#reader.isSender(accounts.table.words(payee), recordOffset(payee) + ACCOUNT.id);
+    return payee < accounts.table.count && this.#reader.isSender(accounts.table.words(payee), recordOffset(payee) + ACCOUNT.id);
   }
 
   #keyOf(accountAt: number, asset: number): Uint32Array {
@@ -300,7 +314,7 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
   pendings.resolve(slot, endState, undefined);
 }
 
-function allOk(count: number): Outcome {
+export function allOk(count: number): Outcome {
   ALL_OK[count] ??= { code: TRANSACTION_CODES.ok, operationCodes: Object.freeze(new Array<number>(count).fill(CODES.ok)) };
   return ALL_OK[count];
 }

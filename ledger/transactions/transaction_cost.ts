@@ -25,7 +25,7 @@ export interface CostTerms {
   readonly state: LedgerState;
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
-  readonly runtime: Pick<ModuleRuntime, "price">;
+  readonly runtime: Pick<ModuleRuntime, "price" | "tenancy">;
   readonly meter: FeeMeter;
 }
 
@@ -125,7 +125,7 @@ export function amountAt(view: DataView, at: number): bigint {
 /** An upper bound on the balance of an account that is being closed. */
 const ALL = 1n << 127n;
 
-function spentAt(view: DataView, at: number, { parameters, dispatch }: CostTerms): bigint {
+function spentAt(view: DataView, at: number, { parameters, dispatch, runtime }: CostTerms): bigint {
   const { feeAsset, accountDeposit, assetDeposit } = parameters;
   const isFeeAsset = view.getUint32(at + ASSET_IN_OPERATION, true) === feeAsset;
   switch (view.getUint8(at)) {
@@ -134,7 +134,7 @@ function spentAt(view: DataView, at: number, { parameters, dispatch }: CostTerms
       return isFeeAsset ? amountAt(view, at) : 0n;
     // L23: the deposit is doubled for an account that can send, whose nonce window outlives it.
     case OPERATION_KINDS.openAccount:
-      return isFeeAsset ? 2n * accountDeposit : accountDeposit;
+      return (isFeeAsset ? 2n * accountDeposit : accountDeposit) + (runtime.tenancy?.openingRent ?? 0n);
     case OPERATION_KINDS.registerAsset:
       return assetDeposit + accountDeposit;
     case OPERATION_KINDS.closeAccount:

@@ -20,12 +20,13 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { BlockContext, TransactionHandler } from "../modules/hooks.ts";
-import type { LongExecutor } from "../modules/long_executor.ts";
+import { type LongExecutor, UNHASHED } from "../modules/long_executor.ts";
 import { isModuleAccount } from "../modules/module_bank.ts";
+import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
-import { OperationExecutor } from "./operation_executor.ts";
-import { PAYLOAD } from "./transaction_bytes.ts";
+import { allOk, OperationExecutor } from "./operation_executor.ts";
+import { operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
@@ -91,9 +92,22 @@ export class TransactionExecutor {
 
   /** SP2: `check` for an open transaction where it lies. */
   checkOpen(bytes: Uint8Array, start: number, end: number, reservedFees: bigint, rule: OfferRule): CheckResult {
-    if (this.meter.isOn) this.#reader.loadUnhashed(bytes, start, end);
+    const { tenancy } = this.#long.runtime;
+    const mayRevive = tenancy !== undefined && operationCountOf(end - start) === tenancy.revivalSlots;
+    if (this.meter.isOn || mayRevive) this.#reader.loadUnhashed(bytes, start, end);
     else this.#reader.loadOpenEnvelope(bytes, start, end);
-    return this.#checkLoaded(reservedFees, rule);
+    return mayRevive && tenancy.isOwnRevival(this.#reader) ? this.#checkRevived(reservedFees, rule) : this.#checkLoaded(reservedFees, rule);
+  }
+
+  /** CS5: checks the envelope against the state that the revival leaves. One that fails leaves the state as it is. */
+  #checkRevived(reservedFees: bigint, rule: OfferRule): CheckResult {
+    const { undo, meta } = this.#state;
+    this.#long.runtime.setBlock(meta);
+    undo.open();
+    this.#long.execute(0, this.#reader.operationCount, UNHASHED);
+    const result = this.#checkLoaded(reservedFees, rule);
+    undo.rollBack();
+    return result;
   }
 
   #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
@@ -138,17 +152,40 @@ export class TransactionExecutor {
     assert(transaction.sealed === undefined, "L14: every sealed transaction of a block was opened");
     if (transaction.keygen !== undefined) return NOT_RUN.ok;
     const handler = this.#handlerOf(transaction);
-    const isFree = handler !== undefined && handler.envelopeOf === undefined;
-    const charged = isFree ? "ok" : this.charge(transaction, handler?.envelopeOf?.(transaction));
-    if (charged !== "ok") return NOT_RUN[charged];
-    return handler === undefined ? this.#operations.run(this.#context) : handler.execute(transaction, this.#context);
+    if (handler === undefined) {
+      this.#reader.load(transaction);
+      return this.#executeLoaded();
+    }
+    const charged = handler.envelopeOf === undefined ? "ok" : this.charge(transaction, handler.envelopeOf(transaction));
+    return charged === "ok" ? handler.execute(transaction, this.#context) : NOT_RUN[charged];
   }
 
   /** SP7: executes an open transaction where it lies. Its hash stands at `position` of `hashes`. */
   executeOpen(span: Span, hashes: HashColumn, position: number): Outcome {
     this.#reader.loadOpen(span, hashes, position);
+    return this.#executeLoaded();
+  }
+
+  #executeLoaded(): Outcome {
+    const { tenancy } = this.#long.runtime;
+    if (tenancy?.isOwnRevival(this.#reader) === true && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
     const charged = this.#chargeLoaded();
     return charged === "ok" ? this.#operations.run(this.#context) : NOT_RUN[charged];
+  }
+
+  /** CS5: revives, and then takes the fee. If either fails, nothing has happened, and the transaction runs like any other. */
+  #reviveFirst(tenancy: Tenancy): boolean {
+    const { undo } = this.#state;
+    const reader = this.#reader;
+    undo.open();
+    if (this.#long.execute(0, reader.operationCount, reader.hash) !== 0 || this.#chargeLoaded() !== "ok") {
+      undo.rollBack();
+      return false;
+    }
+    undo.close();
+    tenancy.begin();
+    tenancy.end(reader);
+    return true;
   }
 
   /** Uses the nonce and takes the fee. Any result but "ok" is the transaction's code, and nothing of it runs. */

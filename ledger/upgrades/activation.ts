@@ -6,6 +6,7 @@ import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../gene
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
+import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
 import { tableReaderOf } from "../modules/module_table.ts";
 import type { StoredModule } from "../modules/module_tree.ts";
@@ -122,11 +123,8 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   return instances;
 }
 
-function servicesOf(
-  { api }: StoredModule,
-  earlier: readonly ModuleInstance[],
-  { state, dispatch }: ActivationParts,
-): Record<string, unknown> {
+function servicesOf({ api, archive }: StoredModule, earlier: readonly ModuleInstance[], parts: ActivationParts): Record<string, unknown> {
+  const { state, dispatch } = parts;
   const entries = api.needs.map(({ id, name, legacy }) => {
     const instance = earlier.find(({ stored }) => stored.api.id === id);
     const service = legacy === undefined ? instance?.service : dispatch.serviceFor(name, api.id);
@@ -135,6 +133,7 @@ function servicesOf(
       throw new TypeError(`${api.name} needs version ${legacy?.serviceVersion} of ${name}`);
     return [name, service];
   });
+  if (archive !== undefined) entries.push(["kernel", kernelAccessOf(archive, parts)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

@@ -31,7 +31,7 @@ export interface ServiceContext {
   readonly dataDirectory: string;
   /** `rpc.history` of the configuration. False: the operator wants no indexes or histories on this node. */
   readonly keepsHistory: boolean;
-  readonly store: Pick<Store, "finality" | "oldestHeight">;
+  readonly store: Pick<Store, "finality" | "oldestHeight" | "snapshots">;
   readonly log: Pick<Logger, "info" | "warn">;
 }
 

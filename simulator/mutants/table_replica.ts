@@ -156,7 +156,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     rule: "M6",
     class: "pool",
     file: "ledger/transactions/transaction_cost.ts",
-    find: "return isFeeAsset ? 2n * accountDeposit : accountDeposit;",
+    find: "return (isFeeAsset ? 2n * accountDeposit : accountDeposit) + (runtime.tenancy?.openingRent ?? 0n);",
     replace: "return 0n;",
     what: "A block is built as if accounts were opened for nothing in front of a transaction.",
     needs: "A sender whose last money is the deposit of an account that it opens in front of others of its own.",

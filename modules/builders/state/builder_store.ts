@@ -65,6 +65,13 @@ export class BuilderStore implements Undoable {
     return this.#index.find(account);
   }
 
+  /** The ids of all builders and of their fee recipients. */
+  payees(): readonly AccountId[] {
+    const slots = Array.from({ length: this.table.count - 1 }, (_, index) => index + 1).filter((slot) => !this.#isFree(slot));
+    const idAt = (slot: number, word: number): AccountId => idText(this.table.words(slot), recordOffset(slot) + word);
+    return slots.flatMap((slot) => [idAt(slot, BUILDER.account), idAt(slot, BUILDER.recipient)]);
+  }
+
   /** Adds a record without bond and terms for an account that has none. */
   add(account: Uint32Array): number {
     const slot = this.#takeSlot();

@@ -63,6 +63,7 @@ function open({ state: ledger, genesis, configured, planned }: LegacyContext<big
         reservedAccount: BUILDER_BOND_ACCOUNT,
         operations: executor,
         fees: executor,
+        pinnedIds: () => builders.payees(),
         setContext: (context) => executor.setContext(context),
         queries: {
           bidderBondMin: () => bondMin,

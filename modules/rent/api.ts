@@ -1,0 +1,3 @@
+/** The declaration of rent and cold storage. */
+
+export { rent } from "../../types/rent/rent.ts";

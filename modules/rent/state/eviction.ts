@@ -1,0 +1,110 @@
+/** CS2: which accounts can be evicted, and their eviction. CS9: the table of accounts shrinks afterwards. */
+
+import { copyWords } from "../../../ledger/bank/amounts.ts";
+import type { KernelAccess } from "../../../ledger/modules/kernel_access.ts";
+import { ACCOUNT, ID_WORDS, idText, idWords } from "../../../ledger/tables/record_layout.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { assert } from "../../../types/assert.ts";
+import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { ACCOUNT_KEY, COLD_ACCOUNT, LEAF } from "../../../types/rent/leaf.ts";
+import {
+  BUILDER_BOND_ACCOUNT,
+  FEE_ACCOUNT,
+  MEMBER_BOND_ACCOUNT,
+  STORAGE_DEPOSIT_ACCOUNT,
+} from "../../../types/transactions/transaction.ts";
+import type { Leases } from "./leases.ts";
+import { addSegment, type RentContext } from "./segments.ts";
+
+/** The executors remember the slots of these. */
+const FIXED_IDS: readonly string[] = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT, BUILDER_BOND_ACCOUNT];
+const SYSTEM_IDS = [...FIXED_IDS, MEMBER_BOND_ACCOUNT, MARKETS_ACCOUNT];
+const FIXED_FIRST_WORD = idWords(FEE_ACCOUNT)[0];
+const COLD_ID = idWords(COLD_ACCOUNT);
+const AT = { amount: LEAF.offsets.amount / 4, depositor: LEAF.offsets.depositor / 4, deposits: LEAF.offsets.deposits / 4 } as const;
+const SEGMENT_AT = LEAF.offsets.segment / 4;
+
+const MOVES_PER_BLOCK_MAX = 1_024;
+const SLOTS_PER_BLOCK_MAX = 16_384;
+
+/** Returns the test of an open account. It is valid during one operation or query. */
+export function createEvictable(kernel: KernelAccess, leases: Leases): (slot: number) => boolean {
+  const { accounts } = kernel.state;
+  const { table } = accounts;
+  const { today } = leases;
+  const pinned = new Set([...SYSTEM_IDS, ...kernel.pinnedIds()]);
+  // Few ids begin like a pinned one, and only those become text.
+  const firstWords = new Set([...pinned].map((id) => idWords(id)[0]));
+  const pinnedAssets = new Map<number, boolean>();
+  return (slot) => {
+    if (leases.lapseDayOf(slot) > today || accounts.isIssuer(slot) || accounts.hasPending(slot)) return false;
+    if (firstWords.has(table.word(slot, ACCOUNT.id)) && pinned.has(idText(table.words(slot), recordOffset(slot)))) return false;
+    const asset = accounts.assetOf(slot);
+    if (!pinnedAssets.has(asset)) pinnedAssets.set(asset, kernel.isAssetPinned(asset));
+    return pinnedAssets.get(asset) === false;
+  };
+}
+
+export function evict(context: RentContext, leases: Leases, list: Uint8Array): "ok" | "badAccounts" | "nothingToEvict" | "archiveFull" {
+  const { kernel, sender } = context;
+  const { state, archive } = kernel;
+  const { accounts } = state;
+  const listed = list.length / ACCOUNT_KEY.bytes;
+  if (listed === 0 || !Number.isInteger(listed)) return "badAccounts";
+  if (archive.room < listed) return "archiveFull";
+  const keys = new Uint32Array(list.slice().buffer);
+  const leaves = new Uint32Array(listed * LEAF.words);
+  const isEvictable = createEvictable(kernel, leases);
+  const senderId = sender.words;
+  const [key, coldKey] = [new Uint32Array(ACCOUNT.keyWords), Uint32Array.of(...COLD_ID, 0)];
+  const amount = new Uint32Array(4);
+  let at = 0;
+  for (let from = 0; from < keys.length; from += ACCOUNT.keyWords) {
+    copyWords(key, 0, keys, from, ACCOUNT.keyWords);
+    const slot = accounts.find(key);
+    if (slot === 0 || isSameId(key, senderId) || !isEvictable(slot)) continue;
+    coldKey[ACCOUNT.asset] = accounts.assetOf(slot);
+    // The slot of the evicted account makes up for a new one, so a full table is no obstacle.
+    const cold = accounts.find(coldKey) || state.openAccount(coldKey, { isIssuer: false });
+    accounts.readRest(slot, amount);
+    if (!accounts.canCredit(cold, amount, 0)) continue;
+    leaves.set(key, at);
+    leaves.set(amount, at + AT.amount);
+    leaves[at + AT.depositor] = accounts.depositorOf(slot);
+    leaves[at + AT.deposits] = accounts.depositorOf(slot) === 0 ? 0 : depositsOf(kernel, key, accounts.senderOf(slot));
+    leaves[at + SEGMENT_AT] = archive.length;
+    const isExact = accounts.move(slot, cold, amount, 0);
+    assert(isExact, "L7: a balance in range does not carry");
+    accounts.close(slot);
+    at += LEAF.words;
+  }
+  if (at === 0) return "nothingToEvict";
+  addSegment(context, new Uint8Array(leaves.buffer, 0, 4 * at));
+  return "ok";
+}
+
+/** L23: an account in the fee asset holds a second deposit until its id has a nonce window. */
+export const depositsOf = ({ parameters }: KernelAccess, key: Uint32Array, window: number): number =>
+  key[ACCOUNT.asset] === parameters.feeAsset && window === 0 ? 2 : 1;
+
+/** Drops the free slots at the table's end, and then moves its last accounts into the lowest free slots. The slots that this frees are dropped
+ *  in the next block, since L1 is checked over the slots that a block ends with. */
+export function compact({ state: { accounts, assets } }: KernelAccess): void {
+  const { table } = accounts;
+  accounts.dropFreeEnd(SLOTS_PER_BLOCK_MAX);
+  const lowest = Math.max(0, table.count - SLOTS_PER_BLOCK_MAX);
+  for (let slot = table.count - 1, moves = 0; slot > Math.max(lowest, accounts.count) && moves < MOVES_PER_BLOCK_MAX; slot--) {
+    if (accounts.isFree(slot)) continue;
+    // A pending transfer names the slots of its accounts.
+    if (accounts.hasPending(slot)) return;
+    if (table.word(slot, ACCOUNT.id) === FIXED_FIRST_WORD && FIXED_IDS.includes(idText(table.words(slot), recordOffset(slot)))) return;
+    const moved = accounts.moveDown(slot);
+    if (accounts.isIssuer(moved)) assets.setIssuerSlot(accounts.assetOf(moved), moved);
+    moves++;
+  }
+}
+
+function isSameId(left: Uint32Array, right: Uint32Array): boolean {
+  for (let word = 0; word < ID_WORDS; word++) if (left[word] !== right[word]) return false;
+  return true;
+}
