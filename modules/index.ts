@@ -98,6 +98,9 @@ export const MODULES: readonly ModuleEntry[] = [
     api: fees,
     state: () => import("./fees/state/index.ts"),
     node: () => import("./fees/node/index.ts"),
+    sim: () => import("./fees/sim/index.ts"),
+    testnet: () => import("./fees/sim/testnet/index.ts"),
+    commands: () => import("./fees/commands/index.ts"),
   },
   {
     api: settlement,

@@ -13,6 +13,7 @@ import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { Cluster, ServingBuilder } from "./cluster.ts";
 import type { NetworkFiles } from "./network_files.ts";
+import { offerOf } from "./offers.ts";
 import { BUILDER_BOND, FEE_ASSET } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { type BuilderShape, fetchBuilder, fetchSetSize, fetchStatus } from "./rpc_shapes.ts";
@@ -44,8 +45,8 @@ export interface BundleTraffic {
 const READY_DEADLINE_MS = 30_000;
 const READY_INTERVAL_MS = 50;
 const REQUEST_DEADLINE_MS = 5_000;
-const REGISTRATION_FEE_MAX = 100n;
-const BUNDLE_FEE_MAX = 10n;
+const REGISTRATION_OFFER_MIN = 100;
+const BUNDLE_OFFER_MIN = 10;
 /** The tip that a searcher transfers to the builder, on top of the bundle's fees. */
 const TIP = 20n;
 /** A bundle expires after this many heights. */
@@ -137,7 +138,8 @@ function signed(
 async function register(context: BuildersContext, builder: FundedAccount): Promise<void> {
   const operations = [builderRegister({ feeRecipient: builder.account, bond: BUILDER_BOND })];
   const chain = { chainId: chainIdOf(context.files.genesis), finalHeight: context.finalHeight };
-  const bytes = signed(chain, { account: signerOf(builder), nonce: builder.firstNonce, feeMax: REGISTRATION_FEE_MAX, operations });
+  const feeMax = BigInt(Math.max(REGISTRATION_OFFER_MIN, offerOf(context.files.genesis, { slots: 1 })));
+  const bytes = signed(chain, { account: signerOf(builder), nonce: builder.firstNonce, feeMax, operations });
   const [target] = context.cluster.serving();
   if (target === undefined) throw new CommandFailure("liveness", "no validator is up to register a builder with");
   const { status, text } = await context.client.post(target.rpc, "/v1/transactions", bytes, REQUEST_DEADLINE_MS);
@@ -158,6 +160,7 @@ export function createBundleTraffic(
   const { cluster, client, finalHeight, nowMs, files } = context;
   const chain = { chainId: chainIdOf(files.genesis), finalHeight };
   const searchers = pairsOf(given.accounts);
+  const feeMax = BigInt(Math.max(BUNDLE_OFFER_MIN, offerOf(files.genesis, { slots: 1 })));
   let [submitted, made] = [0, 0];
   const refusals = new Map<string, number>();
   let timer: NodeJS.Timeout | undefined;
@@ -167,7 +170,7 @@ export function createBundleTraffic(
     const nonce = searcher.nonce++;
     const pay = (to: AccountId, amount: bigint): Operation => transfer({ to, asset: FEE_ASSET, amount });
     const make = (account: Account, operation: Operation): string =>
-      toHex(signed(chain, { account, nonce, feeMax: BUNDLE_FEE_MAX, operations: [operation] }));
+      toHex(signed(chain, { account, nonce, feeMax, operations: [operation] }));
     const transactions = [make(searcher.first, pay(searcher.second.id, TIP)), make(searcher.second, pay(builder, TIP))];
     const fromHeight = finalHeight() + 1;
     return new TextEncoder().encode(

@@ -44,6 +44,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly extraAssets: number;
   /** A new genesis activates the module, and those that it needs. */
   readonly activates?: boolean;
+  /** Replace some of the module's default parameters there. */
+  readonly parameters?: Readonly<Record<string, number | string | boolean>>;
   /** The option that switches this traffic off, for advice when a network has too few accounts. */
   readonly offOption: string;
   /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */

@@ -3,17 +3,19 @@
 
 import type { Account } from "../client/keys.ts";
 import { transfer } from "../client/operations.ts";
-import { feeFor, type Sealer, sealTransaction } from "../client/seal.ts";
+import { type Sealer, sealTransaction } from "../client/seal.ts";
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
 import { createSealingSuite } from "../crypto/sealing/suite.ts";
 import { loadSealingGroup } from "../node/machine/sealing_suite.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { ChainId, Height } from "../types/ids.ts";
+import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { encodeContent, envelopeBytesOf, messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { ApplicationLoad } from "./modules/application_load.ts";
+import { offerOf } from "./offers.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX } from "./parameters.ts";
 import { createListSource, type FundedAccount, type TransactionSource } from "./transactions.ts";
 
@@ -26,6 +28,8 @@ export interface SealedSource extends TransactionSource {
 export interface SealedSourceOptions {
   readonly chainId: ChainId;
   readonly parameters: ChainParameters;
+  /** Of genesis. */
+  readonly plan?: UpgradePlan | undefined;
   readonly key: SealingKey;
   readonly suite: Sealer;
   /** Accounts that no other traffic uses. */
@@ -64,7 +68,7 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
     // Signs natively, because in the client's JavaScript a signature costs more than sealing.
     lanes[index % lanes.length]?.senders.push({ account: { id, sign: createEd25519Signer(seed) }, nonce: firstNonce });
   }
-  const fee = feeFor(options.parameters, { gasLimit });
+  const fee = offerOf(options, { slots: gasLimit });
   let payee = 0;
 
   function operations(sender: string): Operation[] {

@@ -90,6 +90,7 @@ export async function createSealedTraffic(context: SealedTrafficContext, key: Se
   const source = createSealedSource({
     chainId: chainIdOf(files.genesis),
     parameters: files.genesis.parameters,
+    plan: files.genesis.plan,
     key,
     suite: await loadGeneratorSealer(),
     senders: accounts,

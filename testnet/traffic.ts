@@ -5,6 +5,7 @@ import { chainIdOf } from "../crypto/hashes.ts";
 import { createLoad, type Load, type LoadTarget } from "./load.ts";
 import { createApplicationSource, loadApplicationLoad } from "./modules/application_load.ts";
 import type { NetworkFiles } from "./network_files.ts";
+import { offerOf } from "./offers.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
@@ -51,5 +52,6 @@ async function createSource({ options, files: { genesis, accounts: all } }: Traf
   const accounts = all.slice(0, accountRangesOf(options, all.length).open.count);
   const application = await loadApplicationLoad(options, accounts);
   if (application !== undefined) return createApplicationSource(application, { genesis, accounts, lanes });
-  return createTransferSource({ chainId: chainIdOf(genesis), accounts, lanes, operationsPerTransaction });
+  const offer = offerOf(genesis, { slots: operationsPerTransaction });
+  return createTransferSource({ chainId: chainIdOf(genesis), accounts, lanes, operationsPerTransaction, offer });
 }

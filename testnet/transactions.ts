@@ -60,12 +60,16 @@ export function createTransferSource(options: {
   readonly accounts: readonly FundedAccount[];
   readonly lanes: number;
   readonly operationsPerTransaction: number;
+  /** Defaults to the testnet's fixed fee. */
+  readonly offer?: number | undefined;
+  /** Gets all transfers in place of the other senders. */
+  readonly sink?: AccountId | undefined;
 }): TransactionSource {
-  const { accounts, lanes, operationsPerTransaction } = options;
+  const { accounts, lanes, operationsPerTransaction, sink } = options;
   assert(accounts.length >= lanes, "each lane has a sender");
   const accountBytes = accounts.map(({ account }) => fromHex(account));
   const senders = accounts.map((account, index): Sender => {
-    const payload = templateOf(options.chainId, account, operationsPerTransaction);
+    const payload = templateOf(options, account);
     return {
       index,
       sign: createEd25519Signer(account.seed),
@@ -95,14 +99,14 @@ export function createTransferSource(options: {
   }
 
   const signedTemplate = signedTransactionCodec.encode({
-    payload: templateOf(options.chainId, accounts[0] as FundedAccount, operationsPerTransaction),
+    payload: templateOf(options, accounts[0] as FundedAccount),
     signature: new Uint8Array(64),
   });
 
   function write(lane: number, bytes: Uint8Array, offset: number): void {
     const sender = nextSender(lane);
     writeUint64(sender.signing, SIGNING_NONCE, sender.nonce++);
-    patchPayees(sender);
+    if (sink === undefined) patchPayees(sender);
     bytes.set(sender.sign(sender.signing), offset + SIGNED_SIGNATURE);
     bytes.set(sender.signing.subarray(SIGNING_PAYLOAD_START), offset + SIGNED_PAYLOAD);
   }
@@ -185,8 +189,9 @@ export function createListSource(
   };
 }
 
-function templateOf(chainId: ChainId, sender: FundedAccount, operations: number): TransactionPayload {
-  const fee = TESTNET_PARAMETERS.feePerTransaction + TESTNET_PARAMETERS.feePerOperation * operations;
+function templateOf(options: Parameters<typeof createTransferSource>[0], sender: FundedAccount): TransactionPayload {
+  const { chainId, operationsPerTransaction: operations, offer, sink } = options;
+  const fee = offer ?? TESTNET_PARAMETERS.feePerTransaction + TESTNET_PARAMETERS.feePerOperation * operations;
   return {
     chainId,
     sender: sender.account,
@@ -198,7 +203,7 @@ function templateOf(chainId: ChainId, sender: FundedAccount, operations: number)
       flags: 0,
       index: 0,
       asset: FEE_ASSET,
-      account: sender.account,
+      account: sink ?? sender.account,
       amount: 1n,
       reference: 0,
     })),

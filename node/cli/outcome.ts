@@ -1,8 +1,9 @@
 /** Follows a command's transaction, and describes its result. */
 
+import { followOffers, type Offers } from "../../client/offers.ts";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ExecutedStatus, type FollowResult, type Rpc, submitAndFollow } from "../../client/index.ts";
+import { type ExecutedStatus, type FollowResult, type Rpc } from "../../client/index.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../types/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { describeValue, type JsonChoice, printResult } from "../command/result.ts";
@@ -13,7 +14,7 @@ export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 }
 /** `not` says what has not happened. `again` says what to do about a transaction that may still be executed. */
 type Words = { readonly not: string; readonly again: string };
 
-interface ReportOptions extends JsonChoice {
+interface ReportOptions extends JsonChoice, Pick<Offers, "raise"> {
   readonly rpc: Rpc;
   readonly node: string;
   readonly words: Words;
@@ -25,10 +26,10 @@ interface ReportOptions extends JsonChoice {
 /** Submits a transaction and waits until it is executed. Prints its status with `more`, and explains failed operations on standard error. Throws
  *  CommandFailure "liveness" if it is not executed. */
 export async function submitAndReport(
-  transaction: Parameters<typeof submitAndFollow>[1],
-  { rpc, node, words, more, codes, json }: ReportOptions,
+  first: Offers["transaction"],
+  { rpc, node, raise, words, more, codes, json }: ReportOptions,
 ): Promise<ExecutedStatus> {
-  const result = await submitAndFollow(rpc, transaction, FOLLOWING);
+  const { result, transaction } = await followOffers({ transaction: first, viaOf: () => rpc, raise }, FOLLOWING);
   if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words }));
   const { height, code, codeName } = result.status;
   const text = `Transaction ${transaction.hash} ${code === 0 ? "succeeded" : `failed (${codeName})`} at height ${height}.`;

@@ -10,6 +10,8 @@ import { FAULT_CODES } from "./refusals.ts";
 export interface PeerContext {
   /** E19: a fresh key may replace the live one, and honest peers may learn of it earlier or later than we do. */
   readonly canKeyChange?: boolean;
+  /** FE15: a plan that waits for its height may lower the fees, and honest peers may execute it before we do. */
+  readonly canFeesChange?: boolean;
   readonly finalHeight: () => Height;
   /** The highest final height that a peer has reported; undefined before the first report. */
   readonly peerHeight: () => Height | undefined;
@@ -31,6 +33,9 @@ const HEIGHTS_APART_MAX = 64;
 export function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction, options: PeerContext): boolean {
   if (refusal === undefined || refusal === BELOW_PRICES) return false;
   if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
+  // Far behind our peers, we may not even know of such a plan.
+  if (refusal.code === "feeTooLow")
+    return options.canFeesChange !== true && (options.peerHeight() ?? 0) <= options.finalHeight() + HEIGHTS_APART_MAX;
   // A peer that was partitioned may hold recently expired transactions. An expiry that is too far ahead may only mean that we are
   // behind, so it is compared with our peers' heights too.
   if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();

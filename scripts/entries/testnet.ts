@@ -19,6 +19,8 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly quotes?: number | undefined;
   /** Spam of ten times as many transfers as the validators accept. Defaults to false. */
   readonly flood?: boolean | undefined;
+  /** Fees rise while more than so many transactions run in a second. Defaults to fixed fees. */
+  readonly feeTarget?: number | undefined;
   /** One more trader tries to shut the others out with orders of one lot. */
   readonly dust?: boolean | undefined;
   /** The markets trade in an auction every so many ms. */

@@ -17,6 +17,8 @@ export interface DeclaredHooks {
   readonly model?: ModuleState | undefined;
   /** For a plan that gives none. Left out: they are drawn from their field types. */
   readonly parameters?: Values | undefined;
+  /** The module replaces the fixed fees, which the ledger model knows alone. */
+  readonly movesPrices?: boolean | undefined;
   /** In place of `parameters`, where they name accounts of the workload. */
   parametersOf?(keys: WorkloadKeys): Values;
   /** UP11, of a legacy module: the entry of its newest version, if the scenario begins with an older one. */
@@ -51,6 +53,11 @@ export function findChosen(modules: readonly DeclaredHooks[], { name, version }:
 /** DM8: whether the scenario names a module that needs one with a legacy placement, such as the markets. */
 export function needsLegacy({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
   return choicesOf(plan).some((choice) => findChosen(modules, choice)?.state.api.needs.some(({ legacy }) => legacy !== undefined));
+}
+
+/** Whether the scenario names a module under which an offer can be too low at one height and enough at another. */
+export function hasMovingPrices({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
+  return choicesOf(plan).some((choice) => findChosen(modules, choice)?.movesPrices === true);
 }
 
 /** What keeps the scenario from running with these modules; undefined if nothing does. */

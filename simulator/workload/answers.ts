@@ -34,6 +34,8 @@ export interface Submitted {
   readonly refusals: Map<string, { readonly canRetry: boolean; readonly validator: number }>;
   /** A validator refused it because another sealing key was live there, for example before it learned of a new key. */
   metOtherKey?: boolean;
+  /** FE3: a validator refused or dropped it for prices that may have fallen since. */
+  metHigherPrices?: boolean;
   isFinal: boolean;
 }
 
@@ -66,6 +68,7 @@ export function createAnswers(options: {
   readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
   /** The sealing key may have changed between an answer and its report. */
   readonly answersAreLate?: boolean;
+  readonly pricesMove?: boolean;
   readonly isHonest: (validator: number) => boolean;
   readonly verify: VerifyEd25519;
   readonly truths?: SealedTruths | undefined;
@@ -81,6 +84,12 @@ export function createAnswers(options: {
   /** During a key change, wrongSealingKey is a correct answer whatever else the envelope holds. */
   const isOfOtherKey = ({ envelope }: Submitted, { validator, code }: { readonly validator: number; readonly code: string }): boolean =>
     code === "wrongSealingKey" && (keyIds.get(validator) ?? []).some((keyId) => keyId !== envelope?.keyId);
+
+  function notePrices(entry: Submitted, code: string): boolean {
+    const isOfPrices = options.pricesMove === true && code === "feeTooLow";
+    if (isOfPrices) entry.metHigherPrices = true;
+    return isOfPrices;
+  }
 
   function read(fact: FactOf<"submitted">): Submitted | undefined {
     const { bytes, client, atUs, validator } = fact;
@@ -140,6 +149,7 @@ export function createAnswers(options: {
           entry.metOtherKey = true;
           return undefined;
         }
+        if (notePrices(entry, refusal.code)) return undefined;
         const isWrong = entry.truth?.type === "refused" && entry.isSigned && !entry.truth.codes.includes(refusal.code);
         return isWrong
           ? `Validator ${validator} refused the flawed envelope ${hash} with ${refusal.code}, which is not what is wrong with it.`
@@ -153,7 +163,9 @@ export function createAnswers(options: {
         : `Validator ${validator} accepted transaction ${hash} of client ${client}, whose signature is not the sender's.`;
     },
     noteDropped({ validator, hash, refusal }) {
-      if (isHonest(validator)) submitted.get(hash)?.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+      const entry = isHonest(validator) ? submitted.get(hash) : undefined;
+      entry?.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+      if (entry !== undefined) notePrices(entry, refusal.code);
     },
     noteKey({ validator, key }) {
       const before = (keyIds.get(validator) ?? []).filter((keyId) => keyId !== key.keyId);
@@ -194,7 +206,8 @@ export function lossOf(
   const reasons = reported.filter(([code]) => !HELD_CODES.has(code));
   if (reasons.length === 0) return entry.answers > 0 ? "it was accepted" : "nobody answered";
   if (now.verdict !== "ok") return undefined;
-  if (entry.metOtherKey === true || reasons.some(([code]) => TEMPORARY_REASONS.has(code))) return undefined;
+  if (entry.metOtherKey === true || entry.metHigherPrices === true || reasons.some(([code]) => TEMPORARY_REASONS.has(code)))
+    return undefined;
   if (reasons.some(([code]) => KEY_REASONS.has(code)) && entry.envelope?.keyId !== now.keyId) return undefined;
   return `it was refused with ${reasons.map(([code]) => code).join(", ")}, and nothing is wrong with it`;
 }

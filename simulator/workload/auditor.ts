@@ -18,6 +18,7 @@ import { createCodeNames } from "../../types/transactions/result_codes.ts";
 import type { CheckedCluster, Checker, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
+import { hasMovingPrices } from "../modules/declared.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import { type Answers, createAnswers, describeLoss, lossOf } from "./answers.ts";
 import { type AuditedBids, createAuditedBids } from "./audited_bids.ts";
@@ -108,6 +109,7 @@ class Audit {
       isLedger: this.#isLedger,
       readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
+      pricesMove: hasMovingPrices(scenario, modules),
       isHonest,
       verify: cluster.verifyEd25519,
       truths: scenario.sealing === undefined ? undefined : truths,
@@ -355,7 +357,7 @@ class Audit {
     const checked = entry === undefined ? undefined : checkedOf(entry);
     if (checked === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
-    const verdict = this.#describeCode(this.#predictor.validate(checked, entry.bytes));
+    const verdict = this.#describeCode(this.#predictor.validate(checked, entry.bytes, { wasAccepted: refusal === undefined }));
     // An acceptance shows that the validator found the transaction valid only if it cannot have had it already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
     if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;

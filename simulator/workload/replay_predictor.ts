@@ -7,6 +7,7 @@ import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
+import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -83,9 +84,11 @@ export class ReplayPredictor implements Predictor {
     return this.#ledger.root;
   }
 
-  validate(_given: unknown, bytes: Uint8Array): number {
+  validate(_given: unknown, bytes: Uint8Array, how?: { readonly wasAccepted: boolean }): number {
     const parsed = this.#ledger.parse(bytes);
-    const verdict = parsed.ok ? this.#ledger.check(parsed.transaction) : undefined;
+    const isOpen = parsed.ok && bytes[0] === TRANSACTION_KINDS.open;
+    const isUrgent = how?.wasAccepted === true && isOpen && this.#ledger.plain?.urgentClaims?.(bytes, 0, bytes.length) !== undefined;
+    const verdict = parsed.ok ? this.#ledger.check(parsed.transaction, 0n, isUrgent ? "ordered" : "present") : undefined;
     return verdict?.ok === false ? (TRANSACTION_CODES[verdict.refusal.code as keyof typeof TRANSACTION_CODES] ?? 0) : 0;
   }
 

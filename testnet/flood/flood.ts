@@ -1,12 +1,15 @@
 /** TN30: spam that keeps every validator's admission control closed. It offers valid transfers in the largest requests that a node always
- *  reads (W2), ignores the pauses that refusals ask for, and holds back only at ten times what was accepted. */
+ *  reads (W2), ignores the pauses that refusals ask for, and holds back only at ten times what was accepted.
+ *  TN31: on a chain with a fee target it is ten times the target, and offers 64 floors. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
+import { feeParametersOf, offerOf } from "../offers.ts";
 import { createRpcClient, RpcUnreachable } from "../rpc_client.ts";
 import { createTransferSource, type FundedAccount } from "../transactions.ts";
+import { watchSink } from "./sink.ts";
 
 export interface FloodContext {
   readonly files: { readonly genesis: Genesis };
@@ -34,6 +37,10 @@ export interface Flood {
 export const FLOOD_FACTOR = 10;
 /** Requests in flight to one validator. Together they are more than its admission control takes. */
 const REQUESTS_MAX = 16;
+const OFFERED_FLOORS = 64;
+/** To one validator, of a flood with a fixed rate. */
+const PRICED_REQUESTS_MAX = 4;
+const PRICED_REQUESTS_PER_SECOND = 20;
 const REQUEST_DEADLINE_MS = 10_000;
 const PAUSE_MS = 10;
 /** One request is sent after this long even beyond the factor, or the flood would end with the first pause of the chain. */
@@ -41,8 +48,7 @@ const PROBE_MS = 100;
 
 export function startFlood({ files: { genesis }, accounts, targets, nowMs }: FloodContext): Flood {
   const lanes = genesis.validators.length;
-  const source = createTransferSource({ chainId: chainIdOf(genesis), accounts, lanes, operationsPerTransaction: 1 });
-  const count = Math.floor((ALWAYS_READ_BYTES_MAX - 1) / (source.transactionBytes + 4));
+  const { source, count, perSecond, sink } = spamOf({ genesis, accounts, targets });
   const client = createRpcClient();
   const totals = { offered: 0, accepted: 0 };
   const startMs = nowMs();
@@ -64,16 +70,18 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
   }
 
   function mayOffer(more: number): boolean {
-    if (allowed + more > FLOOD_FACTOR * totals.accepted && nowMs() - allowedAtMs < PROBE_MS) return false;
+    if (perSecond !== undefined && 1_000 * (allowed + more) > perSecond * (nowMs() - startMs)) return false;
+    if (perSecond === undefined && allowed + more > FLOOD_FACTOR * totals.accepted && nowMs() - allowedAtMs < PROBE_MS) return false;
     allowed += more;
     allowedAtMs = nowMs();
     return true;
   }
 
-  /** Offers one batch again and again until nothing in it can be retried, and then the next. */
+  /** Offers one batch again and again until nothing in it can be retried or waits for lower prices, and then the next. */
   async function keepOffering(lane: number): Promise<void> {
     let batch = source.batch(lane, count);
     let accepted = 0;
+    await sink?.ready;
     while (endMs === undefined) {
       const text = await offer(lane, batch);
       if (text === undefined) await sleep(PROBE_MS);
@@ -83,21 +91,25 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
         totals.offered += count - accepted;
         totals.accepted += fresh;
         accepted += fresh;
-        if (!text.includes('"canRetry":true')) [batch, accepted] = [source.batch(lane, count), 0];
+        if (!text.includes('"canRetry":true') && !text.includes('"feeTooLow"')) [batch, accepted] = [source.batch(lane, count), 0];
       }
       while (endMs === undefined && !mayOffer(count - accepted)) await sleep(PAUSE_MS);
     }
   }
 
   // L3: what is in flight must stay within its senders' nonce windows.
-  const requests = Math.max(1, Math.min(REQUESTS_MAX, Math.floor(source.unfinishedMax / lanes / count)));
+  const requests = Math.max(
+    1,
+    Math.min(sink === undefined ? REQUESTS_MAX : PRICED_REQUESTS_MAX, Math.floor(source.unfinishedMax / lanes / count)),
+  );
   const running = Promise.all(Array.from({ length: lanes * requests }, (_, index) => keepOffering(index % lanes)));
   return {
-    openTransactions: () => totals.accepted,
+    openTransactions: () => sink?.received ?? totals.accepted,
     async stop() {
       endMs ??= nowMs();
       await running;
       client.close();
+      await sink?.stop();
     },
     conclude() {
       const { offered, accepted } = totals;
@@ -107,6 +119,26 @@ export function startFlood({ files: { genesis }, accounts, targets, nowMs }: Flo
       return Promise.resolve({ summary: { offered, accepted, acceptedPerSecond, factor }, text });
     },
   };
+}
+
+/** The transfers, and how many go into one request. `perSecond` and `sink` are set where the chain has a fee target. */
+function spamOf({ genesis, accounts, targets }: Pick<FloodContext, "accounts" | "targets"> & { readonly genesis: Genesis }) {
+  const lanes = genesis.validators.length;
+  const planned = feeParametersOf(genesis);
+  const target = Math.min(planned?.transactionTarget || Number.POSITIVE_INFINITY, planned?.gasTarget || Number.POSITIVE_INFINITY);
+  const perSecond = Number.isFinite(target) ? FLOOD_FACTOR * target : undefined;
+  const sink = perSecond === undefined ? undefined : accounts[0]?.account;
+  const source = createTransferSource({
+    chainId: chainIdOf(genesis),
+    accounts: accounts.filter(({ account }) => account !== sink),
+    lanes,
+    operationsPerTransaction: 1,
+    offer: offerOf(genesis, { slots: 1, floors: OFFERED_FLOORS }),
+    sink,
+  });
+  const fitting = Math.floor((ALWAYS_READ_BYTES_MAX - 1) / (source.transactionBytes + 4));
+  const count = perSecond === undefined ? fitting : Math.min(fitting, Math.ceil(perSecond / lanes / PRICED_REQUESTS_PER_SECOND));
+  return { source, count, perSecond, sink: sink === undefined ? undefined : watchSink(sink, targets) };
 }
 
 function occurrencesOf(text: string, part: string): number {

@@ -70,7 +70,10 @@ export function withPlannedTraffic(
   const needed = modulePlans.flatMap(({ name, activates }) =>
     activates ? activatedOf(modules, { moduleName: name, application: "ledger" }) : [],
   );
-  return [...new Set(needed.filter((each) => !named.includes(each))), ...named];
+  return [...new Set(needed.filter((each) => !named.includes(each))), ...named].map((module) => {
+    const own = modulePlans.find(({ name }) => name === module.name)?.parameters;
+    return own === undefined ? module : { ...module, parameters: { ...module.parameters, ...own } };
+  });
 }
 
 /** The genesis plan that activates these modules, or undefined if there are none. Loads its code late, to keep the start fast. */

@@ -14,6 +14,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
+import { offerOf } from "../offers.ts";
 import type { TestnetOptions } from "../options.ts";
 import { SENDER_UNFINISHED_MAX } from "../parameters.ts";
 import { createListSource, type FundedAccount, type TransactionSource } from "../transactions.ts";
@@ -58,7 +59,7 @@ export function createApplicationSource(
   { genesis, accounts, lanes }: { readonly genesis: Genesis; readonly accounts: readonly FundedAccount[]; readonly lanes: number },
 ): TransactionSource {
   const chainId = chainIdOf(genesis);
-  const { feePerTransaction, feePerOperation } = genesis.parameters;
+  const offers = Array.from({ length: load.slotsMax + 1 }, (_, slots) => BigInt(offerOf(genesis, { slots })));
   const senders = accounts.map(({ account, seed, firstNonce }) => ({ account, sign: createEd25519Signer(seed), nonce: firstNonce }));
   const queues = Array.from({ length: lanes }, (_, lane) => ({ own: senders.filter((_, at) => at % lanes === lane), turn: 0 }));
   return createListSource({
@@ -70,7 +71,7 @@ export function createApplicationSource(
       const sender = queue?.own[queue.turn++ % queue.own.length];
       assert(sender !== undefined, "each lane has a sender");
       const operations = load.draw(sender.account);
-      const feeMax = BigInt(feePerTransaction + feePerOperation * operations.length);
+      const feeMax = offers[operations.length] as bigint;
       return encodeTransaction(
         { chainId, sender: sender.account, nonce: sender.nonce++, expiryHeight: NEVER, feeMax, operations },
         sender.sign,

@@ -1,16 +1,17 @@
 /** What `builder register | unbond | withdraw` does once arguments, keys and genesis are read: asks a node whether the operation can succeed, and only
  *  then signs, submits and follows it, so that what is bound to fail costs no fee. Every refusal says what to do. */
 
+import { followOffers } from "../../../client/offers.ts";
 import type { AccountStatus, ExecutedStatus, NodeStatus } from "../../../client/answers.ts";
-import { type FollowOptions, type FollowResult, submitAndFollow } from "../../../client/follow.ts";
+import { type FollowOptions, type FollowResult } from "../../../client/follow.ts";
 import type { RpcFailure } from "../../../client/http.ts";
 import type { Account } from "../../../client/keys.ts";
-import { signOpen } from "../../../client/open.ts";
+import { type PreparedTransaction, signOpen } from "../../../client/open.ts";
 import { builderRegister, builderUnbond, builderWithdraw } from "../../../client/operations.ts";
 import type { Rpc } from "../../../client/rpc.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { withdrawableAt } from "../../../node/builder/standing.ts";
-import { advisedOffer } from "../../../node/cli/fee_offer.ts";
+import { advisedOffer, risingOffers } from "../../../node/cli/fee_offer.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
 import type { Genesis } from "../../../types/genesis.ts";
@@ -60,20 +61,18 @@ export async function runBuilderOperation(
   const { name } = command;
   const at = await readSender(given);
   const operations = [operationOf(command, account.id)];
-  const feeMax = await advisedOffer(rpc, { genesis, operations, available: at.available });
+  const request = { genesis, operations, available: at.available };
+  const feeMax = await advisedOffer(rpc, request);
   requireFeasible(given, { ...at, feeMax });
   if (name === "register") await requireRecipient(given, at);
-  const signed = signOpen({
-    account,
-    chainId: chainIdOf(genesis),
-    nonce: at.nonce,
-    expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS),
-    feeMax,
-    operations,
-  });
-  if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);
-  const { hash } = signed.transaction;
-  const result = await submitAndFollow(rpc, signed.transaction, given.follow);
+  const terms = { account, chainId: chainIdOf(genesis), nonce: at.nonce, expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS), operations };
+  function sign(offer: bigint): PreparedTransaction {
+    const signed = signOpen({ ...terms, feeMax: offer });
+    if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);
+    return signed.transaction;
+  }
+  const { result, transaction } = await followOffers(risingOffers(rpc, { request, first: feeMax, sign }), given.follow);
+  const { hash } = transaction;
   if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${messageFor(result)}`);
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   const failure = failureOf(result.status);

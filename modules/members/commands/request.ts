@@ -9,7 +9,7 @@ import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../../crypto/key_file.ts";
 import { accountOfKeys, nextEnvelope, readAccount } from "../../../node/cli/account.ts";
-import { advisedOffer } from "../../../node/cli/fee_offer.ts";
+import { advisedOffer, risingOffers } from "../../../node/cli/fee_offer.ts";
 import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
@@ -255,16 +255,18 @@ async function send(
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
   const account = await accountOf(owner.id);
-  const fee = await advisedOffer(rpc, { genesis, operations: [], slots: 1, available: account.available });
+  const priced = { genesis, operations: [], slots: 1, available: account.available };
+  const fee = await advisedOffer(rpc, priced);
   const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
   const isRegistration = operation.type === "register";
   refuseIf(whyNoSender({ owner: owner.id, available: account.available, isIssuer, fee, isRegistration }, members));
-  const request = { chainId, sender: owner.id, feeMax: fee, operation, ...nextEnvelope(account, finalHeight) };
-  const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
-  return exitCodeOfStatus(
-    await submitAndReport(
-      { hash: hashTransaction(bytes), bytes },
-      { rpc, node, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS, json: given.json },
-    ),
-  );
+  const envelope = nextEnvelope(account, finalHeight);
+  function sign(feeMax: bigint) {
+    const request = { chainId, sender: owner.id, feeMax, operation, ...envelope };
+    const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
+    return { hash: hashTransaction(bytes), bytes };
+  }
+  const { transaction, raise } = risingOffers(rpc, { request: priced, first: fee, sign });
+  const report = { rpc, node, raise, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS, json: given.json };
+  return exitCodeOfStatus(await submitAndReport(transaction, report));
 }

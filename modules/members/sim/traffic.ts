@@ -2,11 +2,13 @@
  *  due. Owners are accounts, so they act whatever happens to their validators. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
+import { choicesOf } from "../../../simulator/modules/declared.ts";
 import { lastingHonest } from "../../../simulator/scenario/check.ts";
 import type { MemberChange } from "../../../simulator/scenario/manifest.ts";
 import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../simulator/workload/genesis.ts";
 import type { KeyChangeOf, ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import { Height, type StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
@@ -39,6 +41,8 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
   const lasting = lastingHonest(scenario);
   const client = scenario.workload.clients + (scenario.builders?.length ?? 0);
   const ownerOf = (validator: number): Actor => owners[validator] as Actor;
+  const isPriced = choicesOf(scenario.modules).some(({ name }) => name === "fees");
+  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(1));
   let epoch = 0;
   let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
   /** Changes that need admission votes and can be voted on already. */
@@ -51,7 +55,7 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
     next: { readonly atUs: number; readonly onFinal?: (atUs: number) => void },
   ): void {
     const owner = ownerOf(validator);
-    const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax: BigInt(feeOf(1)), operation };
+    const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax, operation };
     const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
     const onDone = ({ type, atUs }: Outcome): void =>
       type === "final" ? next.onFinal?.(atUs) : ask(validator, operation, { ...next, atUs: atUs + AGAIN_US });

@@ -242,6 +242,8 @@ t.test("fromGossip: refused, neither kept nor checked; it costs the sender only 
     ["wrongSealingKey", 9, 1],
     ["gasLimitOutOfRange", 9, 1],
     ["feeTooLow", 9, 1],
+    // FE15: we are behind, and a plan may have lowered the fees.
+    ["feeTooLow", 9, 0, HEIGHT + 90],
     ["noSealingKey", 9, 0],
     ["nonceConflict", 9, 0],
     ["insufficientForFee", 9, 0],

@@ -15,13 +15,14 @@ import {
 import { type PreparedTransaction, signOpen } from "../../../../client/open.ts";
 import { transfer } from "../../../../client/operations.ts";
 import { createRpc, type Rpc } from "../../../../client/rpc.ts";
-import { feeFor, type Sealer, sealTransaction } from "../../../../client/seal.ts";
+import { type Sealer, sealTransaction } from "../../../../client/seal.ts";
 import { createTrader, type TradeResult } from "../../../../client/trader.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { LoadTarget } from "../../../../testnet/load.ts";
 import { type NetworkFiles, operatorOf } from "../../../../testnet/network_files.ts";
+import { offerOf } from "../../../../testnet/offers.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { retryAfterStandstill, runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -83,7 +84,7 @@ const SILENCE_HEIGHTS = 100;
 const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld", "nonceReplayed"]);
 
 /** Opens the markets, and gives every trader a subaccount with money. Throws CommandFailure "liveness" where that does not happen. */
-export async function openMarkets(options: MarketTrafficOptions): Promise<void> {
+export async function openMarkets(options: Omit<MarketTrafficOptions, "quotes" | "finalHeight" | "key">): Promise<void> {
   const { files, markets, makers, takers, duster, auctionMs, targets, suite } = options;
   const chainId = chainIdOf(files.genesis);
   const rpc = rpcOf(targets, 0);
@@ -284,7 +285,7 @@ interface Submission extends PreparedTransaction {
 /** Opening its subaccount took one nonce. */
 const traderOf = (who: FundedAccount, index: number): Trader => ({ account: accountOf(who), index, nonce: who.firstNonce + 1 });
 
-const feeIn = ({ genesis }: NetworkFiles, gasLimit: number): bigint => BigInt(feeFor(genesis.parameters, { gasLimit }));
+const feeIn = ({ genesis }: NetworkFiles, gasLimit: number): bigint => BigInt(offerOf(genesis, { slots: gasLimit }));
 
 function quotePaceOf({ quotes, markets, makers }: MarketTrafficOptions): { readonly layers: number; readonly intervalMs: number } {
   if (quotes === 0) return { layers: LAYERS, intervalMs: QUOTE_INTERVAL_MS };

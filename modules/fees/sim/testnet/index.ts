@@ -1,0 +1,50 @@
+/** The fees' part of a testnet: the option `--fee-target`, and what a run measures. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import { TESTNET_PARAMETERS } from "../../../../testnet/parameters.ts";
+import { parametersFrom } from "../../parameters.ts";
+
+export interface FeeSettings {
+  /** Transactions per second. */
+  readonly target: number;
+}
+
+const TARGET_MAX = 1_000_000;
+/** The accounts whose cancels are timed. */
+const PROBERS = 4;
+
+const OPTIONS = {
+  "fee-target": {
+    type: "string",
+    value: "N",
+    about: "fees rise while more than N transactions a second run (fixed fees); --flood is then ten times N, and offers 64 floors",
+  },
+} as const;
+
+export const testnet: ModuleTestnet<FeeSettings> = {
+  options: OPTIONS,
+  help: { example: "sealstone testnet --fee-target 200 --flood --duration 45    # rising fees bring spam down to the target" },
+  parameters: parametersFrom(TESTNET_PARAMETERS),
+  plan,
+  start: async (settings, context) => (await import("./run.ts")).startFees(settings, context),
+};
+
+function plan(
+  values: OptionValues<typeof OPTIONS> & { readonly "no-receipts"?: boolean },
+  { application }: PlannedNetwork,
+): ModuleNeeds<FeeSettings> | undefined {
+  const target = integerOf(values["fee-target"], { name: "--fee-target", min: 1, max: TARGET_MAX, fallback: 0 });
+  if (target === 0) return undefined;
+  if (application === "null") throw usageFailure("--fee-target needs --application ledger: the null application has no fees");
+  if (values["no-receipts"] === true) throw usageFailure("--no-receipts goes without --fee-target: a chain with modules certifies results");
+  return {
+    settings: { target },
+    accounts: PROBERS,
+    extraAssets: 1,
+    activates: true,
+    parameters: { transactionTarget: target },
+    offOption: "leaving out --fee-target",
+  };
+}
