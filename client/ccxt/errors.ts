@@ -19,7 +19,7 @@ export class Refusal extends Error {
 export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = {
   AuthenticationError: ["noAccount", "unknownSender", "signerFailed"],
   PermissionDenied: ["noRight", "notServing", "subaccountPaused", "withdrawalLimit", "sealedOnly"],
-  BadRequest: ["badInput", "otherChain"],
+  BadRequest: ["badInput", "badFee", "otherChain"],
   BadSymbol: ["marketNotFound", "contractNotFound"],
   NotSupported: ["moduleInactive", "otherDeclaration"],
   InsufficientFunds: ["freeTooLow", "fundsTooLow", "marginTooLow", "subaccountNotFound", "noMarginAccount", "insufficientForFee"],
@@ -43,7 +43,7 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
   ],
   OperationRejected: ["noRoom", "cancelTooCostly"],
   InvalidNonce: ["nonceTooOld", "nonceReplayed", "nonceTooFar"],
-  ExchangeNotAvailable: ["behind", "stale", "notCertified", "generating", "replacedKey", "expired", "returned"],
+  ExchangeNotAvailable: ["behind", "stale", "notCertified", "generating", "replacedKey", "expired", "returned", "feeAboveCap", "feeTooLow"],
 };
 
 /** CL17: whether the transaction may have been executed, or still be. */

@@ -1,9 +1,9 @@
 /** Follows a command's transaction, and describes its result. */
 
-import { followOffers, type Offers } from "../../client/offers.ts";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ExecutedStatus, type FollowResult, type Rpc } from "../../client/index.ts";
+import type { ExecutedStatus, FollowResult, Rpc } from "../../client/index.ts";
+import { followOffers, type Offers } from "../../client/offers.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../types/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { describeValue, type JsonChoice, printResult } from "../command/result.ts";

@@ -7,6 +7,7 @@ import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { isUrgentBatch } from "../../engine/replica/urgent_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
+import { fees } from "../../types/fees/fees.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
@@ -115,6 +116,9 @@ export function createNodeIngress(parts: {
     // E45: a node that is behind may not have executed the plan that gave the chain members.
     get canKeyChange() {
       return unlessFixed(machine.epochs) !== undefined || network.peers.some(({ status }) => (status?.epoch ?? 0) > machine.domain.epoch);
+    },
+    get canFeesChange() {
+      return application.ledger?.modules.upgrades.pending?.modules.some(({ id }) => id === fees.id) === true;
     },
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),

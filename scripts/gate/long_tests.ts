@@ -203,6 +203,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/surroundings.test.ts",
   "modules/markets/test/testnet_incidents.test.ts",
   "modules/markets/test/testnet_trading.test.ts",
+  "modules/fees/test/node.test.ts",
   "modules/margin/test/traders.test.ts",
   "modules/margin/test/memory.test.ts",
   "test/testnet/transactions.test.ts",

@@ -1,11 +1,11 @@
 /** What `builder register | unbond | withdraw` does once arguments, keys and genesis are read: asks a node whether the operation can succeed, and only
  *  then signs, submits and follows it, so that what is bound to fail costs no fee. Every refusal says what to do. */
 
-import { followOffers } from "../../../client/offers.ts";
 import type { AccountStatus, ExecutedStatus, NodeStatus } from "../../../client/answers.ts";
-import { type FollowOptions, type FollowResult } from "../../../client/follow.ts";
+import type { FollowOptions, FollowResult } from "../../../client/follow.ts";
 import type { RpcFailure } from "../../../client/http.ts";
 import type { Account } from "../../../client/keys.ts";
+import { followOffers } from "../../../client/offers.ts";
 import { type PreparedTransaction, signOpen } from "../../../client/open.ts";
 import { builderRegister, builderUnbond, builderWithdraw } from "../../../client/operations.ts";
 import type { Rpc } from "../../../client/rpc.ts";

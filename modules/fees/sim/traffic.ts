@@ -58,10 +58,7 @@ export function startSpam(context: TrafficContext): ModuleTraffic {
     const onDone = (outcome: Outcome): void => {
       if (outcome.type === "refused" && outcome.code === "feeTooLow") nonces.push(nonce);
     };
-    simulatedClient.send(
-      { client, ...compose(traffic, actor, operations, { nonce, feeMax: BigInt(fee), expiryHeight }), onDone },
-      atUs,
-    );
+    simulatedClient.send({ client, ...compose(traffic, actor, operations, { nonce, feeMax: BigInt(fee), expiryHeight }), onDone }, atUs);
   }
 
   function schedule(afterUs: number): void {

@@ -1,0 +1,55 @@
+/** Real validators and a builder with a target of two transactions a second, and the senders that this project ships. */
+
+import process from "node:process";
+import t from "tap";
+import { createClient, createRpc } from "../../../client/index.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+
+t.setTimeout(240_000);
+
+const testnet = await startTestnet({ validators: 1, builders: 1, feeTarget: 2 });
+t.teardown(() => testnet.stop());
+const { url, accounts } = testnet;
+const rpc = createRpc({ baseUrl: url, deadlineMs: 30_000 });
+const payment = { to: accounts[1].id, amount: "1", asset: "USD", prove: false };
+const balanceOf = async ({ id }) => (await rpc.account({ account: id, asset: 1 })).value.available;
+
+/** Raises the price by ten seconds' worth of excess for each 20 payments. */
+const burst = (length) => {
+  const client = createClient({ url, account: accounts[2] });
+  return Promise.all(Array.from({ length }, () => client.pay({ ...payment, sealed: false, fee: 10_000n })));
+};
+
+t.test("FE3, FE4, FE17: a payment that prices have outrun is signed again, and runs once", async (t) => {
+  for (const [index, sealed] of [false, true].entries()) {
+    const account = accounts[3 + index];
+    const before = await balanceOf(account);
+    let versions = 0;
+    const onSigned = () => versions++ === 0 && burst(24);
+    await createClient({ url, account }).pay({ ...payment, sealed, onSigned });
+    const fee = before - (await balanceOf(account)) - 1_000_000n;
+    t.ok(versions > 1, "it was signed again");
+    t.ok(fee > 5n && fee <= 5n * 1_024n, `it paid ${fee}, more than the floors`);
+  }
+});
+
+t.test("FE16: neither the SDK nor a command sends anything above the cap", async (t) => {
+  await burst(30);
+  const before = await balanceOf(accounts[5]);
+  await t.rejects(createClient({ url, account: accounts[5], feeCap: "0.000005" }).pay(payment), { reason: "feeAboveCap" });
+  const pay = () => runSealstone("pay", "--to", accounts[1].id, "--amount", "1", "--from", "5", "--node", url, "--json");
+  process.env.SEALSTONE_FEE_CAP = "0.000005";
+  t.match(await pay().finally(() => delete process.env.SEALSTONE_FEE_CAP), { code: 1, stderr: /above your cap/ });
+  t.equal(await balanceOf(accounts[5]), before);
+  t.equal((await pay()).code, 0);
+});
+
+t.test("FE2: prices are still high after a restart, and `sealstone fees` shows them", async (t) => {
+  await burst(84);
+  await testnet.kill(0);
+  await testnet.restart(0);
+  const { json } = await runSealstone("fees", "--node", url, "--json");
+  t.match(json, { isDynamic: true, floors: { transaction: 2 }, targets: { transaction: 2 } });
+  t.ok(json.prices.transaction > 2);
+});
