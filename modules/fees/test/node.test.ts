@@ -4,7 +4,9 @@ import process from "node:process";
 import t from "tap";
 import { createClient, createRpc } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { until } from "../../../test/released/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { startFlood } from "../../../testnet/flood/flood.ts";
 
 t.setTimeout(240_000);
 
@@ -20,6 +22,19 @@ const burst = (length) => {
   const client = createClient({ url, account: accounts[2] });
   return Promise.all(Array.from({ length }, () => client.pay({ ...payment, sealed: false, fee: 10_000n })));
 };
+
+t.test("TN31: the flood of a chain with a target counts the transfers that were executed", async (t) => {
+  const { genesis } = (await rpc.genesis()).value;
+  const spammers = accounts.slice(8, 12).map(({ id, seed }) => ({ account: id, seed, firstNonce: 0 }));
+  const targets = () => [{ validator: 0, rpc: url }];
+  const flood = startFlood({ files: { genesis }, accounts: spammers, targets, nowMs: () => performance.now() });
+  await until("a transfer is executed", async () => flood.openTransactions() > 0).finally(() => flood.stop());
+  const windows = await Promise.all(spammers.map(async ({ account }) => (await rpc.account({ account, asset: 1 })).value.nonces));
+  t.equal(
+    flood.openTransactions(),
+    windows.reduce((sum, { base, used }) => sum + base + used.length, 0),
+  );
+});
 
 t.test("FE3, FE4, FE17: a payment that prices have outrun is signed again, and runs once", async (t) => {
   for (const [index, sealed] of [false, true].entries()) {
