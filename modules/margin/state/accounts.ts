@@ -128,7 +128,7 @@ export const hasUnknownMark = ({ positions }: Account): boolean =>
   positions.some(({ size, contract }) => size !== 0 && (contract.status === STATUS.stale || contract.status === STATUS.grace));
 
 /** X39: it borrows what it lacks. */
-function takeOut(store: Store, account: Account, grains: number): void {
+export function takeOut(store: Store, account: Account, grains: number): void {
   const before = debtOf(account);
   addCash(store, account, -grains);
   const borrowed = debtOf(account) - before;

@@ -19,7 +19,7 @@ export {
   PRICE_MAX,
   SHARE_UNITS_MIN,
 } from "../limits.ts";
-export { hasUnknownMark, keptOf, openAccount, ownSlotOf, whyNotReleased, withdraw } from "./accounts.ts";
+export { hasUnknownMark, keptOf, openAccount, ownSlotOf, takeOut, whyNotReleased, withdraw } from "./accounts.ts";
 export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";
@@ -27,7 +27,8 @@ export { emitClosed } from "./events.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
+export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
 export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
-export { type Fill, type Leg, type NewPrice, NO_LEGS, type Order, type SeriesRules } from "./series.ts";
+export { NO_LEGS } from "./series.ts";
 export * from "./valuation.ts";
 export type { Store };

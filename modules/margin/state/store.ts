@@ -8,8 +8,8 @@ import type { MarginLimits } from "../limits.ts";
 import type { CollateralRules } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { type AccountKey, Keys } from "./keys.ts";
-import { Account, Contract, type Listing, MODE, Pool, Position, type Row, STATUS, type Trigger } from "./records.ts";
-import { SeriesList, type SeriesRules } from "./series.ts";
+import { Account, Contract, type Listing, MODE, Pool, Position, type Row, type SeriesRules, STATUS, type Trigger } from "./records.ts";
+import { SeriesList } from "./series.ts";
 import { WatchList } from "./watch_list.ts";
 
 /** In the order in which they are read again, since each refers to those before it. */

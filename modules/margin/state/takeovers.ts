@@ -7,8 +7,7 @@ import { addCash, changePosition } from "./bookings.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
-import type { Account, Contract } from "./records.ts";
-import type { Leg } from "./series.ts";
+import type { Account, Contract, Leg } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
   discountOf,

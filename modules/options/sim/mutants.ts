@@ -270,6 +270,15 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     replace: "PPM",
     what: "A series whose settlement price is nearly fixed still counts as a full hedge.",
   },
+  {
+    name: "vault-credit-uncounted",
+    rule: "X100",
+    file: "modules/options/state/vaults.ts",
+    find: "takeOut(store, own, grains);",
+    replace: "addCash(store, own, -grains);",
+    what: "Several deposits into a vault in one block borrow more than the pool lends.",
+    test: "modules/options/test/collateral.test.ts",
+  },
 ];
 
 export const MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "options" }));

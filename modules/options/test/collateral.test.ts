@@ -1,0 +1,30 @@
+/** Series and vaults beside the lending module. Alice's collateral counts for 8,000 dollars, and she has no cash. */
+
+import t from "tap";
+import { state } from "../../lending/state/index.ts";
+import { PARAMETERS, post, supply, withdraw } from "../../lending/test/lending_world.ts";
+import { BTC, DOLLAR, order } from "../../margin/test/margin_world.ts";
+import { OptionsWorld, optionsOp } from "./options_world.ts";
+
+function lent(dollars) {
+  const world = new OptionsWorld({ later: [{ state, parameters: PARAMETERS }] }).open("bob", 100_000);
+  world.must(["carol", supply(dollars)], ["alice", { type: "subaccountOpen", subaccount: 0 }, post(10_000)]);
+  return world;
+}
+
+t.test("X39, X100: joining a vault on credit counts against what the pool lends, within one block too", async (t) => {
+  const world = lent(1_000);
+  const open = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 100 * DOLLAR });
+  world.must(["bob", { type: "subaccountOpen", subaccount: 1 }, open]);
+  const join = ["alice", optionsOp("joinVault", { subaccount: 0, vault: 1, grains: 600 * DOLLAR })] as const;
+  t.same(world.run([join, join]).codes, ["ok", "marginTooLow"]);
+});
+
+t.test("X40, X109: an order in an option leaves the margin of a debt", async (t) => {
+  const world = lent(100_000);
+  const [, market] = world.list();
+  world.must(["alice", withdraw(6_000)]);
+  // 1,400 dollars are free, and 1,000 sold calls need about 205.
+  const codes = [7_000, 6_500].map((size) => world.send("alice", order("sell", size, 1_192, { market })));
+  t.same(codes, ["freeTooLow", "ok"]);
+});
