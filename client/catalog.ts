@@ -2,11 +2,13 @@
  *  A catalog is plain data and loads no codec. It is what one node reports (CL6); the tables of the module `symbols` have proofs. */
 
 import { assetsRoute } from "../types/assets/routes.ts";
+import { trimZeros } from "../types/assets/units.ts";
 import type { AccountId } from "../types/ids.ts";
 import { grainOf } from "../types/markets/listing.ts";
 import type { FeeLevel, MarketParameters, MarketState } from "../types/markets/markets.ts";
 import { marketsRoute } from "../types/markets/routes.ts";
 import { meantHint } from "../types/near.ts";
+import { type SeriesTerms, seriesSymbolOf } from "../types/options/symbols.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";
 import { LIST_MAX } from "../types/rpc/values.ts";
@@ -44,10 +46,13 @@ export interface MarketTerms {
 export interface MarketInfo extends MarketTerms {
   readonly market: number;
   /** Such as "ETH/USD". If a later market has the same pair, this one is "ETH/USD#1". Without symbols it is "market 1". A perpetual
-   *  is "BTC-PERP", a later one on the same underlying "BTC-PERP#7", and a settled one "market 7". */
+   *  is "BTC-PERP", a later one on the same underlying "BTC-PERP#7", and a settled one "market 7". A dated future is
+   *  "BTC-25DEC26", and an option "BTC-25DEC26-60000-C". */
   readonly symbol: string;
-  /** A perpetual. Its `base` only describes the underlying, and is no asset of the ledger. */
+  /** A perpetual, a dated future or an option. Its `base` only describes the underlying, and is no asset of the ledger. */
   readonly isContract?: true;
+  /** Only a dated future or an option has it. */
+  readonly series?: SeriesTerms;
   readonly state: MarketState;
   /** The step of prices in `quote`, the step of sizes in `base`, and the least value of an order in `quote`. */
   readonly tickSize: string;
@@ -105,21 +110,33 @@ export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketL
   });
   const tradedByNumber = new Map(traded.map((asset) => [asset.asset, asset]));
   const newest = new Map(list?.markets.map(({ base, quote, market }) => [`${base}/${quote}`, market]));
-  const markets = (list?.markets ?? []).flatMap((each): MarketInfo[] => {
+  const infoOf = (each: ListedTerms): MarketInfo[] => {
     const { market, lot, tickValue, state, orderValueMin, bid, ask } = each;
     const [base, quote] = [tradedByNumber.get(each.base), tradedByNumber.get(each.quote)];
     if (base === undefined || quote === undefined || lot === 0 || tickValue === 0) return [];
     const suffix = newest.get(`${base.asset}/${quote.asset}`) === market ? "" : `#${market}`;
     const symbol = base.isNamed && quote.isNamed ? `${base.symbol}/${quote.symbol}${suffix}` : `market ${market}`;
     const spot = { symbol, base, quote, lot, tickValue, feeLevels: list?.feeLevels ?? [] };
-    const terms = base === quote ? { ...spot, ...contractOf(each, quote, list?.markets ?? []) } : spot;
+    const perpetual = each.series && list?.markets.find((other) => other.market === each.series?.perpetual);
+    const terms = base === quote ? { ...spot, ...contractOf(perpetual ?? each, quote, list?.markets ?? []) } : spot;
     const shown = { tickSize: formatPrice(terms, 1), lotSize: formatSize(terms, 1), minimum: formatGrains(quote, orderValueMin) };
     const best = { bid: bid ?? undefined, ask: ask ?? undefined, ...(each.conditions && { conditions: each.conditions }) };
-    return [{ market, state, ...terms, ...shown, orderValueMin, ...best }];
-  });
+    const info = { market, state, ...terms, ...shown, orderValueMin, ...best };
+    return [each.series === undefined ? info : seriesOf(info, { ...each.series, market })];
+  };
+  const markets = (list?.markets ?? []).flatMap(infoOf);
   const rules = list?.orderUnitsMin === undefined ? undefined : { orderUnitsMin: list.orderUnitsMin, feeLevels: list.feeLevels };
   return { feeAsset, assets, traded, markets, rules, ...(list?.version === undefined ? {} : { version: list.version }) };
 }
+
+/** X105: a dated future or an option has the terms of its perpetual. */
+export function seriesOf(terms: MarketInfo, { market, perpetual, kind, strike, expiryMs }: SeriesTerms & { market: number }): MarketInfo {
+  const series = { perpetual, kind, strike, expiryMs };
+  return { ...terms, market, series, symbol: seriesSymbolOf(terms.symbol, series, trimZeros(formatPrice(terms, strike))) };
+}
+
+/** The catalog no longer has the terms of a settled contract. */
+export const isSettled = ({ isContract, symbol }: MarketInfo): boolean => isContract === true && symbol.startsWith("market ");
 
 /** The oldest contract on an underlying has the plain symbol, so that a new listing takes it from nobody. */
 function contractOf({ market, lot, contract }: ListedTerms, quote: TradedAsset, all: readonly ListedTerms[]) {
@@ -158,7 +175,7 @@ export function findTradedAsset(catalog: Pick<Catalog, "assets" | "traded">, nam
 export function findMarket(
   { markets }: Pick<Catalog, "markets">,
   name: string | number,
-  kind: "market" | "perpetual" = "market",
+  kind: "market" | "perpetual" | "series" = "market",
 ): MarketInfo {
   const text = String(name).trim().toUpperCase();
   const number = numberIn(text, "MARKET");
@@ -206,7 +223,7 @@ export function tickOf(terms: MarketTerms): Step {
 
 const numberIn = (text: string, word: string): number => Number(new RegExp(`^(?:${word} )?(\\d+)$`).exec(text)?.[1]);
 
-function unknown(kind: "asset" | "market" | "perpetual", text: string, names: readonly string[]): InputError {
+function unknown(kind: "asset" | "market" | "perpetual" | "series", text: string, names: readonly string[]): InputError {
   const typed = text.slice(0, 64);
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
   const known =

@@ -4,6 +4,9 @@ export { symbols } from "../types/assets/symbols.ts";
 export { costAt, type FeeDimension, type PerDimension } from "../types/fees/prices.ts";
 export type { FeeQuote } from "../types/fees/routes.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
+export { type BlackInput, price as blackPrice } from "../types/options/black.ts";
+export { type Greeks, greeks as blackGreeks, impliedVolatility } from "../types/options/greeks.ts";
+export { SURFACE_POINTS } from "../types/options/series.ts";
 export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
 export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
@@ -150,6 +153,11 @@ export {
   transfer,
   voidPending,
 } from "./operations.ts";
+export type { Expiry } from "./options/context.ts";
+export { type ChainFilter, type OptionsClient, options } from "./options/index.ts";
+export type { NewVault, PutSale, VaultHolding } from "./options/vaults.ts";
+export type { NewSeries, SurfaceReport } from "./options/venue.ts";
+export type { ChainView, ExpiryView, PortfolioPosition, PortfolioView, SeriesView, UnderlyingGreeks, VaultView } from "./options/views.ts";
 export type { FeedChange } from "./oracles/feed_change.ts";
 export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";

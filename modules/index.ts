@@ -79,6 +79,9 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: options,
     state: () => import("./options/state/index.ts"),
+    node: () => import("./options/node.ts"),
+    testnet: () => import("./options/sim/testnet/index.ts"),
+    commands: () => import("./options/commands/index.ts"),
     sim: () => import("./options/sim/index.ts"),
   },
   {

@@ -1,7 +1,7 @@
 /** The SDK client behind one instance of the exchange class, and how CCXT's symbols and account types map to markets and subaccounts. */
 
 import type { SubaccountId } from "../../types/markets/markets.ts";
-import { type Catalog, findMarket, type MarketInfo } from "../catalog.ts";
+import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { parseId } from "../keys.ts";
 import { flagOf, MarginContext } from "../margin/context.ts";
 import { MARGIN_SUBACCOUNT } from "../margin/terms.ts";
@@ -80,6 +80,12 @@ export class Connection {
     return this.#listed.find(({ market }) => market === number) ?? findMarket(await this.readCatalog(), number);
   }
 
+  /** False also for a future or an option that has expired, which the catalog may no longer list. */
+  async isOffered(number: number): Promise<boolean> {
+    if (number > (this.#listed.at(-1)?.market ?? 0)) await this.readCatalog();
+    return this.#listed.some((each) => each.market === number && isOffered(each));
+  }
+
   async readCatalog(): Promise<Catalog> {
     const catalog = await this.markets.readCatalog();
     this.#listed = catalog.markets;
@@ -120,14 +126,15 @@ export class Connection {
 
 export const typeOf = ({ isContract }: MarketInfo): MarketType => (isContract ? "swap" : "spot");
 
-/** The catalog no longer has the terms of a settled perpetual. */
-export const isSettled = ({ isContract, symbol }: MarketInfo): boolean => isContract === true && symbol.startsWith("market ");
+/** The class has spot markets and perpetuals. It leaves out settled perpetuals, dated futures and options, with their orders and trades. */
+export const isOffered = (market: MarketInfo): boolean => !isSettled(market) && market.series === undefined;
 
 /** CCXT's unified symbol: "ETH/USD" or "BTC/USD:USD". Where the catalog adds a number to tell two markets apart, it is added here too. */
 function symbolOf(market: MarketInfo, all: readonly MarketInfo[]): string {
+  if (market.series !== undefined) return market.symbol;
   const plainOf = ({ base, quote, isContract }: MarketInfo): string =>
     `${base.symbol}/${quote.symbol}${isContract ? `:${quote.symbol}` : ""}`;
-  const namesakes = all.filter((each) => each.base.symbol === market.base.symbol && plainOf(each) === plainOf(market));
+  const namesakes = all.filter((each) => !each.series && each.base.symbol === market.base.symbol && plainOf(each) === plainOf(market));
   const holder = namesakes.at(market.isContract ? 0 : -1);
   return holder?.market === market.market ? plainOf(market) : `${plainOf(market)}#${market.market}`;
 }

@@ -4,7 +4,7 @@ import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../catalog.ts";
 import { contractViewOf, type StoredContract } from "../margin/views.ts";
 import { bookViewOf, type LevelView, marketViewOf, tickerViewOf } from "../markets/views.ts";
-import { type Connection, countOf, isSettled, typeOf } from "./connection.ts";
+import { type Connection, countOf, isOffered, typeOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { rateOf, type Structure, timeOf } from "./library.ts";
 
@@ -13,7 +13,7 @@ const [TICKS_MAX, LOTS_MAX] = [2 ** 30 - 1, 2 ** 32 - 1];
 
 export async function fetchMarkets(connection: Connection): Promise<Structure[]> {
   const catalog = await connection.readCatalog();
-  const listed = catalog.markets.filter((market) => !isSettled(market));
+  const listed = catalog.markets.filter(isOffered);
   const contracts = listed.some(({ isContract }) => isContract) ? await connection.margin.contracts() : [];
   const contractOf = ({ market }: MarketInfo) => contracts.find((each) => each.market === market);
   return listed.map((market) => marketOf(connection, market, contractOf(market)));
@@ -77,7 +77,7 @@ export async function fetchCurrencies({ exchange, markets }: Connection): Promis
       info: isHeld ? asset : {},
     }),
   ];
-  const underlyings = catalog.markets.filter((market) => market.isContract && !isSettled(market));
+  const underlyings = catalog.markets.filter((market) => market.isContract && isOffered(market));
   return Object.fromEntries([
     ...underlyings.map(({ base }) => entryOf(base, { isHeld: false })),
     ...catalog.traded.map((asset) => entryOf(asset, { isHeld: true })),

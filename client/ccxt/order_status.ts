@@ -208,7 +208,9 @@ export async function listOpen(
     connection.markets.subaccount(account),
     only === undefined || only.isContract ? connection.health(account) : undefined,
   ]);
-  const resting = (held?.orders ?? []).filter(({ market }) => isWanted({ market, isTrigger: false }));
+  const resting = [];
+  for (const order of held?.orders ?? [])
+    if (isWanted({ market: order.market, isTrigger: false }) && (await connection.isOffered(order.market))) resting.push(order);
   const triggers = (health?.triggers ?? []).filter(({ market }) => isWanted({ market, isTrigger: true }));
   const open = [
     ...(await Promise.all(resting.map((order) => foundOfResting(connection, account, order)))),

@@ -3,7 +3,7 @@
 import type { Side, SubaccountId } from "../../types/markets/markets.ts";
 import { formatGrains, formatPrice, formatSize } from "../catalog.ts";
 import type { Fill } from "../market_answers.ts";
-import { type Connection, countOf, isSettled } from "./connection.ts";
+import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
 import { idTextOf } from "./order_request.ts";
@@ -53,8 +53,8 @@ function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
 }
 
 async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFill): Promise<Structure[]> {
+  if (!(await connection.isOffered(fill.market))) return [];
   const market = await connection.marketAt(fill.market);
-  if (isSettled(market)) return [];
   const { id, fee } = side === "buy" ? fill.buyer : fill.seller;
   const { triggerEnded } = connection.margin.module.events;
   const fired =

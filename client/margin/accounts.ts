@@ -120,7 +120,7 @@ export async function closeAccount(context: MarginContext, request: MarginReques
 const BACKSTOP_UNITS_MIN = 1_000;
 
 /** A subaccount costs money, so it is opened in the transaction that funds it. */
-async function openingOf(context: MarginContext, { owner, subaccount }: MarginAccountId) {
+export async function openingOf(context: MarginContext, { owner, subaccount }: MarginAccountId) {
   return (await context.subaccount({ owner, number: subaccount })) === undefined ? [openSubaccount({ subaccount })] : [];
 }
 

@@ -5,6 +5,7 @@ import { MARKET_CODES } from "../../types/markets/codes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { findMarket, findTradedAsset, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
 import { decimalOf, isZero, type MarketName, MarketsContext, type OfSubaccount, wholeNumberOf } from "../markets/context.ts";
+import { notPerpetual } from "../markets/orders.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow, show } from "../modules/errors.ts";
@@ -51,13 +52,17 @@ export class MarginContext extends MarketsContext {
   }
 
   override send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<Receipt> {
-    return super.send(operations, { ...options, codes: CODES });
+    return super.send(operations, { ...options, codes: { ...CODES, ...options.codes } });
   }
 
   override async market(name: MarketName): Promise<MarketInfo> {
     try {
       return await this.lookUp(({ markets }) => {
-        const contracts = markets.filter(({ isContract }) => isContract);
+        const contracts = markets.filter(({ isContract, series }) => isContract && series === undefined);
+        const other = markets.find(
+          ({ series, symbol, market }) => series && [symbol, `${market}`].includes(`${name}`.trim().toUpperCase()),
+        );
+        if (other !== undefined) throw new InputError(notPerpetual(other));
         if (contracts.length === 0) throw new InputError("the chain has no perpetuals; the venue lists one with `sealstone contract open`");
         return findMarket({ markets: contracts }, name, "perpetual");
       });
@@ -104,6 +109,12 @@ export class MarginContext extends MarketsContext {
     if (health === undefined)
       throw inputError(`Subaccount ${id.subaccount} holds no margin. Deposit first, as in \`sealstone margin deposit 1000\`.`);
     return { ...health, quote: await this.lookUp((catalog) => findTradedAsset(catalog, health.asset)) };
+  }
+
+  /** The account's asset, and its position in a market, negative if short. Throws as `funded` does. */
+  async position(id: MarginAccountId, market: number): Promise<{ readonly quote: TradedAsset; readonly lots: number }> {
+    const { quote, positions } = await this.funded(id);
+    return { quote, lots: positions.find((each) => each.market === market)?.size ?? 0 };
   }
 }
 

@@ -2,14 +2,14 @@
 
 import { WHOLE_SHARE_PPM } from "../../types/margin/contracts.ts";
 import { ORDER_ID_MAX, type Side } from "../../types/markets/markets.ts";
-import { formatSize, parseSize } from "../catalog.ts";
+import { findMarket, formatSize, parseSize } from "../catalog.ts";
 import { placeOrder } from "../market_operations.ts";
 import { previewOrder } from "../market_preview.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../markets/context.ts";
 import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../markets/orders.ts";
 import { asInput } from "../modules/assets.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
-import type { Receipt } from "../modules/interface.ts";
+import type { Receipt, TransactionOptions } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
 import { parsePercent } from "../units.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
@@ -42,24 +42,29 @@ const ORDER_KEYS = keysOf("market", "size", "price", "slippage", "mode", "id", "
 let lastOrderId = 0;
 let lastTriggerId = 0;
 
-export async function place(context: MarginContext, side: Side, request: MarginOrder): Promise<MarginOrderResult> {
+/** `codes` says what the markets' codes mean for this order. */
+export async function place(
+  context: MarginContext,
+  side: Side,
+  request: MarginOrder,
+  codes?: TransactionOptions["codes"],
+): Promise<MarginOrderResult> {
   checkKeys(request, [...ORDER_KEYS, "reduceOnly"], `${side}({ market: "BTC-PERP", size: "0.5" })`);
   const { market: name, size, price, slippage, subaccount, mode: _, id: chosen, tillMs = 0, reduceOnly, ...how } = request;
   const mode = modeOf(request);
-  if (mode === "fillOrKill") throw inputError("`mode` cannot be fillOrKill for a perpetual. Use immediateOrCancel.");
+  if (mode === "fillOrKill") throw inputError("`mode` cannot be fillOrKill for a perpetual, a future or an option. Use immediateOrCancel.");
   lastOrderId = Math.max(lastOrderId + 1, Date.now());
   const id = wholeNumberOf(chosen ?? lastOrderId, "id", ORDER_ID_MAX);
   const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
   const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
-  const [book, { quote, positions }] = await Promise.all([
+  const [book, { quote, lots: position }] = await Promise.all([
     context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
-    context.funded(account),
+    context.position(account, market.market),
   ]);
   if (quote.asset !== market.quote.asset)
     throw inputError(
       `${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`,
     );
-  const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   // The chain would answer "freeTooLow".
   if (reduceOnly === true && (side === "buy" ? position >= 0 : position <= 0))
     throw inputError(`A reduce-only order to ${side} needs a ${side === "buy" ? "short" : "long"} position in ${market.symbol}.`);
@@ -73,7 +78,11 @@ export async function place(context: MarginContext, side: Side, request: MarginO
     }),
   );
   const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
-  const receipt = await context.send([placing], { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) });
+  const receipt = await context.send([placing], {
+    ...how,
+    ...(codes && { codes }),
+    sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
+  });
   const placed = { owner: account.owner, number: account.subaccount, id, side, height: receipt.height };
   return { ...(await outcomeOf(context, market, placed)), receipt };
 }
@@ -81,7 +90,7 @@ export async function place(context: MarginContext, side: Side, request: MarginO
 export async function close(context: MarginContext, request: Closing): Promise<MarginOrderResult> {
   checkKeys(request, ORDER_KEYS, 'close({ market: "BTC-PERP" })');
   const [market, account] = await Promise.all([context.market(request.market), context.accountOf(request)]);
-  const { size: lots = 0 } = (await context.funded(account)).positions.find((each) => each.market === market.market) ?? {};
+  const { lots } = await context.position(account, market.market);
   if (lots === 0) throw inputError(`Subaccount ${account.subaccount} has no position in ${market.symbol}.`);
   const size = request.size ?? formatSize(market, Math.abs(lots));
   return place(context, lots > 0 ? "sell" : "buy", { ...request, size, reduceOnly: true });
@@ -145,7 +154,9 @@ export async function takeFromFund(
 ): Promise<Receipt> {
   checkKeys(request, keysOf("market", "size"), 'takeFromFund({ market: "BTC-PERP", size: "0.5" })');
   const { market: name, size, subaccount: given, ...how } = request;
-  const [market, { subaccount }] = await Promise.all([context.market(name), context.accountOf({ subaccount: given })]);
+  // A fund also holds the futures and options of accounts that have passed to it.
+  const named = context.lookUp(({ markets }) => findMarket({ markets: markets.filter(({ isContract }) => isContract) }, name, "perpetual"));
+  const [market, { subaccount }] = await Promise.all([named, context.accountOf({ subaccount: given })]);
   const lots = asInput(() => parseSize(market, decimalOf(size, "size")));
   return context.send([context.module.operations.takeFromFund({ subaccount, market: market.market, size: lots })], how);
 }

@@ -169,7 +169,8 @@ export async function notices(context: MarginContext, given: OfAnyAccount = {}):
     events.positionClosed(filter),
   ]);
   const money = (grains: number): string => formatGrains(quote, grains);
-  return context.lookUp((catalog) => {
+  const named = [...orThrow(liquidating, READ).value.events, ...orThrow(closed, READ).value.events].map(({ fields }) => fields.market);
+  return context.lookUpPast(named, (catalog) => {
     const trade = (fields: { readonly side: Side; readonly market: number; readonly size: number }, ticks: number) => {
       const market = findMarket(catalog, fields.market);
       return { side: fields.side, symbol: market.symbol, size: formatSize(market, fields.size), price: formatPrice(market, ticks) };

@@ -3,7 +3,7 @@
 import type { AccountId } from "../../types/ids.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
-import { type Catalog, findMarket, type MarketInfo } from "../catalog.ts";
+import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { fitsGenesis } from "../genesis_assets.ts";
 import { type Answer, isNotFound, malformed } from "../http.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
@@ -11,6 +11,7 @@ import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
+import { withExpiredSeries } from "../options/expired.ts";
 import { InputError } from "../units.ts";
 
 /** A symbol such as "ETH/USD" in any case, or the market's number. */
@@ -74,6 +75,15 @@ export class MarketsContext {
       if (!(error instanceof InputError)) throw error;
     }
     const catalog = await this.readCatalog();
+    return asInput(() => find(catalog));
+  }
+
+  /** `lookUp` for history, which may name futures and options that have expired. */
+  async lookUpPast<T>(markets: readonly number[], find: (catalog: Catalog) => T): Promise<T> {
+    const isKnown = (catalog: Catalog): boolean =>
+      markets.every((number) => catalog.markets.some((each) => each.market === number && !isSettled(each)));
+    const known = this.#catalog !== undefined && isKnown(this.#catalog) ? this.#catalog : await this.readCatalog();
+    const catalog = await withExpiredSeries(this.client, known, markets);
     return asInput(() => find(catalog));
   }
 

@@ -135,12 +135,13 @@ function accountReadsOf(context: MarketsContext): Pick<MarketsClient, "balances"
     async order(id, options = {}) {
       const owner = await context.tradedFor(options);
       const status = await client.read(async (rpc) => orUndefined(await rpc.order({ ...owner, id })));
-      return status && views.orderViewOf(await context.market(status.market), id, status);
+      return status && context.lookUpPast([status.market], (catalog) => views.orderViewOf(findMarket(catalog, status.market), id, status));
     },
     async fills({ count } = {}) {
       const { owner } = await context.tradedFor({});
       const { fills } = await client.read((rpc) => rpc.fills({ account: owner, count }));
-      return context.lookUp((catalog) => fills.map((each) => views.fillViewOf(findMarket(catalog, each.market), owner, each)));
+      const named = fills.map(({ market }) => market);
+      return context.lookUpPast(named, (catalog) => fills.map((each) => views.fillViewOf(findMarket(catalog, each.market), owner, each)));
     },
   };
 }

@@ -200,6 +200,7 @@ async function previewIn(
   given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly depth: number },
 ): Promise<OrderPreview> {
   const { side, size, price, slippage, held, depth } = given;
+  if (market.series !== undefined) throw inputError(`${notPerpetual(market)}.`);
   if (market.isContract)
     throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone margin ${side}\`, or with client.use(margin).`);
   const book = await client.read((rpc) => rpc.book({ market: market.market, depth }));
@@ -214,6 +215,10 @@ async function previewIn(
     }),
   );
 }
+
+/** For a dated future or an option that was named where it cannot be traded. */
+export const notPerpetual = ({ symbol, series }: MarketInfo): string =>
+  `${symbol} is a ${series?.kind}; trade it with \`sealstone options\`, or with client.use(options)`;
 
 /** The deposit, after the operation that opens the subaccount if it is new. */
 async function fundingOf(

@@ -6,6 +6,7 @@ import { margin } from "../../types/margin/margin.ts";
 import { markets } from "../../types/markets/declaration.ts";
 import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { localErrorOf } from "../../types/modules/result_codes.ts";
+import { options as series } from "../../types/options/options.ts";
 import { oracles } from "../../types/oracles/oracles.ts";
 import { createCodeNames } from "../../types/transactions/result_codes.ts";
 import { approversOf, decodeKeys, VENUE_OPERATIONS } from "../../types/venue/announcement.ts";
@@ -48,7 +49,7 @@ export interface VenueView {
 export const READING = { what: "The venue could not be read" } as const;
 
 /** An operation of any other module is shown in hex. */
-const KNOWN = [symbols, api, oracles, margin];
+const KNOWN = [symbols, api, oracles, margin, series];
 const ENACTED_COUNT = 10;
 
 export async function readState(client: Client, options?: ReadOptions): Promise<VenueState & { readonly height: Height }> {

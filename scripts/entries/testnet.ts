@@ -33,6 +33,8 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly offers?: number | undefined;
   /** Dividends that an issuer pays, one after another. */
   readonly dividends?: number | undefined;
+  /** Futures and options on the first perpetual, with automatic traders and a vault. */
+  readonly options?: number | undefined;
   /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
   readonly feeds?: number | undefined;
   /** So many reporters send wrong prices. */

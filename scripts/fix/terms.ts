@@ -5,7 +5,7 @@ import { ClientError } from "../../client/index.ts";
 import { MARGIN_SUBACCOUNT, termsFor } from "../../client/margin/terms.ts";
 import { placeOrder, replaceOrder } from "../../client/market_operations.ts";
 import { previewOrder } from "../../client/market_preview.ts";
-import { notSent } from "../../client/markets/orders.ts";
+import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { asInput } from "../../client/modules/assets.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -38,6 +38,7 @@ export async function prepare(venue: Venue, { order, request, id }: { order: Ord
   const { placement: old, filledLots } = order;
   const { price, size, ...terms } = readTerms(request);
   const market = await marketOf(venue, old?.market ?? fields.Symbol ?? "");
+  if (market.series !== undefined) throw notSent("unknownSymbol", `${notPerpetual(market)}.`);
   if (terms.isReduceOnly && !market.isContract) throw unsupported("ExecInst E (reduce-only) is only for perpetuals.");
   if (terms.mode === "fillOrKill" && market.isContract) throw unsupported("A perpetual has no FillOrKill. Use ImmediateOrCancel.");
   if (market.isContract === undefined && fields.Currency !== undefined && fields.Currency === market.quote.symbol)

@@ -205,6 +205,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/markets/test/testnet_trading.test.ts",
   "modules/fees/test/node.test.ts",
   "modules/margin/test/traders.test.ts",
+  "modules/options/test/traders.test.ts",
   "modules/margin/test/memory.test.ts",
   "test/testnet/transactions.test.ts",
   "test/types/codec.test.ts",

@@ -83,6 +83,12 @@ const contract = t.object({
   takerPpm: count,
   makerPpm: signed.describe("negative: a rebate"),
 });
+const series = t.object({
+  perpetual: count.describe("the market of the perpetual whose `contract` it shares"),
+  kind: t.enum("future", "call", "put"),
+  strike: count.describe("in ticks; 0 for a future"),
+  expiryMs: count,
+});
 const listedMarket = t.object({
   ...terms,
   conditions,
@@ -92,6 +98,7 @@ const listedMarket = t.object({
   bid: t.nullable(ticks),
   ask: t.nullable(ticks),
   contract: t.optional(contract).describe("of a perpetual, whose `base` equals its `quote`, until it is settled"),
+  series: t.optional(series).describe("of a dated future or an option, which has no `contract`, until it is settled"),
 });
 const asset = t.object({
   asset: count,

@@ -36,7 +36,7 @@ export function price({ kind, forward, strike, volatility, years }: BlackInput):
  *  ln(forward / strike), and `deviation` is volatility · √years. */
 export function priceAt(sign: number, forward: number, strike: number, logRatio: number, deviation: number): number {
   const difference = sign * (forward - strike);
-  const intrinsic = difference > 0 ? difference : 0;
+  const intrinsic = Math.max(difference, 0);
   if (!(deviation > 0)) return intrinsic;
   const d1 = logRatio / deviation + deviation / 2;
   // The option that is out of the money has the same time value, and no large terms cancel in its price.

@@ -12,8 +12,9 @@ export const REPORT_SURFACES_MAX = 16;
 export const LISTED_VAULTS_MAX = 100;
 /** How far ahead an expiry may lie. */
 export const TENOR_DAYS_MAX = 731;
-/** X33: the values of ln(K/F) / (σ₀√T) at which a surface has its volatilities. σ₀ is the fourth. */
-export const SURFACE_POINTS = [-4, -2, -1, 0, 1, 2, 4] as const;
+const HIGHER_POINTS = [0.125, 0.25, 0.375, 0.5, 0.625, 0.75, 0.875, 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 4, 6];
+/** X33: the values of ln(K/F) / (σ₀√T) at which a surface has its volatilities. σ₀ is that at 0. */
+export const SURFACE_POINTS: readonly number[] = [...HIGHER_POINTS.map((point) => -point).reverse(), 0, ...HIGHER_POINTS];
 /** From 1 % to 1,000 % a year. */
 export const VOLATILITY_PPM_MIN = 10_000;
 export const VOLATILITY_PPM_MAX = 10_000_000;

@@ -8,10 +8,10 @@ import { formatTable } from "../../../node/command/result.ts";
 const NONE = "-";
 const NO_CONTRACTS = "No perpetual is listed. The venue lists one with: sealstone contract open BTC/USD --tick 0.5 --lot 0.001";
 
-const timeOf = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, "Z");
+export const timeOf = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, "Z");
 
 /** The columns from `numbersFrom` on are aligned to the right. */
-function table(heads: readonly string[], rows: readonly (readonly (string | number | undefined)[])[], numbersFrom: number): string {
+export function table(heads: readonly string[], rows: readonly (readonly (string | number | undefined)[])[], numbersFrom: number): string {
   const right = heads.map((_, column) => column).slice(numbersFrom);
   return formatTable([heads, ...rows.map((row) => row.map((cell) => String(cell ?? NONE)))], { right });
 }

@@ -13,7 +13,9 @@ import { describeOutcome } from "../../markets/commands/text.ts";
 import { addOwn, MARKET, type Options, own, report, signerOf } from "./options.ts";
 import { describeTrigger } from "./text.ts";
 
-interface OrderOptions extends Options, Partial<Readonly<Record<"price" | "slippage" | "mode" | "id" | "size" | "visible", string>>> {
+export interface OrderOptions
+  extends Options,
+    Partial<Readonly<Record<"price" | "slippage" | "mode" | "id" | "size" | "visible", string>>> {
   readonly open?: true;
   readonly reduceOnly?: true;
 }
@@ -28,7 +30,7 @@ const TRIGGERS = [
   ["take-profit", "takeProfit", "close a position when the mark moves in its favour to a price"],
 ] as const;
 
-const withOrderOptions = (command: Command): Command =>
+export const withOrderOptions = (command: Command): Command =>
   command
     .option("--price <price>", "the limit price; without it the order takes what the book has")
     .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%")
@@ -86,7 +88,7 @@ export function addTriggers(margin: Command): void {
   }
 }
 
-function termsOf(options: OrderOptions) {
+export function termsOf(options: OrderOptions) {
   const { price, slippage } = options;
   const mode = options.mode === undefined ? undefined : choiceOf(options.mode, { name: "--mode", allowed: MODES, fallback: "limit" });
   const id = options.id === undefined ? undefined : numberOf(options.id, "--id");
@@ -101,7 +103,7 @@ async function iceberg(order: Pick<IcebergRequest, "side" | "size" | "market" | 
   await followIceberg((signal) => client.iceberg({ ...request, signal }), { market, side: order.side, json: options.json });
 }
 
-async function reportOrder(options: Options, place: () => Promise<MarginOrderResult>): Promise<void> {
+export async function reportOrder(options: Options, place: () => Promise<MarginOrderResult>): Promise<void> {
   // Read before sending, so that a failure here cannot hide a result.
   const catalog = await readCatalog(options);
   const { receipt, ...order } = await sent(place());

@@ -68,7 +68,7 @@ export function addVenue(program: Command): void {
     });
 }
 
-function reportGoverned(
+export function reportGoverned(
   options: Options,
   { receipt, announcement }: Governed,
   [done, planned]: readonly [string, string],

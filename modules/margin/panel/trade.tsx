@@ -32,10 +32,10 @@ interface TradeProps {
 }
 
 const EVERY_MS = 1_000;
-const FIRST_DEPOSIT = "10000";
+export const FIRST_DEPOSIT = "10000";
 
 /** `actOf` may throw InputError, which becomes the result. */
-async function perform(node: string, { seed, subaccount }: Omit<MarginTask, "type" | "act">, actOf: () => MarginAct): Promise<Done> {
+export async function perform(node: string, { seed, subaccount }: Omit<MarginTask, "type" | "act">, actOf: () => MarginAct): Promise<Done> {
   try {
     const task: MarginTask = { type: "margin", seed, subaccount, act: actOf() };
     const result = await runTask<Done>(node, task);
@@ -118,7 +118,7 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
   );
 }
 
-function moveOf({ market: { quote } }: Listed, type: "deposit" | "withdraw", amount: string): MarginAct {
+export function moveOf({ market: { quote } }: Pick<Listed, "market">, type: "deposit" | "withdraw", amount: string): MarginAct {
   const grains = parseGrains(quote, amount);
   return { type, fields: type === "deposit" ? { asset: quote.asset, grains } : { grains } };
 }

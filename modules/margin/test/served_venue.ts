@@ -11,12 +11,12 @@ import { oracles as feeds } from "../../../types/oracles/oracles.ts";
 
 export const FAST = { prove: false } as const;
 /** The dashboard lends the last accounts. */
-const REPORTERS = [30, 31, 32, 33];
+export const REPORTERS = [30, 31, 32, 33];
 
 export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 
-export async function serveVenue() {
-  const net = await startTestnet({ validators: 1, module: "margin" });
+export async function serveVenue(module = "margin") {
+  const net = await startTestnet({ validators: 1, module });
   const clientOf = (index: number) =>
     createClient({ url: net.url, account: testnetAccount(index) })
       .use(margin)

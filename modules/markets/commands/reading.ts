@@ -15,6 +15,7 @@ import {
   marketNumberOf,
   print,
   type Reading,
+  readCatalog,
   subaccountOf,
   type Trading,
   withRaw,
@@ -53,7 +54,9 @@ export function addReading(program: Command): void {
 
 async function ticker(name: string | undefined, options: Reading): Promise<void> {
   const client = clientOf(options).use(markets);
-  const names = name === undefined ? (await orFail(client.markets.list())).map(({ market }) => market) : [name];
+  // Each ticker is a request, and there may be a thousand options.
+  const all = async () => (await readCatalog(options)).markets.flatMap(({ market, series }) => (series === undefined ? market : []));
+  const names = name === undefined ? await all() : [name];
   // Fails on a chain without the module, where no market could be opened either.
   if (names.length === 0) answered(await rpcOf(options).markets(), options);
   const tickers = [];

@@ -1,6 +1,8 @@
 /** What `/v1/markets` says of a contract. The module that clears it tells that through its query `contracts`, if it has one. */
 
 import type { NodeCore } from "../../../node/rpc/core.ts";
+import { options } from "../../../types/options/options.ts";
+import type { SeriesTerms } from "../../../types/options/symbols.ts";
 
 /** The fields that such a query must have in each row. `symbol` is that of the price feed. */
 type Row = Readonly<Record<"market" | "sizeDecimals" | "takerPpm" | "makerPpm" | "rebatePpm", number>> & { readonly symbol: string };
@@ -18,4 +20,11 @@ export function contractTermsOf({ declared }: NodeCore, markets: readonly { read
       { feed, sizeDecimals, takerPpm, makerPpm: makerPpm - rebatePpm },
     ]),
   );
+}
+
+/** X105: undefined unless the market is a dated future or an option. It gets no `contract`, or older clients would show a perpetual. */
+export function seriesTermsOf({ declared }: NodeCore, market: number): SeriesTerms | undefined {
+  const module = declared?.active.find(({ api }) => api.id === options.id && api.name === options.name);
+  const row = module?.tables.series?.get({ market }) as SeriesTerms | undefined;
+  return row && { perpetual: row.perpetual, kind: row.kind, strike: row.strike, expiryMs: row.expiryMs };
 }

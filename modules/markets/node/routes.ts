@@ -19,7 +19,7 @@ import {
 } from "../../../types/markets/routes.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
-import { contractTermsOf } from "./contract_terms.ts";
+import { contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
@@ -56,7 +56,7 @@ export const marketRoutes = (view: MarketsView): readonly ServedRoute[] => [...r
 function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, contractTermsOf(view.core, current.reader.markets()))),
+    serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, view.core)),
     serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
       return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
@@ -87,7 +87,8 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
 }
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
-function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, contracts: ReturnType<typeof contractTermsOf>) {
+function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, core: MarketsView["core"]) {
+  const contracts = contractTermsOf(core, reader.markets());
   const { venue, subaccountFee, orderUnitsMin, bandPpm, feeLevels } = reader.parameters;
   const assets = reader.assets();
   const units = new Map(assets.map(({ asset, unit }) => [asset, unit]));
@@ -96,7 +97,8 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, contrac
     const orderValueMin = orderUnitsMin * (units.get(terms.quote) ?? 0);
     const conditions = reader.conditions({ market: terms.market, timeMs });
     const best = { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
-    return { ...terms, conditions, orderValueMin, bandPpm, ...best, contract: contracts.get(terms.market) };
+    const series = terms.clearing === undefined ? undefined : seriesTermsOf(core, terms.market);
+    return { ...terms, conditions, orderValueMin, bandPpm, ...best, contract: contracts.get(terms.market), series };
   });
   return {
     height,

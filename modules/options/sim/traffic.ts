@@ -161,7 +161,7 @@ class Clients implements ModuleTraffic {
   }
 
   #report(atUs: number): readonly Operation[] {
-    const volatilities = SURFACE_POINTS.map((point) => Math.round(1e6 * this.#volatilityAt(atUs)) + 10_000 * point * point);
+    const volatilities = SURFACE_POINTS.map((point) => Math.round(1e6 * this.#volatilityAt(atUs) + 10_000 * point * point));
     const expiries = [this.#listed[0], this.#listed.at(-1)] as Listed[];
     const surfaces = encodeSurfaces(expiries.map(({ expiryMs }) => ({ feed: 1, expiryMs, forward: 100 * FIRST_MARK, volatilities })));
     return slotsOf(options, "report", { timeMs: this.#timeAt(atUs), surfaces });

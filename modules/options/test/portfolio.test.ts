@@ -4,6 +4,7 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { price } from "../../../types/options/black.ts";
+import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_world.ts";
@@ -14,7 +15,7 @@ const named = ({ events }, name) => events.filter((event) => event.name === name
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
 const callAt = (forward, volatility) => Math.round(price({ kind: "call", forward, strike: 10_000, volatility, years: 0.25 }));
 const takeOver = (sharePpm: number) => op("takeOver", { owner: idOf("alice"), target: 0, sharePpm });
-const flat = (ppm) => ({ basis: 0, volatilities: Array(7).fill(ppm) });
+const flat = (ppm) => ({ basis: 0, volatilities: SURFACE_POINTS.map(() => ppm) });
 const [FUTURE, CALL, PUT] = [4, 5, 6];
 
 function listed(cash, given = {}) {

@@ -2,13 +2,13 @@
  *  dollar of the price. */
 
 import t from "tap";
-import { encodeSurfaces, encodeWords } from "../../../types/options/series.ts";
+import { encodeSurfaces, encodeWords, SURFACE_POINTS } from "../../../types/options/series.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { activeOf, BTC, DOLLAR, ETH, op, order, START_MS } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
 import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
 
-const flat = (ppm) => Array(7).fill(ppm);
+const flat = (ppm) => SURFACE_POINTS.map(() => ppm);
 const expiryOf = (world) => world.ask("expiries", {}).expiries[0];
 const funded = (given = {}) => new OptionsWorld(given).open("alice", 10_000).open("bob", 10_000);
 const reportOf = (world, forward, ppm = 600_000, more = {}) =>

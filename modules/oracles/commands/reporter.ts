@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import type { Command } from "commander";
+import { options as series } from "../../../client/options/index.ts";
 import { oracles } from "../../../client/oracles/index.ts";
 import { clientOf, orFail, printable, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
@@ -10,6 +11,8 @@ import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
+import { SURFACE_POINTS } from "../../../types/options/series.ts";
+import { expiryNameOf } from "../../../types/options/symbols.ts";
 import type { ReportCounts, Reporting } from "./reporting.ts";
 
 type Options = TrustChoice & SignerChoice & JsonChoice & { readonly dryRun?: true; readonly duration?: string };
@@ -33,13 +36,16 @@ export function addReporter(program: Command, ending: Ending): void {
 async function run(file: string, options: Options): Promise<boolean> {
   const durationMs = options.duration === undefined ? undefined : durationOf(options.duration, DURATION);
   // Every command loads this file, and only this one needs the sources.
-  const [{ readReporterConfig }, { runReporter, sendReports }] = await Promise.all([
+  const [{ readReporterConfig }, { runReporter, sendReports }, { sendSurfaces }] = await Promise.all([
     import("../node/reporter/config.ts"),
     import("./reporting.ts"),
+    import("./surfaces.ts"),
   ]);
   const config = await readReporterConfig(file, process.env);
   const counts: ReportCounts = { accepted: 0, failed: 0 };
-  const publish = options.dryRun === true ? printReadings(options, counts) : sendReports(await orFail(connect(config, options)), counts);
+  const chain = options.dryRun === true ? undefined : await orFail(connect(config, options));
+  const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);
+  const publishSurfaces = chain === undefined ? printSurfaces(options) : sendSurfaces(chain.surfaces, counts);
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
   const timer = durationMs === undefined ? undefined : setTimeout(stop, durationMs);
@@ -47,7 +53,7 @@ async function run(file: string, options: Options): Promise<boolean> {
   // A reader such as `head` ends a dry run by closing the pipe.
   process.stdout.on("error", stop);
   try {
-    await runReporter({ config, signal: stopping.signal, log, publish });
+    await runReporter({ config, signal: stopping.signal, log, publish, publishSurfaces });
   } finally {
     clearTimeout(timer);
     process.off("SIGINT", stop).off("SIGTERM", stop);
@@ -60,10 +66,10 @@ async function run(file: string, options: Options): Promise<boolean> {
 
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
 
-async function connect({ symbols }: Reporting["config"], options: Options) {
+async function connect({ symbols, optionSymbols }: Reporting["config"], options: Options) {
   disableDebuggerSignal();
   const account = await readSigner(options);
-  const client = clientOf(options, account).use(oracles).oracles;
+  const { oracles: client, options: optionsClient } = clientOf(options, account).use(oracles).use(series);
   const feeds = await Promise.all(symbols.map((symbol) => client.feed(symbol)));
   const own = (await client.list()).filter(({ reporters }) => reporters.some(({ reporter }) => reporter === account.id));
   const foreign = symbols.filter((symbol) => !own.some((feed) => feed.symbol === symbol));
@@ -71,7 +77,21 @@ async function connect({ symbols }: Reporting["config"], options: Options) {
   if (foreign.length === symbols.length) throw usageFailure(advice);
   if (foreign.length > 0) log(advice);
   log(`reporting ${symbols.join(", ")} as ${account.id}`);
-  return { oracles: client, decimals: new Map(feeds.map(({ symbol, decimals }) => [symbol, decimals])) };
+  const decimals = new Map(feeds.map((each) => [each.symbol, each.decimals]));
+  const withOptions = new Map([...decimals].filter(([symbol]) => optionSymbols.includes(symbol)));
+  return { oracles: client, decimals, surfaces: { options: optionsClient, decimals: withOptions } };
+}
+
+function printSurfaces({ json }: Options): Reporting["publishSurfaces"] {
+  return (readings) => {
+    for (const { symbol: feed, expiryMs, forward, volatilities: ppms, sources } of readings) {
+      const [expiry, volatilities] = [expiryNameOf(expiryMs), ppms.map((ppm) => `${(ppm / 1e4).toFixed(2)}%`)];
+      const middle = volatilities[SURFACE_POINTS.indexOf(0)];
+      const text = `${feed} ${expiry} forward ${forward}, volatility ${middle} at the money (${sources.join(", ")})`;
+      process.stdout.write(`${printable(json === true ? JSON.stringify({ feed, expiry, forward, volatilities, sources }) : text)}\n`);
+    }
+    return Promise.resolve();
+  };
 }
 
 function printReadings({ json }: Options, counts: ReportCounts): Reporting["publish"] {

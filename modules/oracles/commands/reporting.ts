@@ -5,6 +5,7 @@ import type { OraclesClient } from "../../../client/oracles/index.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
 import type { ReporterConfig } from "../node/reporter/config.ts";
+import { createOptionBoard, type SurfaceReading } from "../node/reporter/option_board.ts";
 import { createPriceBoard, type FeedReading, type PriceBoard } from "../node/reporter/price_board.ts";
 import { pause, SOURCE_TIMES } from "../node/reporter/source.ts";
 
@@ -15,6 +16,8 @@ export interface Reporting {
   readonly log: (line: string) => void;
   /** Called once a second. */
   readonly publish: (readings: ReadonlyMap<string, FeedReading>, problems: Problems) => Promise<void>;
+  /** Called once a second, if the configuration names options (X106). */
+  readonly publishSurfaces?: ((readings: readonly SurfaceReading[], problems: Problems) => Promise<void>) | undefined;
 }
 
 export interface Problems {
@@ -34,8 +37,9 @@ const REPEAT_MS = 60_000;
 const RECOVERY_MS = 5_000;
 
 /** Returns when the signal has aborted and everything has ended. */
-export async function runReporter({ config, signal: stop, log, publish }: Reporting): Promise<void> {
+export async function runReporter({ config, signal: stop, log, publish, publishSurfaces }: Reporting): Promise<void> {
   const board = createPriceBoard(config);
+  const optionBoard = createOptionBoard({ sourcesMin: config.optionSourcesMin });
   const problems = createProblems(log);
   const failing = new AbortController();
   const signal = AbortSignal.any([stop, failing.signal]);
@@ -54,6 +58,10 @@ export async function runReporter({ config, signal: stop, log, publish }: Report
           board.note({ source, ...observed });
           problems.clear(`source ${source}`);
         },
+        onOptions(observed) {
+          optionBoard.note({ source, ...observed });
+          problems.clear(`source ${source}`);
+        },
         onFailure({ reason, retryMs }) {
           problems.note(`source ${source}`, retryMs === undefined ? reason : `${reason}; next try in ${Math.ceil(retryMs / 1_000)} s`);
         },
@@ -61,8 +69,11 @@ export async function runReporter({ config, signal: stop, log, publish }: Report
     );
   }
   const patientUntilMs = performance.now() + SOURCE_TIMES.deadlineMs;
-  for (await untilPhase(signal); !signal.aborted; await untilPhase(signal))
+  for (await untilPhase(signal); !signal.aborted; await untilPhase(signal)) {
     own(publish(readAll(board, config, performance.now() < patientUntilMs ? undefined : problems), problems));
+    if (publishSurfaces !== undefined && config.optionSymbols.length > 0)
+      own(publishSurfaces(optionBoard.read({ nowMs: performance.now(), timeMs: Date.now() }), problems));
+  }
   await Promise.all(running);
   failing.signal.throwIfAborted();
 }
@@ -93,13 +104,13 @@ export function sendReports(
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       counts.failed++;
-      problems.note(
-        "report",
-        error.reason === "aborted" ? "not final in time; are the node and the chain running?" : `${error.reason}: ${error.advice}`,
-      );
+      problems.note("report", failureTextOf(error));
     }
   };
 }
+
+export const failureTextOf = ({ reason, advice }: ClientError): string =>
+  reason === "aborted" ? "not final in time; are the node and the chain running?" : `${reason}: ${advice}`;
 
 function readAll(board: PriceBoard, { symbols, sourcesMin }: ReporterConfig, problems?: Problems): ReadonlyMap<string, FeedReading> {
   const readings = new Map(symbols.map((symbol) => [symbol, board.read(symbol, performance.now())]));

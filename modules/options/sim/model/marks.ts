@@ -8,7 +8,8 @@ import type { Contract, Prices, SeriesRules } from "../../../margin/sim/model/st
 import { type Expiry, intrinsicOf, type Model, type Report, seriesOf, termsOf } from "./store.ts";
 import { endRound } from "./vaults.ts";
 
-const POINTS = [-4, -2, -1, 0, 1, 2, 4];
+const EIGHTHS = [1, 2, 3, 4, 5, 6, 7, 8, 10, 12, 14, 16, 20, 24, 32, 48];
+const POINTS = [0, ...EIGHTHS.flatMap((eighths) => [-eighths / 8, eighths / 8])].sort((a, b) => a - b);
 
 export function planMoves(model: Model, perpetuals: ReadonlyMap<Contract, Prices>): ReturnType<SeriesRules["planMoves"]> {
   const { store } = model.margin;
@@ -153,6 +154,6 @@ function volatilityAt(volatilities: readonly number[], { forward, strike, years 
   const at = (point: number): number => volatilities[POINTS.indexOf(point)] as number;
   const x = years === 0 ? 0 : ln(strike / forward) / ((at(0) / 1e6) * sqrt(years));
   const [from, to] = [POINTS.findLast((point) => point <= x), POINTS.find((point) => point > x)];
-  if (from === undefined || to === undefined) return at(x < 0 ? -4 : 4);
+  if (from === undefined || to === undefined) return at(x < 0 ? -6 : 6);
   return Math.floor(at(from) + ((at(to) - at(from)) * (x - from)) / (to - from) + 0.5);
 }

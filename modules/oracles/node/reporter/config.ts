@@ -11,6 +11,7 @@ import { readPriceFile } from "../price_file.ts";
 import { csvSource } from "./csv_source.ts";
 import { httpSource } from "./http_source.ts";
 import { PATH_RULE, parsePath } from "./json_path.ts";
+import type { OptionPaths } from "./option_board.ts";
 import type { Source } from "./source.ts";
 import { webSocketSource } from "./web_socket_source.ts";
 
@@ -18,6 +19,9 @@ export interface ReporterConfig {
   readonly symbols: readonly string[];
   readonly sources: ReadonlyMap<string, Source>;
   readonly sourcesMin: number;
+  /** X106: the feeds whose options it reads, and how many sources an expiry needs. */
+  readonly optionSymbols: readonly string[];
+  readonly optionSourcesMin: number;
 }
 
 const SOURCES_MAX = 256;
@@ -36,10 +40,21 @@ const sourceSchema = z.strictObject({
   repeat: z.boolean().optional(),
 });
 
+/** No unit is the default: 1.2 could be either, and a wrong guess would be a hundredfold. */
+const optionsSchema = z.strictObject({
+  rows: z.string().default("$"),
+  name: z.string(),
+  forward: z.string(),
+  volatility: z.string(),
+  unit: z.enum(["percent", "fraction"]),
+});
+
 const schema = z.strictObject({
   sources: z.record(z.string(), sourceSchema),
   feeds: z.record(z.string(), z.record(z.string(), z.string())),
   sourcesMin: z.int().min(1).max(SOURCES_MAX).default(SOURCES_MIN_DEFAULT),
+  options: z.record(z.string(), z.record(z.string(), optionsSchema)).default({}),
+  optionSourcesMin: z.int().min(1).max(SOURCES_MAX).optional(),
 });
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -48,6 +63,7 @@ interface Definition {
   readonly given: z.infer<typeof sourceSchema>;
   /** A path or a column for each feed that uses the source. */
   readonly selectors: readonly (readonly [symbol: string, selector: string])[];
+  readonly chains: readonly (readonly [symbol: string, given: z.infer<typeof optionsSchema>])[];
   readonly directory: string;
   readonly environment: Environment;
   readonly refuse: (message: string) => never;
@@ -59,31 +75,66 @@ export async function readReporterConfig(path: string, environment: Environment)
     throw usageFailure(`the reporter's configuration ${path}: ${message}`);
   };
   const config = await readJsonFile(path, "the reporter's configuration", schema, refuse);
-  const { sourcesMin } = config;
+  const { sourcesMin, optionSourcesMin = sourcesMin } = config;
   const names = Object.keys(config.sources);
-  const feeds = Object.entries(config.feeds).map(([symbol, selectors]) => ({ symbol: symbol.toUpperCase(), selectors }));
+  const feeds = feedsOf(config.feeds, { key: "feeds", names, least: ["sourcesMin", sourcesMin], refuse });
+  const options = feedsOf(config.options, { key: "options", names, least: ["optionSourcesMin", optionSourcesMin], refuse });
+  const unpriced = options.find(({ symbol }) => !feeds.some((each) => each.symbol === symbol));
+  if (unpriced !== undefined) refuse(`options: ${unpriced.symbol} must be one of "feeds" too`);
   if (feeds.length === 0) refuse("feeds: name at least one");
   if (names.length > SOURCES_MAX) refuse(`sources: name at most ${SOURCES_MAX}`);
+  const sources = new Map<string, Source>();
+  for (const [name, given] of Object.entries(config.sources)) {
+    const [selectors, chains] = [usesOf(name, feeds), usesOf(name, options)];
+    const definition = { given, selectors, chains, directory: dirname(path), environment };
+    if (selectors.length + chains.length > 0)
+      sources.set(name, await sourceOf({ ...definition, refuse: (text) => refuse(`sources.${name}: ${text}`) }));
+  }
+  const [symbols = [], optionSymbols = []] = [feeds, options].map((each) => each.map(({ symbol }) => symbol));
+  return { symbols, sources, sourcesMin, optionSymbols, optionSourcesMin };
+}
+
+type Feeds<Selector> = readonly { readonly symbol: string; readonly selectors: Readonly<Record<string, Selector>> }[];
+
+/** Checks the section `key` of the file. `names` are those of the sources. */
+function feedsOf<Selector>(
+  section: Readonly<Record<string, Readonly<Record<string, Selector>>>>,
+  {
+    key,
+    names,
+    least: [setting, least],
+    refuse,
+  }: Pick<Definition, "refuse"> & { readonly key: string; readonly names: readonly string[]; readonly least: readonly [string, number] },
+): Feeds<Selector> {
+  const feeds = Object.entries(section).map(([symbol, selectors]) => ({ symbol: symbol.toUpperCase(), selectors }));
   for (const [at, { symbol, selectors }] of feeds.entries()) {
     const used = Object.keys(selectors);
     const unknown = used.find((name) => !names.includes(name));
-    if (!isFeedSymbol(symbol)) refuse(`feeds: ${JSON.stringify(symbol)} is not ${FEED_SYMBOL_RULE}`);
-    if (feeds.findIndex((other) => other.symbol === symbol) < at) refuse(`feeds: ${symbol} is named twice`);
-    if (unknown !== undefined) refuse(`feeds.${symbol}: there is no source ${JSON.stringify(unknown)}${meantHint(unknown, names)}`);
-    if (used.length < sourcesMin) refuse(`feeds.${symbol}: name at least ${sourcesMin} sources, or lower "sourcesMin"`);
+    if (!isFeedSymbol(symbol)) refuse(`${key}: ${JSON.stringify(symbol)} is not ${FEED_SYMBOL_RULE}`);
+    if (feeds.findIndex((other) => other.symbol === symbol) < at) refuse(`${key}: ${symbol} is named twice`);
+    if (unknown !== undefined) refuse(`${key}.${symbol}: there is no source ${JSON.stringify(unknown)}${meantHint(unknown, names)}`);
+    if (used.length < least) refuse(`${key}.${symbol}: name at least ${least} sources, or lower "${setting}"`);
   }
-  const sources = new Map<string, Source>();
-  for (const [name, given] of Object.entries(config.sources)) {
-    const selectors = feeds.flatMap(({ symbol, selectors }) =>
-      Object.hasOwn(selectors, name) ? [[symbol, selectors[name] ?? ""] as const] : [],
-    );
-    const definition = { given, selectors, directory: dirname(path), environment };
-    if (selectors.length > 0) sources.set(name, await sourceOf({ ...definition, refuse: (text) => refuse(`sources.${name}: ${text}`) }));
-  }
-  return { symbols: feeds.map(({ symbol }) => symbol), sources, sourcesMin };
+  return feeds;
 }
 
-async function sourceOf({ given, selectors, directory, environment, refuse }: Definition): Promise<Source> {
+const usesOf = <Selector>(source: string, feeds: Feeds<Selector>) =>
+  feeds.flatMap(({ symbol, selectors }) => (Object.hasOwn(selectors, source) ? [[symbol, selectors[source] as Selector] as const] : []));
+
+function optionPathsOf({ chains, refuse }: Pick<Definition, "chains" | "refuse">): ReadonlyMap<string, OptionPaths> {
+  return new Map(
+    chains.map(([symbol, given]) => {
+      const pathOf = (key: keyof typeof given) =>
+        parsePath(given[key]) ?? refuse(`"${key}" of the options of ${symbol} needs ${PATH_RULE}`);
+      return [
+        symbol,
+        { rows: pathOf("rows"), name: pathOf("name"), forward: pathOf("forward"), volatility: pathOf("volatility"), unit: given.unit },
+      ];
+    }),
+  );
+}
+
+async function sourceOf({ given, selectors, chains, directory, environment, refuse }: Definition): Promise<Source> {
   const [kind, second] = (["http", "webSocket", "csv"] as const).filter((each) => given[each] !== undefined);
   if (kind === undefined || second !== undefined) return refuse('give exactly one of "http", "webSocket" and "csv"');
   const foreign = Object.keys(given).find((key) => key !== kind && !KEYS_BY_KIND[kind].some((each) => each === key));
@@ -92,6 +143,7 @@ async function sourceOf({ given, selectors, directory, environment, refuse }: De
     text.replace(/\$\{(\w+)\}/g, (_, name: string) => environment[name] || refuse(`the environment variable ${name} is not set`));
   const address = expand(given[kind] ?? "");
   if (kind === "csv") {
+    if (chains.length > 0) refuse('options come from "http" and "webSocket" sources only');
     const table = await readPriceFile(resolve(directory, address));
     const series = new Map(selectors.map(([symbol, column]) => [symbol, table.series(column)]));
     return csvSource({ series, speed: given.speed ?? 1, repeats: given.repeat ?? false });
@@ -105,7 +157,8 @@ async function sourceOf({ given, selectors, directory, environment, refuse }: De
   if (Object.entries(headers).some(([name, value]) => !/^[\w-]+$/.test(name) || /[^ -~]/.test(value)))
     refuse("a header has a character that HTTP does not allow");
   const paths = new Map(selectors.map(([symbol, text]) => [symbol, parsePath(text) ?? refuse(`${symbol} needs ${PATH_RULE}`)]));
-  if (kind === "http") return httpSource({ url: url.href, headers, paths, everyMs: given.everyMs ?? 1_000 });
+  const optionPaths = optionPathsOf({ chains, refuse });
+  if (kind === "http") return httpSource({ url: url.href, headers, paths, optionPaths, everyMs: given.everyMs ?? 1_000 });
   const messages = [given.subscribe ?? []]
     .flat()
     .map((message) =>
@@ -113,5 +166,5 @@ async function sourceOf({ given, selectors, directory, environment, refuse }: De
         ? expand(message)
         : JSON.stringify(message, (_, each: unknown) => (typeof each === "string" ? expand(each) : each)),
     );
-  return webSocketSource({ url: url.href, headers, paths, messages });
+  return webSocketSource({ url: url.href, headers, paths, optionPaths, messages });
 }

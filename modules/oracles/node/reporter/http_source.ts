@@ -2,6 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import { type PathStep, priceAt } from "./json_path.ts";
+import { type OptionPaths, optionsIn } from "./option_board.ts";
 import { SOURCE_AGE_MS_MAX } from "./price_board.ts";
 import type { Failed, Source, SourceContext } from "./source.ts";
 import { jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, repeatWithBackoff, statusReasonOf, TOO_LARGE } from "./source.ts";
@@ -11,6 +12,7 @@ export interface HttpOptions {
   readonly headers: Readonly<Record<string, string>>;
   /** By the symbol of the feed. */
   readonly paths: ReadonlyMap<string, readonly PathStep[]>;
+  readonly optionPaths: ReadonlyMap<string, OptionPaths>;
   readonly everyMs: number;
 }
 
@@ -41,10 +43,18 @@ async function poll(options: HttpOptions, context: SourceContext): Promise<Faile
     if (price === undefined) missing.push(symbol);
     else context.onPrice({ symbol, price, atMs });
   }
-  const failed = { reason: `has no price above 0 at the path of ${missing.join(", ")}` };
-  if (missing.length === options.paths.size) return failed;
+  const quotes = optionsIn(json, options.optionPaths);
+  if (quotes.length > 0) context.onOptions({ quotes, atMs });
+  const unquoted = [...options.optionPaths.keys()].filter((symbol) => !quotes.some((each) => each.symbol === symbol));
+  const failed = {
+    reason:
+      missing.length > 0
+        ? `has no price above 0 at the path of ${missing.join(", ")}`
+        : `has no option of ${unquoted.join(", ")} with a name, a forward and a volatility from 1% to 1,000% at their paths`,
+  };
+  if (missing.length === options.paths.size && quotes.length === 0) return failed;
   // The other feeds must not wait for one that is missing.
-  if (missing.length > 0) context.onFailure(failed);
+  if (missing.length + unquoted.length > 0) context.onFailure(failed);
   return undefined;
 }
 

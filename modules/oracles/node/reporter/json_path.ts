@@ -18,14 +18,19 @@ export function parsePath(text: string): readonly PathStep[] | undefined {
   return text === "" ? undefined : steps;
 }
 
-/** A number above 0, or text that is one. `[field=value]` takes the first such item of a list, or lets such an object pass. */
-export function priceAt(json: unknown, path: readonly PathStep[]): number | undefined {
+/** `[field=value]` takes the first such item of a list, or lets such an object pass. */
+export function valueAt(json: unknown, path: readonly PathStep[]): unknown {
   let value = json;
   for (const step of path) {
     if ("key" in step) value = memberOf(value, step.key);
     else value = (Array.isArray(value) ? value : [value]).find((item) => textOf(memberOf(item, step.field)) === step.equals);
   }
-  const text = textOf(value) ?? "";
+  return value;
+}
+
+/** A number above 0, or text that is one. */
+export function priceAt(json: unknown, path: readonly PathStep[]): number | undefined {
+  const text = textOf(valueAt(json, path)) ?? "";
   const price = /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text) ? Number(text) : 0;
   return price > 0 && price < Infinity ? price : undefined;
 }

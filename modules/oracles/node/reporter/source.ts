@@ -3,6 +3,7 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
+import type { OptionQuote } from "./option_board.ts";
 
 export const RESPONSE_BYTES_MAX = 1024 * 1024;
 export const TOO_LARGE = "sent more than 1 MiB at once";
@@ -24,6 +25,8 @@ export interface SourceContext {
   readonly times: SourceTimes;
   /** `atMs` is on the clock of `performance.now`. */
   onPrice(observed: { readonly symbol: string; readonly price: number; readonly atMs: number }): void;
+  /** Only a source that the configuration names under "options" calls it. */
+  onOptions(observed: { readonly quotes: readonly OptionQuote[]; readonly atMs: number }): void;
   /** `retryMs` is undefined if the source goes on without a pause, or has ended. */
   onFailure(failure: { readonly reason: string; readonly retryMs?: number | undefined }): void;
 }

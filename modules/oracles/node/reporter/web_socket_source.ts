@@ -5,6 +5,7 @@ import { WebSocket } from "ws";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
 import type { HttpOptions } from "./http_source.ts";
 import { priceAt } from "./json_path.ts";
+import { optionsIn } from "./option_board.ts";
 import type { Failed, Source, SourceContext } from "./source.ts";
 import { jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, repeatWithBackoff, statusReasonOf, TOO_LARGE } from "./source.ts";
 
@@ -18,7 +19,10 @@ export const webSocketSource =
   (context) =>
     repeatWithBackoff(context, { everyMs: 0, attempt: () => listen(options, context) });
 
-function listen({ url, headers, paths, messages }: WebSocketOptions, { signal, times, onPrice }: SourceContext): Promise<Failed> {
+function listen(
+  { url, headers, paths, optionPaths, messages }: WebSocketOptions,
+  { signal, times, onPrice, onOptions }: SourceContext,
+): Promise<Failed> {
   const { promise, resolve } = Promise.withResolvers<Failed>();
   const socket = new WebSocket(url, { headers, maxPayload: RESPONSE_BYTES_MAX, followRedirects: false, perMessageDeflate: false });
   const startMs = performance.now();
@@ -53,6 +57,11 @@ function listen({ url, headers, paths, messages }: WebSocketOptions, { signal, t
       awaitPrice();
       onPrice({ symbol, price, atMs: pricedMs });
     }
+    const quotes = optionsIn(json, optionPaths);
+    if (quotes.length === 0) return;
+    pricedMs = performance.now();
+    awaitPrice();
+    onOptions({ quotes, atMs: pricedMs });
   });
   socket.on("unexpected-response", (_, { statusCode = 0, headers }) =>
     end({ reason: statusReasonOf(statusCode), retryAfter: headers["retry-after"] }),

@@ -31,10 +31,11 @@ export const FEED_OPTIONS = {
   "prices-speed": { type: "string", value: "N", about: "seconds of --prices for each second of the run (about one row)" },
 } as const;
 
-type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly "no-receipts"?: boolean };
+type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly options?: string; readonly "no-receipts"?: boolean };
 
-export const perpsOf = ({ perps }: Pick<Values, "perps">): number =>
-  integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: 0 });
+/** Options belong to a perpetual, so `--options` brings one. */
+export const perpsOf = ({ perps, options = "0" }: Pick<Values, "perps" | "options">): number =>
+  integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: Number(options) === 0 ? 0 : 1 });
 
 /** Returns undefined without feeds. Reads the price file, so that its mistakes show before any validator starts. Throws CommandFailure. */
 export function planFeeds(values: Values, { application }: PlannedNetwork): ModuleNeeds<FeedSettings> | undefined {
@@ -42,7 +43,7 @@ export function planFeeds(values: Values, { application }: PlannedNetwork): Modu
   const feeds = integerOf(values.feeds, { name: "--feeds", min: 0, max: TESTNET_FEEDS_MAX, fallback: perps });
   const lying = integerOf(values.lying, { name: "--lying", min: 0, max: LYING_MAX, fallback: 0 });
   const ofPrices = (["prices-columns", "prices-skip", "prices-speed"] as const).find((name) => values[name] !== undefined);
-  const flag = perps > 0 ? "--perps" : "--feeds";
+  const flag = perps === 0 ? "--feeds" : values.perps === undefined ? "--options" : "--perps";
   const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
     [feeds < perps, "--feeds must be at least --perps: each perpetual follows a feed"],
     [feeds === 0 && lying > 0, "--lying needs --feeds or --perps"],

@@ -1,5 +1,6 @@
 /** Opens the feeds of a testnet, runs their reporters, and reads from the chain's events how often the indices were valid. */
 
+import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
@@ -31,6 +32,9 @@ export interface RunningFeed extends Omit<PricePath, "at"> {
 
 export interface FeedsRun extends ModuleRun {
   readonly feeds: readonly RunningFeed[];
+  /** The clients of the reporters, of which the first `lying` lie. */
+  readonly reporters: readonly Client[];
+  readonly lying: number;
   /** Lets the prices move. */
   release(): void;
 }
@@ -60,7 +64,8 @@ export async function startFeeds(settings: FeedSettings, context: ModuleContext)
     feed: opened.find(({ symbol }) => symbol === path.symbol)?.feed ?? 0,
     price: () => at(Math.max(0, secondNow() - firstSecond)),
   }));
-  senders.own(runReporters(senders, context, { feeds, lying: settings.lying }));
+  const clients = context.accounts.map((account) => senders.clientOf(account));
+  senders.own(runReporters(senders, clients, { feeds, lying: settings.lying }));
   try {
     for (const untilMs = context.nowMs() + FIRST_INDEX_MS_MAX; (await readFeeds()).some(({ status }) => status !== "valid"); ) {
       if (context.nowMs() > untilMs) throw new CommandFailure("liveness", `no valid index within ${FIRST_INDEX_MS_MAX / 1_000} s`);
@@ -81,6 +86,8 @@ export async function startFeeds(settings: FeedSettings, context: ModuleContext)
   if (!settings.isHeld) release();
   return {
     feeds,
+    reporters: clients,
+    lying: settings.lying,
     release,
     openTransactions: () => senders.executed,
     stop() {
@@ -123,10 +130,10 @@ async function pathsOf({ feeds, replay, isHeld }: FeedSettings, { isMeasured }: 
 /** The liars agree on a side, which changes every ten seconds. */
 async function runReporters(
   senders: Senders,
-  { accounts }: ModuleContext,
+  reporters: readonly Client[],
   { feeds, lying }: { readonly feeds: readonly RunningFeed[]; readonly lying: number },
 ): Promise<void> {
-  const clients = accounts.map((account) => senders.clientOf(account).use(oracles));
+  const clients = reporters.map((client) => client.use(oracles));
   const signal = AbortSignal.any([senders.signal]);
   for (; !signal.aborted; await untilPhase(signal)) {
     for (const [index, client] of clients.entries()) {

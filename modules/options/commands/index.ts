@@ -1,0 +1,38 @@
+/** The commands of options. */
+
+import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { DEFAULT_OPTIONS_PARAMETERS } from "../../../types/options/series.ts";
+import { addOrders, addReads, addVenue } from "./series.ts";
+import { addVault } from "./vault.ts";
+
+export const commands: ModuleCommands = {
+  add(program) {
+    const options = program.command("options").description("trade dated futures and options, and see their Greeks");
+    for (const add of [addReads, addOrders, addVenue]) add(options);
+    addVault(program);
+  },
+  planDraft: async () => DEFAULT_OPTIONS_PARAMETERS,
+  examples: {
+    options: ["options chain BTC", "options buy 0.5 BTC-25DEC26-60000-C --from 1", "options portfolio --from 1"],
+    "options expiries": ["options expiries"],
+    "options chain": ["options chain BTC", "options chain BTC 25DEC26 --json"],
+    "options series": ["options series BTC 25DEC26"],
+    "options portfolio": ["options portfolio --from 1", "options portfolio ACCOUNT --subaccount 2 --json"],
+    "options buy": ["options buy 0.5 BTC-25DEC26-60000-C --from 1", "options buy 0.1 BTC-25DEC26 --price 61000 --from 1"],
+    "options sell": ["options sell 0.5 BTC-25DEC26-55000-P --price 1200 --from 1"],
+    "options close": ["options close BTC-25DEC26-60000-C --from 1"],
+    "options cancel": ["options cancel --market BTC-25DEC26-55000-P --from 1"],
+    "options list": [
+      "options list BTC 25DEC26 55000 60000 65000 --future --from 0",
+      "options list BTC 25DEC26 50000 --kinds puts --auction 10s --from 0",
+    ],
+    "options settle": ["options settle BTC 25DEC26 --from 0"],
+    vault: ["vault list", "vault join 1 500 --from 1"],
+    "vault list": ["vault list"],
+    "vault show": ["vault show 1 --from 1"],
+    "vault join": ["vault join 1 500 --from 1"],
+    "vault leave": ["vault leave 1 --from 1"],
+    "vault open": ["vault open BTC 100000 --tenor-days 7 --from 2"],
+    "vault sell": ["vault sell 1 BTC-25DEC26-50000-P --from 2"],
+  },
+};

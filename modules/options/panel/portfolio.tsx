@@ -1,0 +1,114 @@
+/** A margin account with its Greeks, positions and orders: the trader's own, or any that is named. */
+
+import { useState } from "preact/hooks";
+import { type Catalog, findTradedAsset } from "../../../client/catalog.ts";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { capitalized, grouped } from "../../../client/dashboard/words.ts";
+import type { MarginAccountId } from "../../../client/margin/views.ts";
+import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../../../client/options/views.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { Greeks } from "../../../types/options/greeks.ts";
+import { t } from "../../../types/schema/index.ts";
+import { Figures, moneyIn, Table } from "../../margin/panel/shown.tsx";
+import type { MarginAct } from "../../margin/panel/tasks.ts";
+import { heldOf } from "../../markets/panel/answers.ts";
+import { options } from "../api.ts";
+
+interface PortfolioProps {
+  readonly node: string;
+  readonly catalog: Catalog;
+  readonly own: AccountId | undefined;
+  readonly subaccount: number;
+  readonly choose: (subaccount: number) => void;
+  readonly send: (act: MarginAct) => void;
+}
+
+const EVERY_MS = 1_000;
+const readPortfolio = t.object(options.queries.portfolio.output).read;
+const greekCells = (greeks: Greeks): string[] => GREEK_NAMES.map((name) => greekText(greeks[name]));
+
+export function Portfolio({ node, catalog, own, subaccount, choose, send }: PortfolioProps) {
+  const [typed, setTyped] = useState("");
+  const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
+  const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
+  const held = useAnswer(own && `${node}/v1/accounts/${own}/subaccounts/${subaccount}`, heldOf, EVERY_MS);
+  const orders = (held?.orders ?? []).flatMap(({ market: number, id, side, size, price }) => {
+    const market = catalog.markets.find((each) => each.market === number);
+    if (market === undefined) return [];
+    const text = `${capitalized(side)} ${sizeText(market, size)} ${market.symbol}`;
+    const cancel = (
+      <button type="button" aria-label={`Cancel ${text}`} onClick={() => send({ type: "cancel", market: number, id })}>
+        Cancel
+      </button>
+    );
+    return [[text, priceText(market, price), cancel]];
+  });
+  return (
+    <>
+      <div class="fields">
+        {own === undefined && (
+          <label>
+            Account to look at
+            <input
+              autocomplete="off"
+              placeholder="64 hex digits"
+              onInput={({ currentTarget }) => setTyped(currentTarget.value.trim().toLowerCase())}
+            />
+          </label>
+        )}
+        <label>
+          Subaccount
+          <input
+            type="number"
+            min={0}
+            max={65_535}
+            required
+            defaultValue={subaccount}
+            onChange={({ currentTarget: input }) => input.validity.valid && choose(input.valueAsNumber)}
+          />
+        </label>
+      </div>
+      {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} />}
+      {stored === null && (
+        <p class="soft">
+          Subaccount {subaccount} holds no margin. Deposit on the page of <a href="#/perpetuals">perpetuals</a>.
+        </p>
+      )}
+      {orders.length > 0 && <Table title="Orders" heads="Order|Limit|Action" rows={orders} />}
+    </>
+  );
+}
+
+function Holdings({ catalog, id, stored }: Readonly<{ catalog: Catalog; id: MarginAccountId; stored: Output<"portfolio"> }>) {
+  // The catalog is read less often than the account, and may lack a new contract for a moment.
+  if (!stored.underlyings.every(({ perpetual }) => catalog.markets.some(({ market }) => market === perpetual))) return null;
+  if (!catalog.traded.some(({ asset }) => asset === stored.asset)) return null;
+  const view = portfolioViewOf(catalog, id, stored);
+  const money = (amount: string): string => moneyIn(findTradedAsset(catalog, stored.asset), amount);
+  const sums = view.greeks.map((each) => [each.perpetual, ...greekCells(each), each.worstLoss === undefined ? "–" : money(each.worstLoss)]);
+  const positions = view.positions.map(({ market, kind, side, size, symbol, entryPrice, mark, profit, greeks }) => [
+    <a key="name" href={`#/${kind === "perpetual" ? "perpetuals" : "options"}/${market}`}>
+      {capitalized(side)} {grouped(size)} {symbol}
+    </a>,
+    grouped(entryPrice),
+    grouped(mark),
+    money(profit),
+    ...greekCells(greeks),
+  ]);
+  return (
+    <>
+      <Figures
+        figures={[
+          ["Equity", `${money(view.equity)} ${view.asset}`],
+          ["Initial margin", money(view.initialMargin)],
+          ["Maintenance margin", money(view.maintenanceMargin)],
+          ["Available", money(view.available)],
+        ]}
+      />
+      <Table title="Greeks" heads="Underlying|Delta|Gamma|Vega|Theta|Worst loss" rows={sums} />
+      <Table title="Positions" heads="Position|Entry price|Mark|Profit|Delta|Gamma|Vega|Theta" rows={positions} />
+    </>
+  );
+}

@@ -1,0 +1,22 @@
+# Options expire and a vault ends its round while one validator restarts, one is replaced and one needs state sync.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: options_expiry
+seed: 3002
+validators: 5
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16, proposeDelayMs: 100 }
+members:
+  seats: 4
+  changes:
+    - { type: rotate, validator: 1, to: 4, at: 6s }
+markets: { perSecond: 0 }
+modules:
+  perSecond: 0
+  genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: options }]
+# An expiry comes every 8 s, and its settlement window lasts 3 s, so each fault covers a part of one.
+workload: { clients: 1, perSecond: 1 }
+faults:
+  - { type: kill, validator: 0, at: 7s, for: 3s }
+  - { type: wipe, validator: 2, at: 15s, for: 1s }
+phases: { faultsMs: 24s, settleMsMax: 1m }
+expect: pass

@@ -1,0 +1,27 @@
+/** The part of options in a testnet: series on the first perpetual, their reporters and traders, and a vault. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
+import { ACCOUNTS, PARAMETERS, type SeriesSettings, TESTNET_SERIES_MAX } from "./parameters.ts";
+
+export const testnet: ModuleTestnet<SeriesSettings> = {
+  options: {
+    options: {
+      type: "string",
+      value: "N",
+      about: `options and futures on BTC-PERP with traders and a vault, up to ${TESTNET_SERIES_MAX} (0)`,
+    },
+  },
+  help: { example: "sealstone testnet --options 100 --duration 30               # options, expiries and a vault" },
+  parameters: PARAMETERS,
+  plan(values) {
+    const series = integerOf(values.options as string | undefined, { name: "--options", min: 0, max: TESTNET_SERIES_MAX, fallback: 0 });
+    if (series === 0) return undefined;
+    if (perpsOf(values) === 0) throw usageFailure("--options goes without --perps 0: options belong to a perpetual");
+    const traffic = `2 traders and a vault on ${series} options and futures`;
+    return { settings: { series }, accounts: ACCOUNTS, extraAssets: 0, activates: true, offOption: "--options 0", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startSeries(settings, context),
+};
