@@ -28,7 +28,7 @@ export function watchSink(account: AccountId, targets: () => readonly { readonly
     for (; equalReadings < EQUAL_READINGS; await sleep(POLL_MS)) {
       const baseUrl = targets()[0]?.rpc;
       const rpc = baseUrl === undefined ? undefined : createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
-      const answer = await rpc?.account({ account, asset: FEE_ASSET });
+      const answer = await rpc?.account({ account, asset: FEE_ASSET }, { nonces: 0 });
       const balance = answer?.ok === true ? answer.value.available : undefined;
       first ??= balance;
       if (first !== undefined) ready.resolve();

@@ -15,7 +15,7 @@ t.teardown(() => testnet.stop());
 const { url, accounts } = testnet;
 const rpc = createRpc({ baseUrl: url, deadlineMs: 30_000 });
 const payment = { to: accounts[1].id, amount: "1", asset: "USD", prove: false };
-const balanceOf = async ({ id }) => (await rpc.account({ account: id, asset: 1 })).value.available;
+const balanceOf = async ({ id }) => (await rpc.account({ account: id, asset: 1 }, { nonces: 0 })).value.available;
 
 /** Raises the price by ten seconds' worth of excess for each 20 payments. */
 const burst = (length) => {
@@ -29,7 +29,9 @@ t.test("TN31: the flood of a chain with a target counts the transfers that were 
   const targets = () => [{ validator: 0, rpc: url }];
   const flood = startFlood({ files: { genesis }, accounts: spammers, targets, nowMs: () => performance.now() });
   await until("a transfer is executed", async () => flood.openTransactions() > 0).finally(() => flood.stop());
-  const windows = await Promise.all(spammers.map(async ({ account }) => (await rpc.account({ account, asset: 1 })).value.nonces));
+  const windows = await Promise.all(
+    spammers.map(async ({ account }) => (await rpc.account({ account, asset: 1 }, { nonces: 0 })).value.nonces),
+  );
   t.equal(
     flood.openTransactions(),
     windows.reduce((sum, { base, used }) => sum + base + used.length, 0),
