@@ -31,6 +31,7 @@ import { writeGrains } from "./integers.ts";
 import { LISTENER } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
+import { ordersOf } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
 import type { Custodian, FillListener, Guarding, MarketsService } from "./service.ts";
@@ -267,16 +268,9 @@ export class ModuleService implements MarketsService {
   }
 
   #endAll(market: number, reason: number): void {
-    const { orders, book } = this.#state;
-    const { dirty, count } = orders.records.table;
+    const { book } = this.#state;
     this.#beforeChange(1 + book.countOf(market, false) + book.countOf(market, true));
-    // The book lacks the orders of this block. Their records have changed.
-    const slots = new Set(dirty.items.subarray(0, dirty.count));
-    for (const isSell of [false, true]) for (let slot = book.last(market, isSell); slot !== 0; slot = book.ahead(slot)) slots.add(slot);
-    for (const slot of Uint32Array.from(slots).sort().reverse()) {
-      const status = slot < count ? orders.records.get(slot, ORDER.status) : STATUS.free;
-      if (status !== STATUS.free && status !== STATUS.ended && orders.records.get(slot, ORDER.market) === market) this.#end(slot, reason);
-    }
+    for (const slot of ordersOf(this.#state, market)) this.#end(slot, reason);
   }
 
   free(subaccount: number, asset: number): number {
