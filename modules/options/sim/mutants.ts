@@ -276,7 +276,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     file: "modules/options/state/vaults.ts",
     find: "takeOut(store, own, grains);",
     replace: "addCash(store, own, -grains);",
-    what: "Several deposits into a vault in one block borrow more than the pool lends.",
+    what: "Money that is borrowed for a vault avoids the charge for borrowing.",
     test: "modules/options/test/collateral.test.ts",
   },
 ];

@@ -13,7 +13,7 @@ import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { options } from "../api.ts";
-import { type Model, termsOf } from "./model/store.ts";
+import { type Model, termsOf, type Vault } from "./model/store.ts";
 import { isFair } from "./model/vaults.ts";
 
 export interface Draw {
@@ -115,18 +115,26 @@ function changeShares(draw: Draw): Sending | undefined {
 
 function manageVault(draw: Draw): Sending | undefined {
   const { stream, model } = draw;
-  const vault = pick(draw, model.own.vaults);
+  const resting = model.own.vaults.filter(({ restUntilMs }) => restUntilMs > draw.timeMs);
+  const vault = pick(draw, stream.chance(0.3) && resting.length > 0 ? resting : model.own.vaults);
   if (vault === undefined) return undefined;
   const { account } = vault;
   const own = marked(draw).filter((each) => termsOf(each).perpetual.market === vault.perpetual && termsOf(each).kind === "put");
   const inTerms = own.filter((each) => termsOf(each).expiryMs < draw.timeMs + DAY_MS);
   const series = pick(draw, stream.chance(0.8) ? inTerms : model.margin.store.series);
   if (stream.chance(0.03)) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
-  if (series === undefined) return undefined;
+  if (series === undefined) return stream.chance(0.2) ? listPut(draw, vault) : undefined;
   const least = largestUpTo(2n * series.mark, (price) => !isFair(series, price)) + 1n;
   const size = largestCovered(account, series, -1n);
   const price = stream.pick([least - 1n, least, least, series.mark]);
   return place(draw, account, series, { lots: rarely(draw, -1n, 1n) * stream.pick([size, size + 1n, size / 2n]), price });
+}
+
+/** One that the vault may sell. */
+function listPut({ stream, model, timeMs }: Draw, { perpetual }: Vault): Sending {
+  const strikes = encodeStrikes([Math.ceil(1.1 * Number(model.margin.store.contractOf(perpetual)?.mark ?? 1n))]);
+  const expiryMs = timeMs - (timeMs % 1_000) + 1_000 * stream.between(12, 20);
+  return sent(VENUE, slotsOf(options, "list", { perpetual, expiryMs, batchMs: 2_000, hasFuture: false, kinds: "puts", strikes }));
 }
 
 function buyFromVault(draw: Draw): Sending | undefined {

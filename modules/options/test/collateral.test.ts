@@ -12,12 +12,16 @@ function lent(dollars) {
   return world;
 }
 
-t.test("X39, X100: joining a vault on credit counts against what the pool lends, within one block too", async (t) => {
+t.test("X39, X100: joining a vault on credit has the limit and the cost of a withdrawal", async (t) => {
   const world = lent(1_000);
   const open = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 100 * DOLLAR });
   world.must(["bob", { type: "subaccountOpen", subaccount: 1 }, open]);
   const join = ["alice", optionsOp("joinVault", { subaccount: 0, vault: 1, grains: 600 * DOLLAR })] as const;
   t.same(world.run([join, join]).codes, ["ok", "marginTooLow"]);
+  const other = lent(1_000);
+  other.must(["alice", withdraw(600)]);
+  const { cash } = world.portfolio("alice");
+  t.same([cash, cash < -600 * DOLLAR], [other.portfolio("alice").cash, true]);
 });
 
 t.test("X40, X109: an order in an option leaves the margin of a debt", async (t) => {

@@ -6,7 +6,7 @@ import { compareOptions } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/store.ts";
 
 /** The first two have wide and narrow limits. The others run only while something is not reached. */
-const SEEDS = [23, 20, 1, 5, 26, 29, 12, 16, 2, 17, 25, 28];
+const SEEDS = [17, 16, 22, 28, 23, 11, 7, 1, 2, 4, 9, 20];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
