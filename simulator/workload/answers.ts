@@ -60,6 +60,8 @@ export interface Answers {
 
 /** These codes mean that the validator already has the transaction, so they are not refusals. */
 export const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
+/** What a client of real processes notes in place of an answer. The validator has not said it. */
+export const UNREACHABLE = { code: "unreachable", canRetry: true, advice: "ask another validator" } as const;
 /** A submission this close to the end of the run may still be waiting for its answer. */
 export const ANSWER_WITHIN_US = 5_000_000;
 
@@ -149,7 +151,7 @@ export function createAnswers(options: {
           entry.metOtherKey = true;
           return undefined;
         }
-        if (notePrices(entry, refusal.code)) return undefined;
+        if (notePrices(entry, refusal.code) || refusal.code === UNREACHABLE.code) return undefined;
         const isWrong = entry.truth?.type === "refused" && entry.isSigned && !entry.truth.codes.includes(refusal.code);
         return isWrong
           ? `Validator ${validator} refused the flawed envelope ${hash} with ${refusal.code}, which is not what is wrong with it.`

@@ -8,6 +8,7 @@ import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
+import { UNREACHABLE } from "../../simulator/workload/answers.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
@@ -62,8 +63,6 @@ export const CLIENT_FACTS = ["saved", "dropped", "keyLive"] as const;
 
 const TICK_MS = 10;
 const REQUEST_DEADLINE_MS = 10_000;
-/** The refusal that a client sees from an unreachable validator. */
-const UNREACHABLE: Refusal = { code: "unreachable", canRetry: true, advice: "ask another validator" };
 
 export async function createClients(options: ClientsOptions): Promise<Clients> {
   const { scenario, genesis, truths, reader, tell } = options;
