@@ -2,8 +2,10 @@
 
 import { createRequire } from "node:module";
 import t, { type Test } from "tap";
-import { serve, setAgent, testnetAccount } from "../../../client/index.ts";
-import { BTC } from "../../../modules/margin/test/margin_world.ts";
+import { options, serve, setAgent, testnetAccount } from "../../../client/index.ts";
+import { BTC, REPORTERS } from "../../../modules/margin/test/margin_world.ts";
+import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options_world.ts";
+import { encodeSurfaces, SURFACE_POINTS } from "../../../types/options/series.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 import { failuresOf, hasNoStructureTests, recordAnswers } from "./structures.ts";
@@ -43,6 +45,7 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "a node that fails gives network errors": checkNetwork,
     "X70: an edit keeps reduce-only after a restart, and the slippage of a trigger": checkKeptTerms,
     "X71: a trigger that has fired and waits for an auction is not reported as gone": checkAuction,
+    "X105: options and dated futures are left out, with their orders and trades": checkSeries,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...world, fails: failing(t) }));
   await t.test("all these answers pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
@@ -306,4 +309,28 @@ async function checkAuction(t: Test, { world, bot, fails }): Promise<void> {
   for (const { id } of [stop, waiting]) await fails(bot.cancelOrder(id, PERP), "OperationRejected", /may still trade/);
   t.hasStrict(await bot.cancelAllOrders(PERP), [{ id: waiting.id, status: "canceled" }]);
   t.hasStrict(await bot.fetchOrder(stop.id), { status: "canceled", filled: 0 });
+}
+
+async function checkSeries(t: Test, { world, clientOf, open }): Promise<void> {
+  const [SELLER, BUYER] = [5, 6];
+  const seen = async (bot = open(BUYER)) => [
+    Object.keys(await bot.loadMarkets()),
+    ...(await Promise.all([bot.fetchOpenOrders(), bot.fetchMyTrades(), bot.fetchPositions()])).map(({ length }) => length),
+  ];
+  world.must(["venue", listOp()]);
+  const surfaces = encodeSurfaces([
+    { feed: 1, expiryMs: FAR_MS, forward: world.prices[BTC], volatilities: SURFACE_POINTS.map(() => 600_000) },
+  ]);
+  world.run(REPORTERS.map((reporter) => [reporter, optionsOp("report", { timeMs: world.timeMs + 1, surfaces })]));
+  world.second();
+  const before = await seen();
+  const [maker, bot] = [SELLER, BUYER].map((index) => clientOf(index).use(options));
+  for (const client of [maker, bot]) await client.margin.deposit({ amount: "5000", ...FAST });
+  const [{ strikes }] = await bot.options.chain();
+  const order = { market: strikes[0].call.symbol, price: strikes[0].call.mark, sealed: false, ...FAST };
+  await maker.options.sell({ ...order, size: "5" });
+  await bot.options.buy({ ...order, size: "20" });
+  t.equal((await bot.options.portfolio()).positions.find(({ kind }) => kind === "call").size, "5.00");
+  t.same(await seen(), before);
+  t.same(before[0].toSorted(), [PERP, SPOT, "ETH/USD:USD"]);
 }

@@ -12,6 +12,8 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { COIN, idOf, MarginWorld, USD } from "../../../modules/margin/test/margin_world.ts";
 import { TradedNode } from "../../../modules/markets/test/traded_node.ts";
+import { state as optionsState } from "../../../modules/options/state/index.ts";
+import { PARAMETERS } from "../../../modules/options/test/options_world.ts";
 import { symbols } from "../../../modules/symbols/api.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { kernelNode } from "../../../node/rpc/modules/index.ts";
@@ -45,7 +47,7 @@ class NamedWorld extends MarginWorld {
 }
 
 export function openVenue(t: Test) {
-  const world = new NamedWorld({ fees: { takerPpm: 500, makerPpm: 100 } });
+  const world = new NamedWorld({ fees: { takerPpm: 500, makerPpm: 100 }, later: [{ state: optionsState, parameters: PARAMETERS }] });
   const { ledger, genesis } = world;
   const { chainId } = ledger;
   const folder = mkdtempSync(join(tmpdir(), "sealstone-ccxt-"));

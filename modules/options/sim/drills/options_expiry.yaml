@@ -1,10 +1,10 @@
-# Options expire and a vault ends its round while one validator restarts, one is replaced and one needs state sync.
+# Options expire and a vault ends its round while one validator restarts, one is replaced and one loses its store.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: options_expiry
 seed: 3002
 validators: 5
-protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16, proposeDelayMs: 100 }
+protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 members:
   seats: 4
   changes:
