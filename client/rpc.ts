@@ -1,6 +1,7 @@
 /** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and none is retried (CL5). */
 
 import "./codecs.ts";
+import { type ForecastResponse, type ForecastSeries, forecastRoute } from "../types/fees/forecast.ts";
 import { type FeeQuote, feesRoute } from "../types/fees/routes.ts";
 
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
@@ -71,6 +72,8 @@ export interface Rpc extends MarketRpc {
   catalog(options?: CallOptions): Promise<Answer<Catalog>>;
   /** The prices of the next block and the advised offer, unverified. `costAt` turns them into a fee. */
   fees(options?: CallOptions): Promise<Answer<FeeQuote>>;
+  /** The node's forecast of load, unverified. `series` defaults to "transaction". */
+  forecast(options?: CallOptions & { readonly series?: ForecastSeries | undefined }): Promise<Answer<ForecastResponse>>;
   status(options?: CallOptions): Promise<Answer<NodeStatus>>;
   /** Compare the chain id, which is the hash of the genesis, with the one that you trust. */
   genesis(options?: CallOptions): Promise<Answer<GenesisAnswer>>;
@@ -121,6 +124,7 @@ export function createRpc(options: RpcOptions): Rpc {
       call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),
     catalog: (options) => fetchCatalog(call, options),
     fees: ({ signal } = {}) => call(feesRoute, {}, { signal }),
+    forecast: ({ series, signal } = {}) => call(forecastRoute, { series }, { signal }),
     status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height }, { read: certifiedBlockOf, signal }),

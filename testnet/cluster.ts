@@ -86,6 +86,7 @@ export interface ClusterOptions extends SignaturesChoice {
   /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
   readonly extraAssets?: NetworkPlan["extraAssets"];
+  readonly forecastStepMs?: number | undefined;
   /** More arguments of every node's launcher. */
   readonly launcherArguments?: readonly string[] | undefined;
   /** Overrides the chain's default timing. */
@@ -189,6 +190,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       accounts,
       receipts: options.receipts,
       extraAssets: options.extraAssets,
+      forecastStepMs: options.forecastStepMs,
       parameters: {
         ...{ ...parametersFor(application, builderCount), ...options.timing },
         ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),

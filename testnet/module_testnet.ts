@@ -50,6 +50,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly offOption: string;
   /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */
   readonly traffic?: string | undefined;
+  /** For the configuration of every node. */
+  readonly forecastStepMs?: number | undefined;
   /** Tells `plantBug` what to break in every node. */
   readonly plantedBug?: number;
   /** An option that the resumed network cannot satisfy, with the reason in parentheses. */
@@ -91,6 +93,8 @@ export interface ModuleReport {
   readonly summary: unknown;
   /** The line in the summary for people. */
   readonly text: string;
+  /** Further fields of the summary, by their names. */
+  readonly others?: Readonly<Record<string, ModuleReport>>;
 }
 
 /** The part of an entry of the module list that the testnet needs. */
@@ -135,7 +139,11 @@ export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: 
 export function clusterNeedsOf(plans: readonly ModulePlan[]) {
   const bugs = plans.flatMap(({ name, plantedBug }) => (plantedBug === undefined ? [] : [[name, plantedBug] as const]));
   const launcherArguments = bugs.length === 0 ? [] : ["--planted-bugs", JSON.stringify(Object.fromEntries(bugs))];
-  return { extraAssets: extraAssetsOf(plans), launcherArguments };
+  return {
+    extraAssets: extraAssetsOf(plans),
+    launcherArguments,
+    forecastStepMs: plans.find((plan) => plan.forecastStepMs)?.forecastStepMs,
+  };
 }
 
 /** Starts the planned traffic in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */

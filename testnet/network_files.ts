@@ -114,6 +114,7 @@ export interface NetworkPlan extends SignaturesChoice {
   readonly receipts?: boolean | undefined;
   /** Assets after the fee asset, which the last `owners` accounts own. */
   readonly extraAssets?: { readonly count: number; readonly owners: number } | undefined;
+  readonly forecastStepMs?: number | undefined;
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
@@ -174,7 +175,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     route,
     isForOlderNodes,
   };
-  await writeConfigurations(files);
+  await writeConfigurations({ ...files, forecastStepMs: plan.forecastStepMs });
   return files;
 }
 
@@ -183,6 +184,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
 export async function writeConfigurations(
   files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> & {
     readonly genesis?: Genesis;
+    readonly forecastStepMs?: number | undefined;
   },
 ): Promise<void> {
   const count = files.validators.length;
@@ -215,6 +217,7 @@ export async function writeConfigurations(
         ...(files.isForOlderNodes === true || found !== undefined ? {} : { history: HISTORY_GB_DEFAULT }),
         ...found,
         listen: [addressOf(ports[node])],
+        ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),
         peers: await Promise.all(peers),
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },
         ...(node < count

@@ -361,7 +361,10 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
     nowMs: context.nowMs,
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
   });
-  for (const [name, run] of parts.moduleRuns) parts.moduleReports.set(name, await run.conclude());
+  for (const [name, run] of parts.moduleRuns) {
+    const report = await run.conclude();
+    for (const [field, each] of Object.entries({ [name]: report, ...report.others })) parts.moduleReports.set(field, each);
+  }
   const { finalHeight } = await monitor.sample();
   await compareUpTo(context, cluster, monitor, finalHeight);
   requireAgreement(monitor.agreement);

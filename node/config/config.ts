@@ -73,6 +73,8 @@ export interface NodeConfig {
   readonly builder: BuilderConfig | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
+  /** FE11: the block time of one step of the load forecast; left out: a second. */
+  readonly forecastStepMs?: number | undefined;
   /** SP11: "shared" relies on other validators' attestations for most signatures in their batches. */
   readonly signatures: "all" | "shared";
 }
@@ -325,6 +327,9 @@ export const configSchema = strict({
   signatureWorkers: integer(0, 64)
     .optional()
     .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
+  forecastStepMs: integer(10, 60_000)
+    .optional()
+    .describe("The length of one step of the load forecast, on a chain with congestion fees. The default is 1000."),
   signatures: z
     .enum(["all", "shared"], { error: 'must be "all" or "shared"' })
     .default("all")

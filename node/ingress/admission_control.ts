@@ -39,6 +39,8 @@ export interface AdmissionControlOptions {
   readonly waiting: () => { readonly count: number; readonly bytes: number };
   /** W8: how many transactions have become urgent so far. Left out: the lane always keeps its bound. */
   readonly urgentTotal?: (() => number) | undefined;
+  /** FE11: the urgent transactions per second to keep capacity for. Left out or undefined: the lane may use all of it. */
+  readonly expectedUrgentPerSecond?: (() => number | undefined) | undefined;
   readonly validatorCount: number;
   /** The message delay that consensus assumes. */
   readonly deltaMs: () => number;
@@ -88,6 +90,8 @@ const SPREAD_PART = 0.25;
 const SEALED_BURST_PER_MS = 0.2;
 /** W8: the part of the backlog bound that a flood gets beside urgent work. */
 const RESERVING_BOUND_PART = 0.1;
+/** FE11: the least and the most of the capacity that is kept free for expected urgent work. */
+const URGENT_PART = { min: 0.1, max: 0.5 } as const;
 /** About the least work in a request that is refused unread. */
 const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
@@ -96,6 +100,10 @@ const RETRY_MS_MAX = 1_000;
 /** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
 export const workOf = ({ workUnitBytes }: AdmissionLimits, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
   count + bytes / workUnitBytes;
+
+function urgentPartOf(perSecond: number | undefined, { perMs }: { readonly perMs: number }): number {
+  return perSecond === undefined ? 0 : Math.min(URGENT_PART.max, Math.max(URGENT_PART.min, perSecond / 1_000 / perMs));
+}
 
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
   const { lane, limits, nowMs } = options;
@@ -146,7 +154,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** W8. Returns whether the lower bound applies. */
   function setBound(): boolean {
     const isReserving = flood.isReserving(nowMs());
-    waitMsMax = isReserving ? RESERVING_BOUND_PART * limits.waitMsMax : limits.waitMsMax;
+    const part = isReserving ? RESERVING_BOUND_PART : 1 - urgentPartOf(options.expectedUrgentPerSecond?.(), rate);
+    waitMsMax = part * limits.waitMsMax;
     return isReserving;
   }
 

@@ -64,7 +64,9 @@ const validatorCountOf = ({ epochs, validators }: Machine): number => (epochs?.m
 
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
-  const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting" | "urgentTotal">): AdmissionControl =>
+  const admissionControlOf = (
+    own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting" | "urgentTotal" | "expectedUrgentPerSecond">,
+  ): AdmissionControl =>
     createAdmissionControl({
       ...own,
       get validatorCount() {
@@ -81,6 +83,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       limits: openLimitsOf(machine),
       waiting: () => replica.waiting,
       urgentTotal: () => replica.urgentTotal,
+      expectedUrgentPerSecond: () => machine.modules.expectedUrgentPerSecond(),
     }),
     sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });

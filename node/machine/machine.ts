@@ -170,7 +170,8 @@ function startModules(
   const { chain, config, application, store, log } = given;
   const { ledger, certified } = application;
   const { genesis, chainId, switches } = chain;
-  const shared = { genesis, chainId, certified, store, log, dataDirectory: config.dataDirectory, keepsHistory: config.rpc.history };
+  const { dataDirectory, forecastStepMs } = config;
+  const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, keepsHistory: config.rpc.history };
   const modules = createModuleHost(parts, ledger && ((name) => ({ ...shared, ledger, configured: switches[name] })));
   application.listen(modules);
   return modules;

@@ -62,6 +62,7 @@ export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: 
     get bytes() {
       return modules.reduce((sum, { service }) => sum + (service?.bytes ?? 0), 0);
     },
+    expectedUrgentPerSecond: () => modules.find(({ service }) => service?.expectedUrgentPerSecond)?.service?.expectedUrgentPerSecond?.(),
     stop: () => each((service) => service.stop?.()),
   };
 }

@@ -31,6 +31,8 @@ export interface ServiceContext {
   readonly dataDirectory: string;
   /** `rpc.history` of the configuration. False: the operator wants no indexes or histories on this node. */
   readonly keepsHistory: boolean;
+  /** `forecastStepMs` of the configuration. */
+  readonly forecastStepMs?: number | undefined;
   readonly store: Pick<Store, "finality" | "oldestHeight" | "snapshots">;
   readonly log: Pick<Logger, "info" | "warn">;
 }
@@ -49,6 +51,8 @@ export interface ModuleService extends ExecutionListener {
   onFinal?(): void;
   /** The size of its files. It counts against `history` of the configuration, so the service must forget heights below `store.oldestHeight`. */
   readonly bytes?: number;
+  /** FE11: the urgent transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
+  expectedUrgentPerSecond?(): number | undefined;
   /** Runs before the store closes. */
   stop?(): void;
 }

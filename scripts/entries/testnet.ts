@@ -21,6 +21,12 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly flood?: boolean | undefined;
   /** Fees rise while more than so many transactions run in a second. Defaults to fixed fees. */
   readonly feeTarget?: number | undefined;
+  /** The path of a CSV file of counts, which are replayed as transfers on a chain with congestion fees. */
+  readonly loadSeries?: string | undefined;
+  /** The columns of that file to add up, such as "spy,ibm". Defaults to all. */
+  readonly loadColumns?: string | undefined;
+  /** The time for each of its rows. Defaults to 50. */
+  readonly loadStepMs?: number | undefined;
   /** One more trader tries to shut the others out with orders of one lot. */
   readonly dust?: boolean | undefined;
   /** The markets trade in an auction every so many ms. */

@@ -1,4 +1,4 @@
-/** The fees in a node: `GET /v1/fees` and the metrics. A chain with fixed fees has the route too. */
+/** The fees in a node: `GET /v1/fees`, the forecast and the metrics. A chain with fixed fees has the route too. */
 
 import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
 import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
@@ -6,6 +6,7 @@ import { serve } from "../../../node/rpc/http/serve.ts";
 import { FEE_DIMENSIONS, fixedPrices, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
 import { feesRoute } from "../../../types/fees/routes.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
+import { serveForecast } from "./forecast_route.ts";
 import { type FeesService, startFees } from "./service.ts";
 
 const NO_FEES = notFound("this chain's application has no fees", "ask a chain that runs the ledger");
@@ -13,7 +14,10 @@ const ZEROS = perDimension(() => 0);
 
 export const node: NodeModule<FeesService> = {
   start: startFees,
-  routes: (view) => [serve(feesRoute, () => (view.core.declared === undefined ? failureResponse(NO_FEES) : responseOf(view)))],
+  routes: (view) => [
+    serve(feesRoute, () => (view.core.declared === undefined ? failureResponse(NO_FEES) : responseOf(view))),
+    serveForecast(() => view.service?.tariff && view.service.forecast),
+  ],
   status: { read: ({ service }) => (service?.tariff === undefined ? {} : { hasDynamicFees: true }) },
   addMetrics({ gauge, counter }, view) {
     const byDimension = (read: (service: FeesService) => PerDimension | undefined) => () => {

@@ -14,7 +14,7 @@ export async function readPriceFile(path: string, what = "the price file"): Prom
 }
 
 /** `readPriceFile` for the bytes of the file at `path`. */
-export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file"): PriceTable {
+export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file", noun = "price"): PriceTable {
   const decoded = decodeText(unpacked(bytes, `${what} ${path}`));
   if (!decoded.ok) throw usageFailure(`${what} ${path} ${decoded.message}`);
   const explained = <T>(read: () => T): T => {
@@ -24,7 +24,7 @@ export function decodePriceFile(bytes: Uint8Array, path: string, what = "the pri
       throw error instanceof InputError ? usageFailure(`${what} ${path}: ${error.message}`) : error;
     }
   };
-  const table = explained(() => parsePriceTable(decoded.text));
+  const table = explained(() => parsePriceTable(decoded.text, noun));
   return { ...table, series: (column, options) => explained(() => table.series(column, options)) };
 }
 

@@ -20,8 +20,13 @@ export interface PriceTable {
   /** The time of the earliest row. Without a column of times it is 0, and rows are a second apart. */
   readonly startMs: number;
   /** In order of time, without empty cells, and never empty. Case and punctuation of the name do not matter. Throws InputError.
-   *  In a column `ofSizes` a 0 is left out, and an empty cell is a mistake. */
-  series(column: string, options?: { readonly ofSizes: boolean }): readonly PricePoint[];
+   *  In a column `ofSizes` a 0 is left out, and an empty cell is a mistake; with `keepsZeros` a 0 stays. */
+  series(column: string, options?: SeriesOptions): readonly PricePoint[];
+}
+
+interface SeriesOptions {
+  readonly ofSizes: boolean;
+  readonly keepsZeros?: boolean;
 }
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
@@ -31,10 +36,10 @@ const PRICE_NAMES = ["price", "close", "last"];
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 const isValue = (cell: string): boolean => isNumber(cell) || isDateOrClock(cell);
 
-/** Throws InputError with the line of the mistake. */
-export function parsePriceTable(text: string): PriceTable {
+/** Throws InputError with the line of the mistake. Its messages call the numbers `noun`. */
+export function parsePriceTable(text: string, noun = "price"): PriceTable {
   const { separator, rows: all } = parseCsv(text);
-  const { names, rows } = splitHeader(all);
+  const { names, rows } = splitHeader(all, noun);
   const cellsOf = (column: number): readonly string[] => rows.map(({ cells }) => cells[column] ?? "");
   const fileMark = decimalMarkOf(rows.flatMap(({ cells }) => cells)) ?? (separator === "," ? "." : undefined);
   const timeColumns = timeColumnsOf(names, rows[0]?.cells ?? []);
@@ -48,10 +53,10 @@ export function parsePriceTable(text: string): PriceTable {
   timed.sort((a, b) => a.timeMs - b.timeMs);
   const startMs = timed[0]?.timeMs ?? 0;
   const columns = names.filter((name, at) => name !== "" && !timeColumns.includes(at) && cellsOf(at).some(isNumber));
-  if (columns.length === 0) throw new InputError("no column holds prices");
+  if (columns.length === 0) throw new InputError(`no column holds ${noun}s`);
   const preferred = PRICE_NAMES.flatMap((key) => columns.filter((name) => keyOf(name) === key));
 
-  function series(wanted: string, { ofSizes } = { ofSizes: false }): readonly PricePoint[] {
+  function series(wanted: string, { ofSizes, keepsZeros }: SeriesOptions = { ofSizes: false }): readonly PricePoint[] {
     const [name, twin] = columns.filter((each) => keyOf(each) === keyOf(wanted));
     if (name === undefined)
       throw new InputError(`there is no column "${wanted}"${meantHint(wanted, columns)}; there are ${columns.join(", ")}`);
@@ -62,9 +67,13 @@ export function parsePriceTable(text: string): PriceTable {
       const cell = row.cells[column] ?? "";
       if (isMissing(cell) && !ofSizes) return [];
       const price = numberOf(cell, mark ?? ".");
-      if (price === 0 && ofSizes) return [];
+      if (price === 0 && ofSizes) return keepsZeros === true ? [{ atMs: row.timeMs - startMs, price }] : [];
       if (price === undefined || !(price > 0 && price < Infinity))
-        throw cellError(row, cell, `in column "${name}" is no ${ofSizes ? "size; write 0 or remove the row" : "price above 0"}`);
+        throw cellError(
+          row,
+          cell,
+          `in column "${name}" is no ${ofSizes ? `${keepsZeros === true ? noun : "size"}; write 0 or remove the row` : "price above 0"}`,
+        );
       if (mark === undefined && price !== numberOf(cell, ","))
         throw cellError(row, cell, "may have decimals or thousands; separate the cells by commas, and write decimals after a point");
       return [{ atMs: row.timeMs - startMs, price }];
@@ -86,12 +95,12 @@ export function pointAt(series: readonly PricePoint[], atMs: number): PricePoint
 
 /** The header is the row before the first one that is mostly values. Titles above it, a row of units, repeated headers, and notes and totals below the
  *  last row are left out. */
-function splitHeader(all: readonly CsvRow[]): { readonly names: readonly string[]; readonly rows: readonly CsvRow[] } {
+function splitHeader(all: readonly CsvRow[], noun: string): { readonly names: readonly string[]; readonly rows: readonly CsvRow[] } {
   const hasValue = ({ cells }: CsvRow): boolean => cells.some(isValue);
   const first = all.findIndex((row, at) => hasValue(row) && all.slice(at + 1, at + 3).every((next) => !isHeaderBelow(next, row)));
-  if (first < 0) throw new InputError("no row holds prices");
+  if (first < 0) throw new InputError(`no row holds ${noun}s`);
   const hasUnits = first > 1 && all[first - 1]?.cells.every((cell) => UNIT.test(cell));
-  const names = all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow);
+  const names = all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow, noun);
   const last = all.findLastIndex((row) => hasValue(row) && !/^(grand )?(total|sum|average|mean)\b/i.test(row.cells[0] ?? ""));
   const rows = all.slice(first, last + 1).filter(({ cells }) => cells.join() !== names.join());
   const long = rows.find(({ cells }) => cells.length > names.length);
@@ -103,9 +112,9 @@ function splitHeader(all: readonly CsvRow[]): { readonly names: readonly string[
 const isHeaderBelow = ({ cells }: CsvRow, title: CsvRow): boolean =>
   cells.length > 1 && cells.length >= title.cells.length && !cells.some(isValue) && !title.cells.every(isValue);
 
-function plainNamesOf({ cells, line }: CsvRow): readonly string[] {
-  if (cells.length <= 2) return ["time", "price"].slice(-cells.length);
-  throw new InputError(`line ${line} has ${cells.length} cells and no header above it; add one, such as time,price`);
+function plainNamesOf({ cells, line }: CsvRow, noun: string): readonly string[] {
+  if (cells.length <= 2) return ["time", noun].slice(-cells.length);
+  throw new InputError(`line ${line} has ${cells.length} cells and no header above it; add one, such as time,${noun}`);
 }
 
 /** One column, or a date and a time of day, or none. */

@@ -1,0 +1,5 @@
+/** The fees' panel of the dashboard. Its page is loaded when it is first opened. */
+
+import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
+
+export const panel = lazyPanel({ name: "Fees", pages: ["fees"], module: "fees", load: () => import("./page.tsx") });
