@@ -85,7 +85,7 @@ t.test("FE11: steps follow block time, and a long pause costs bounded work", asy
 
 t.test("FE10, FE11: an open gate raises the advice, and roots are equal with any forecast", async (t) => {
   const nodes = [undefined, 100, 60_000].map((forecastStepMs) => {
-    const world = new FeeWorld({ transactionTarget: 10 });
+    const world = new FeeWorld({ transactionTarget: 6 });
     return { world, service: forecastStepMs && startFees({ ledger: world.ledger, forecastStepMs }) };
   });
   const [, on, off] = nodes;

@@ -17,6 +17,12 @@ export interface Alarm extends Omit<AccountWindow, "values"> {
   readonly reasons: readonly Reason[];
 }
 
+export interface Training {
+  readonly seed: number;
+  /** The part of the training rows that score above the threshold. */
+  readonly alarmPart: number;
+}
+
 export const TRAINING_ROWS_MIN = 30;
 const REASONS_MAX = 3;
 /** A further reason must explain this part of what the first explains. */
@@ -26,7 +32,6 @@ const REASON_PART_MIN = 0.25;
 const pointOf = (values: readonly number[]): Point => values.map(Math.log1p);
 
 export class Detector {
-  /** The highest score in training. */
   readonly threshold: number;
   readonly #forest: IsolationForest;
   readonly #medians: readonly number[];
@@ -34,10 +39,11 @@ export class Detector {
 
   /** `rows` are in order of time, and at least TRAINING_ROWS_MIN. The trees see only the first two thirds, so that the threshold also
    *  covers rows that are new to them. */
-  constructor(rows: readonly AccountWindow[], seed = 1) {
+  constructor(rows: readonly AccountWindow[], { seed, alarmPart }: Training) {
     const points = rows.map(({ values }) => pointOf(values));
     this.#forest = new IsolationForest(points.slice(0, Math.ceil((2 * rows.length) / 3)), seededRandom(seed));
-    this.threshold = points.reduce((most, point) => Math.max(most, this.#forest.score(point)), 0);
+    const scores = Float64Array.from(points, (point) => this.#forest.score(point)).sort();
+    this.threshold = scores.at(-1 - Math.floor(alarmPart * scores.length)) ?? 1;
     const columns = FEATURES.map((_, at) => Float64Array.from(rows, ({ values }) => values[at] ?? 0).sort());
     this.#medians = columns.map((column) => column[column.length >> 1] ?? 0);
     this.#highest = columns.map((column) => column.at(-1) ?? 0);

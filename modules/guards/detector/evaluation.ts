@@ -2,10 +2,10 @@
  *  counted on the second half as it is, and recall on synthetic cases that are put into it one at a time. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { Detector, TRAINING_ROWS_MIN } from "./detector.ts";
+import { Detector, TRAINING_ROWS_MIN, type Training } from "./detector.ts";
 import { type AccountWindow, windowsOf } from "./features.ts";
 import { type FlowMessage, MINUTE_MS } from "./flow.ts";
-import { ruleMeasuresOf } from "./plain_rules.ts";
+import { MEASURES, ruleMeasuresOf } from "./plain_rules.ts";
 import { seededRandom } from "./random.ts";
 import { CASE_KINDS, CASE_MS, type CaseKind, syntheticCase } from "./synthetic_cases.ts";
 
@@ -23,8 +23,9 @@ export interface Evaluation {
   readonly syntheticCases: number;
   /** With the threshold from training. */
   readonly detector: Figures;
-  /** With the limits that the chain uses. */
+  /** With the default limits. */
   readonly rules: Figures;
+  readonly falseAlarmsByRule: Readonly<Record<string, number>>;
   /** With each limit at the highest value in training, as the detector's threshold is. */
   readonly fittedRules: Figures;
   /** With the fitted limits scaled until they raise no more false alarms than the detector. This uses the test data. */
@@ -43,7 +44,7 @@ const MINUTES_MIN = 10;
 const CASE_ACCOUNT = "synthetic";
 
 /** `messages` are in order of time. Throws InputError if they are too few. */
-export function evaluate(messages: readonly FlowMessage[], { casesPerKind, seed }: Record<"casesPerKind" | "seed", number>): Evaluation {
+export function evaluate(messages: readonly FlowMessage[], terms: Training & { readonly casesPerKind: number }): Evaluation {
   const [firstMs, lastMs] = [messages[0]?.timeMs ?? 0, messages.at(-1)?.timeMs ?? 0];
   const splitMs = Math.round((firstMs + lastMs) / 2 / MINUTE_MS) * MINUTE_MS;
   const isTraining = ({ startMs }: AccountWindow): boolean => startMs < splitMs;
@@ -51,8 +52,8 @@ export function evaluate(messages: readonly FlowMessage[], { casesPerKind, seed 
   const hasTrades = messages.some(({ type, timeMs }) => type === "fill" && timeMs < splitMs);
   if (lastMs - firstMs < MINUTES_MIN * MINUTE_MS || windows.filter(isTraining).length < TRAINING_ROWS_MIN || !hasTrades)
     throw new InputError(`it needs ${MINUTES_MIN} minutes of messages, with orders and trades in the first half`);
-  const detector = new Detector(windows.filter(isTraining), seed);
-  const cases = injectedCases(messages, { casesPerKind, seed, fromMs: splitMs });
+  const detector = new Detector(windows.filter(isTraining), terms);
+  const cases = injectedCases(messages, { ...terms, fromMs: splitMs });
   const scoresOf = (of: "windows" | "measures", score: (values: readonly number[]) => number): Scores => ({
     real: { windows, measures }[of].flatMap((row) => (isTraining(row) ? [] : score(row.values))),
     cases: cases.map((each) => ({ kind: each.kind, score: Math.max(0, ...each[of].map(({ values }) => score(values))) })),
@@ -72,6 +73,9 @@ export function evaluate(messages: readonly FlowMessage[], { casesPerKind, seed 
     testMessages,
     syntheticCases: cases.length,
     ...fixed,
+    falseAlarmsByRule: Object.fromEntries(
+      Object.entries(MEASURES).map(([name, index]) => [name, measures.filter((row) => !isTraining(row) && (row.values[index] ?? 0) >= 1).length]),
+    ),
     rulesAtEqualAlarms: atAlarmsOf(fitted, fixed.detector),
     detectorAtEqualAlarms: atAlarmsOf(learned, fixed.rules),
   };

@@ -79,7 +79,7 @@ export class Windows {
   }
 
   #addFill(fill: FillMessage, { size, reference }: { readonly size: number; readonly reference: number }): void {
-    for (const account of this.#reversals.advance(fill)) this.#sumsOf(account).reversals++;
+    const isReversal = this.#reversals.advance(fill) > 0;
     for (const [side, account, other] of [["buy", fill.buyer, fill.seller], ["sell", fill.seller, fill.buyer]] as const) {
       const sums = this.#sumsOf(account);
       sums.traded += size;
@@ -91,6 +91,7 @@ export class Windows {
       sums.messages++;
       sums.largest = Math.max(sums.largest, size);
       sums.worst = Math.max(sums.worst, worse);
+      sums.reversals += Number(isReversal);
       sums.loss += worse * size;
     }
   }

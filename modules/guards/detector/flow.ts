@@ -53,33 +53,28 @@ export class References {
   }
 }
 
-/** X56: finds an account that takes before another's taker, and reverses at a better price in the same block. */
+/** X125: finds an account that takes before another's taker, and takes the other way at a better price in the same block. */
 export class Reversals {
   #height = -1;
   /** By market and side: how many takers there were, and for each account its first take. */
   readonly #sides = new Map<string, { takes: number; readonly first: Map<string, { readonly price: number; accounted: number }> }>();
 
-  /** The accounts for which this fill completes the pattern. */
-  advance(fill: FillMessage): readonly string[] {
+  /** What the taker gains if this fill completes the pattern, and otherwise 0. */
+  advance(fill: FillMessage): number {
     if (fill.height !== this.#height) this.#sides.clear();
     this.#height = fill.height;
-    const found = (["buy", "sell"] as const).flatMap((side) => {
-      const account = side === "buy" ? fill.seller : fill.buyer;
-      const before = this.#sides.get(`${fill.market} ${side}`);
-      const first = before?.first.get(account);
-      if (before === undefined || first === undefined || before.takes === first.accounted) return [];
-      if (beyond(side, { price: fill.price, reference: first.price }) <= 0) return [];
-      before.first.delete(account);
-      return [account];
-    });
-    this.#noteTake(fill);
-    return found;
+    const account = takerOf(fill);
+    if (account === undefined) return 0;
+    this.#noteTake(fill, account);
+    const before = this.#sides.get(`${fill.market} ${fill.taker === "buy" ? "sell" : "buy"}`);
+    const first = before?.first.get(account);
+    if (before === undefined || first === undefined || before.takes === first.accounted) return 0;
+    before.first.delete(account);
+    return Math.max(0, (fill.taker === "sell" ? 1 : -1) * (fill.price - first.price) * fill.size);
   }
 
   /** `accounted` counts the takes before an account's first, and its own. Any other came after it, from somebody else. */
-  #noteTake(fill: FillMessage): void {
-    const account = takerOf(fill);
-    if (account === undefined) return;
+  #noteTake(fill: FillMessage, account: string): void {
     const key = `${fill.market} ${fill.taker}`;
     const side = this.#sides.get(key) ?? { takes: 0, first: new Map() };
     const first = side.first.get(account) ?? { price: fill.price, accounted: side.takes };

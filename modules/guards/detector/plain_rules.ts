@@ -4,13 +4,14 @@
 import type { AccountWindow } from "./features.ts";
 import { beyond, type FillMessage, type FlowMessage, MINUTE_MS, References, Reversals, takerOf } from "./flow.ts";
 
-const MEASURES = { band: 0, loss: 1, wash: 2, frontRunning: 3 } as const;
-const BAND = 0.05;
+export const MEASURES = { band: 0, loss: 1, wash: 2, frontRunning: 3 } as const;
+const BAND = 0.1;
 /** X68's least limit. A recording does not say what an account is worth. */
 const LOSS_UNITS_MAX = 1_000;
 const LOSS_DRAIN_MS = 10 * MINUTE_MS;
 const WASH_UNITS_MAX = 100_000;
 const WASH_NET_PART = 0.02;
+const GAIN_UNITS_MIN = 10;
 const REVERSALS_MAX = 3;
 
 class Account {
@@ -58,7 +59,8 @@ export function ruleMeasuresOf(messages: readonly FlowMessage[]): readonly Accou
   }
 
   function notePatterns(fill: FillMessage): void {
-    for (const name of reversals.advance(fill)) note(fill, name, "frontRunning", ++accountOf(name).reversals / REVERSALS_MAX);
+    const taker = takerOf(fill) ?? "";
+    if (reversals.advance(fill) >= GAIN_UNITS_MIN) note(fill, taker, "frontRunning", ++accountOf(taker).reversals / REVERSALS_MAX);
     const [buyer, seller] = [accountOf(fill.buyer), accountOf(fill.seller)];
     buyer.trade(fill.seller, fill.price * fill.size);
     seller.trade(fill.buyer, -fill.price * fill.size);

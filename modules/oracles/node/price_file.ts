@@ -15,8 +15,7 @@ export async function readPriceFile(path: string, what = "the price file"): Prom
 
 /** `readPriceFile` for the bytes of the file at `path`. */
 export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file", noun = "price"): PriceTable {
-  const decoded = decodeText(unpacked(bytes, `${what} ${path}`));
-  if (!decoded.ok) throw usageFailure(`${what} ${path} ${decoded.message}`);
+  const text = csvTextOf(bytes, `${what} ${path}`);
   const explained = <T>(read: () => T): T => {
     try {
       return read();
@@ -24,8 +23,15 @@ export function decodePriceFile(bytes: Uint8Array, path: string, what = "the pri
       throw error instanceof InputError ? usageFailure(`${what} ${path}: ${error.message}`) : error;
     }
   };
-  const table = explained(() => parsePriceTable(decoded.text, noun));
+  const table = explained(() => parsePriceTable(text, noun));
   return { ...table, series: (column, options) => explained(() => table.series(column, options)) };
+}
+
+/** The text of a file in any common encoding, which may be compressed. Throws CommandFailure, which begins with `name`. */
+export function csvTextOf(bytes: Uint8Array, name: string): string {
+  const decoded = decodeText(unpacked(bytes, name));
+  if (!decoded.ok) throw usageFailure(`${name} ${decoded.message}`);
+  return decoded.text;
 }
 
 function unpacked(bytes: Uint8Array, name: string): Uint8Array {
