@@ -1,7 +1,7 @@
 /** Forecasts the mean of a count over the next steps. It is outside consensus, and keeps nothing on disk.
  *  FE8 a linear model on moving averages of the count's square root. FE9 it is used only while it beats the last value. */
 
-const AVERAGE_WEIGHTS = [1, 1 / 2, 1 / 8, 1 / 32, 1 / 128, 1 / 1024];
+const AVERAGE_WEIGHTS = [1, 1 / 2, 1 / 8, 1 / 32, 1 / 128, 1 / 1024] as const;
 const BASELINE = 3;
 const LEARNING_RATE = 0.01;
 const INPUT_POWER_STEPS = 256;
@@ -52,7 +52,8 @@ export class Forecaster {
   readonly #pending: Pending[] = [];
   #steps = 0;
   #averages = AVERAGE_WEIGHTS.map(() => 0);
-  #weights = AVERAGE_WEIGHTS.map(() => 0);
+  #meanCount = 0;
+  #weights = [...AVERAGE_WEIGHTS.map(() => 0), 0.5];
   #inputPower = 0;
   #margin = 0;
   #error = 0;
@@ -83,6 +84,8 @@ export class Forecaster {
     this.#averages = this.#averages.map((average, at) => average + (root - average) * Math.max(weightMin, AVERAGE_WEIGHTS[at] ?? 1));
     const baseline = this.#averages[BASELINE] ?? root;
     const inputs = this.#averages.map((average, at) => (at === BASELINE ? baseline / 8 : average - baseline));
+    this.#meanCount += (count - this.#meanCount) * Math.max(weightMin, AVERAGE_WEIGHTS[BASELINE]);
+    inputs.push(Math.sqrt(this.#meanCount) - baseline);
     const expected = Math.max(0, this.#rootOf({ inputs, baseline }));
     this.latest = { mean: expected ** 2, upperBound: Math.max(0, expected + this.#margin) ** 2, lastValue, isOn: this.#isOn };
     this.#pending.push({ inputs, baseline, forecast: this.latest });

@@ -61,7 +61,7 @@ export function messageOf(event: WatchedEvent): FlowMessage | undefined {
   if (event.type !== "fill" && event.type !== "rested" && event.type !== "gone") return undefined;
   const { timeMs, height, market, price, size } = event;
   const common = { timeMs, height, market, price, size };
-  const nameOf = ({ owner, subaccount }: { readonly owner: string | null; readonly subaccount: number | null }) =>
+  const nameOf = ({ owner, subaccount }: { readonly owner: string | undefined; readonly subaccount: number | undefined }) =>
     owner && `${owner}/${subaccount}`;
   if (event.type === "fill") {
     const [buyer, seller] = [nameOf(event.buyer), nameOf(event.seller)];

@@ -74,7 +74,10 @@ export function evaluate(messages: readonly FlowMessage[], terms: Training & { r
     syntheticCases: cases.length,
     ...fixed,
     falseAlarmsByRule: Object.fromEntries(
-      Object.entries(MEASURES).map(([name, index]) => [name, measures.filter((row) => !isTraining(row) && (row.values[index] ?? 0) >= 1).length]),
+      Object.entries(MEASURES).map(([name, index]) => [
+        name,
+        measures.filter((row) => !isTraining(row) && (row.values[index] ?? 0) >= 1).length,
+      ]),
     ),
     rulesAtEqualAlarms: atAlarmsOf(fitted, fixed.detector),
     detectorAtEqualAlarms: atAlarmsOf(learned, fixed.rules),
@@ -82,7 +85,8 @@ export function evaluate(messages: readonly FlowMessage[], terms: Training & { r
 }
 
 /** Whether the detector, with the threshold that it would run with, finds more than the rules at equal false alarms. */
-export const isDetectorBetter = ({ detector, rulesAtEqualAlarms }: Evaluation): boolean => detector.recall.all > rulesAtEqualAlarms.recall.all;
+export const isDetectorBetter = ({ detector, rulesAtEqualAlarms }: Evaluation): boolean =>
+  detector.recall.all > rulesAtEqualAlarms.recall.all;
 
 function figuresOf({ real, cases }: Scores, { threshold, testMessages }: Record<"threshold" | "testMessages", number>): Figures {
   const falseAlarms = real.filter((score) => score > threshold).length;

@@ -80,7 +80,10 @@ export class Windows {
 
   #addFill(fill: FillMessage, { size, reference }: { readonly size: number; readonly reference: number }): void {
     const isReversal = this.#reversals.advance(fill) > 0;
-    for (const [side, account, other] of [["buy", fill.buyer, fill.seller], ["sell", fill.seller, fill.buyer]] as const) {
+    for (const [side, account, other] of [
+      ["buy", fill.buyer, fill.seller],
+      ["sell", fill.seller, fill.buyer],
+    ] as const) {
       const sums = this.#sumsOf(account);
       sums.traded += size;
       const key = `${other} ${fill.market}`;

@@ -28,7 +28,8 @@ export type FlowMessage = OrderMessage | FillMessage;
 
 export const MINUTE_MS = 60_000;
 
-export const takerOf = ({ taker, buyer, seller }: FillMessage): string | undefined => (taker === "both" ? undefined : taker === "buy" ? buyer : seller);
+export const takerOf = ({ taker, buyer, seller }: FillMessage): string | undefined =>
+  taker === "both" ? undefined : taker === "buy" ? buyer : seller;
 
 /** How far a price is worse than the reference for this side, as a part of the reference. Negative if it is better. */
 export const beyond = (side: Side, { price, reference }: { readonly price: number; readonly reference: number }): number =>

@@ -44,7 +44,12 @@ function grow(points: readonly Point[], depthLeft: number, random: Random): Node
   if (feature === undefined || depthLeft === 0) return leaf;
   const [low = 0, high = 0] = [lows[feature], highs[feature]];
   const at = low + random() * (high - low);
-  const side = (isBelow: boolean): Node => grow(points.filter((point) => (point[feature] ?? 0) <= at === isBelow), depthLeft - 1, random);
+  const side = (isBelow: boolean): Node =>
+    grow(
+      points.filter((point) => (point[feature] ?? 0) <= at === isBelow),
+      depthLeft - 1,
+      random,
+    );
   return { ...leaf, cut: { feature, at, below: side(true), above: side(false) } };
 }
 
@@ -59,7 +64,8 @@ function depthOf(point: Point, node: Node): number {
     separated += gap / (gap + high - low);
   }
   const { cut } = node;
-  const onward = cut === undefined ? meanDepthOf(node.size) : 1 + depthOf(point, (point[cut.feature] ?? 0) <= cut.at ? cut.below : cut.above);
+  const onward =
+    cut === undefined ? meanDepthOf(node.size) : 1 + depthOf(point, (point[cut.feature] ?? 0) <= cut.at ? cut.below : cut.above);
   const chance = separated / Math.max(1, features);
   return chance + (1 - chance) * onward;
 }

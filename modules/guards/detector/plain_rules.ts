@@ -15,7 +15,9 @@ const GAIN_UNITS_MIN = 10;
 const REVERSALS_MAX = 3;
 
 class Account {
-  loss = 0;
+  /** X121. */
+  netLoss = 0;
+  grossLoss = 0;
   lossAtMs = 0;
   reversals = 0;
   /** X56: a majority counter of its counterparties by value, and the net value bought from the leader. */
@@ -31,9 +33,11 @@ class Account {
   }
 }
 
-/** For each account and minute in which a measure rose, the highest of each. The recording counts as one day. */
+/** For each account and minute in which a measure rose, the highest of each. The recording counts as one day of one market. */
 export function ruleMeasuresOf(messages: readonly FlowMessage[]): readonly AccountWindow[] {
   const [references, reversals] = [new References(), new Reversals()];
+  /** The last trade before the block stands in for the book reference of X120, since a recording has no book. */
+  const last = { height: -1, price: 0, before: 0 };
   const accounts = new Map<string, Account>();
   const accountOf = (name: string): Account => accounts.get(name) ?? (accounts.set(name, new Account()).get(name) as Account);
   const rows = new Map<string, AccountWindow & { readonly values: number[] }>();
@@ -46,16 +50,21 @@ export function ruleMeasuresOf(messages: readonly FlowMessage[]): readonly Accou
     rows.set(`${account} ${startMs}`, row);
   }
 
-  function noteTaker(fill: FillMessage, reference: number): void {
-    const name = takerOf(fill);
-    const worse = fill.taker === "both" ? 0 : beyond(fill.taker, { price: fill.price, reference });
-    if (name === undefined || worse <= 0) return;
-    const account = accountOf(name);
-    const drained = (LOSS_UNITS_MAX * (fill.timeMs - account.lossAtMs)) / LOSS_DRAIN_MS;
-    account.loss = Math.max(0, account.loss - drained) + worse * reference * fill.size;
-    account.lossAtMs = fill.timeMs;
-    note(fill, name, "band", worse / BAND);
-    note(fill, name, "loss", account.loss / LOSS_UNITS_MAX);
+  function noteLosses(fill: FillMessage, reference: number): void {
+    if (fill.height !== last.height) Object.assign(last, { height: fill.height, before: last.price });
+    last.price = fill.price;
+    for (const [side, name] of [["buy", fill.buyer], ["sell", fill.seller]] as const) {
+      const lossAt = (price: number): number => beyond(side, { price: fill.price, reference: price }) * price * fill.size;
+      const isTaker = name === takerOf(fill);
+      const account = accountOf(name);
+      const kept = Math.max(0, 1 - (fill.timeMs - account.lossAtMs) / LOSS_DRAIN_MS);
+      const gross = isTaker ? Math.max(0, lossAt(last.before || reference)) : 0;
+      account.netLoss = kept * account.netLoss + (isTaker ? lossAt(reference) : Math.min(0, lossAt(reference)));
+      account.grossLoss = kept * account.grossLoss + gross;
+      account.lossAtMs = fill.timeMs;
+      if (isTaker) note(fill, name, "band", beyond(side, { price: fill.price, reference }) / BAND);
+      if (gross > 0) note(fill, name, "loss", Math.min(account.netLoss, account.grossLoss) / LOSS_UNITS_MAX);
+    }
   }
 
   function notePatterns(fill: FillMessage): void {
@@ -73,7 +82,7 @@ export function ruleMeasuresOf(messages: readonly FlowMessage[]): readonly Accou
     const reference = references.advance(message);
     if (message.type === "order") note(message, message.account, "band", beyond(message.side, { price: message.price, reference }) / BAND);
     if (message.type !== "fill") continue;
-    noteTaker(message, reference);
+    noteLosses(message, reference);
     notePatterns(message);
   }
   return [...rows.values()];

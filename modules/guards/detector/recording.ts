@@ -35,7 +35,9 @@ export function parseRecording(text: string): readonly RecordedMessage[] {
     const type = TYPES[number];
     const isInRange = seconds >= 0 && seconds <= DAY_SECONDS && id >= 0 && [size, price].every((each) => each > 0 && each < 1e15);
     if (type === undefined || !isInRange || (side !== 1 && side !== -1))
-      throw new InputError(`line ${line} is not: seconds after midnight, type (1 to 7), order id, shares, dollars × 10,000, side (1 or -1)`);
+      throw new InputError(
+        `line ${line} is not: seconds after midnight, type (1 to 7), order id, shares, dollars × 10,000, side (1 or -1)`,
+      );
     return [{ timeMs: 1_000 * seconds, type, id, size, price: price / 10_000, side: side === 1 ? "buy" : "sell" }];
   });
   return messages.sort((a, b) => a.timeMs - b.timeMs);
@@ -55,6 +57,10 @@ export function withOwners(recording: readonly RecordedMessage[], { accounts, se
     if (run.timeMs !== timeMs) run = { timeMs, taker: draw() };
     // Nobody trades with itself.
     const taker = run.taker === account ? "account 0" : run.taker;
-    return { ...common, type, ...(side === "buy" ? { buyer: account, seller: taker, taker: "sell" } : { buyer: taker, seller: account, taker: "buy" }) };
+    return {
+      ...common,
+      type,
+      ...(side === "buy" ? { buyer: account, seller: taker, taker: "sell" } : { buyer: taker, seller: account, taker: "buy" }),
+    };
   });
 }

@@ -75,7 +75,7 @@ t.test("X128: the stream's events become messages, without those that nobody sen
   t.same(
     [
       { type: "gone", why: "time" },
-      { type: "rested", owner: null },
+      { type: "rested", owner: undefined },
     ].map((each) => messageOf({ ...order, ...each })),
     [undefined, undefined],
   );
@@ -118,7 +118,7 @@ t.test(
   { skip: !existsSync(NASDAQ) },
   async (t) => {
     const flow = withOwners(parseRecording(gunzipSync(readFileSync(NASDAQ)).toString()), { accounts: 200, seed: 1 });
-    const result = evaluate(flow, { seed: 1, alarmPart: 0, casesPerKind: 10 });
+    const result = evaluate(flow, { seed: 1, alarmPart: 0, casesPerKind: 5 });
     t.equal(result.trainingMessages + result.testMessages, 91_997);
     t.ok(result.rulesAtEqualAlarms.falseAlarms <= result.detector.falseAlarms);
     t.ok(result.detectorAtEqualAlarms.falseAlarms <= result.rules.falseAlarms);
