@@ -110,7 +110,7 @@ function operationsOf(tally: Tally): Pick<ScenarioResult, "operations"> {
 
 function checkedIn(each: Case): readonly string[] {
   if (each.type === "scenario") return invariantsOf(each.scenario);
-  return each.checkout === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
+  return (each.checkout ?? each.scripted.loadedModule) === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
 }
 
 async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & LoadedChoice): Promise<readonly Finding[]> {
@@ -118,7 +118,13 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & Loaded
     const { scripted, checkout } = each;
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
-    if (checkout !== undefined) return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell });
+    const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
+    const active = loaded?.state && {
+      name: loaded.name,
+      api: loaded.state.api,
+      ...(loaded.parameters && { parameters: loaded.parameters }),
+    };
+    if ((checkout ?? active) !== undefined) return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell, active });
     return (await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell })).findings;
   }
   assert(each.plan.ok, "what has no plan was refused before");

@@ -72,6 +72,8 @@ export interface ChaosRun {
   readonly late: readonly number[];
   /** The triggers that the scenario's faults wait for. If this is absent, validators record no facts either. */
   readonly watches?: readonly Watch[];
+  /** For the configuration of every node. */
+  readonly forecastStepMs?: number;
   /** Seeds the random decisions of faults. */
   readonly seed: number;
   /** Routes the connections between validators through a relay, so that they can be reset or frozen. */
@@ -309,9 +311,9 @@ const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined =
 const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
-function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks = [] }: ChaosRun, directory: string) {
+function clusterPartsOf({ timing, chain, late, watches, checkoutOf, forecastStepMs, smallDisks = [] }: ChaosRun, directory: string) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
-  return { timing, chain, late, checkoutOf, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
+  return { timing, chain, late, checkoutOf, forecastStepMs, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
 }
 
 function processOptionsOf({ runtime, application, applicationFile, parameters, control, signatures, isDevChain, name }: LiveOptions) {

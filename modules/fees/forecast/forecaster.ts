@@ -3,6 +3,8 @@
 
 const AVERAGE_WEIGHTS = [1, 1 / 2, 1 / 8, 1 / 32, 1 / 128, 1 / 1024] as const;
 const BASELINE = 3;
+/** FE8: the first weight of the input for sparse counts. */
+const SPARSE_WEIGHT = 0.5;
 const LEARNING_RATE = 0.01;
 const INPUT_POWER_STEPS = 256;
 /** The bound's step, as a part of the baseline or of its own margin, whichever is more. */
@@ -53,7 +55,7 @@ export class Forecaster {
   #steps = 0;
   #averages = AVERAGE_WEIGHTS.map(() => 0);
   #meanCount = 0;
-  #weights = [...AVERAGE_WEIGHTS.map(() => 0), 0.5];
+  #weights = [...AVERAGE_WEIGHTS.map(() => 0), SPARSE_WEIGHT];
   #inputPower = 0;
   #margin = 0;
   #error = 0;

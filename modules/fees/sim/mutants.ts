@@ -4,6 +4,7 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
 const RULES = { class: "fees", test: "modules/fees/test/rules.test.ts" } as const;
 const MODEL = { class: "fees", scenario: "fees_state_sync" } as const;
+const FORECAST = { class: "fees", test: "modules/fees/test/forecast.test.ts", file: "modules/fees/forecast/forecaster.ts" } as const;
 const METER = "ledger/fees/fee_meter.ts";
 const EXECUTOR = "ledger/transactions/transaction_executor.ts";
 
@@ -80,5 +81,21 @@ export const MUTANTS: readonly Mutant[] = [
     find: "return min(cap, max(needed, affordable));",
     replace: "return max(needed, affordable);",
     what: "The SDK offers whatever a node advises.",
+  },
+  {
+    ...FORECAST,
+    name: "gate-scores-after-learning",
+    rule: "FE9",
+    find: "this.#grade(due.forecast, lastValue);",
+    replace: "this.#grade({ ...due.forecast, mean: this.#rootOf(due) ** 2 }, lastValue);",
+    what: "The gate scores a model that has already learned the outcome, and so thinks too well of it.",
+  },
+  {
+    ...FORECAST,
+    name: "gate-never-closes",
+    rule: "FE9",
+    find: "this.#isOn ? 1 : OPENING_RATIO",
+    replace: "this.#isOn ? Number.POSITIVE_INFINITY : OPENING_RATIO",
+    what: "A forecast that once beat the last value stays in use.",
   },
 ];

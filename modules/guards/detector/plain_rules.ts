@@ -53,7 +53,10 @@ export function ruleMeasuresOf(messages: readonly FlowMessage[]): readonly Accou
   function noteLosses(fill: FillMessage, reference: number): void {
     if (fill.height !== last.height) Object.assign(last, { height: fill.height, before: last.price });
     last.price = fill.price;
-    for (const [side, name] of [["buy", fill.buyer], ["sell", fill.seller]] as const) {
+    for (const [side, name] of [
+      ["buy", fill.buyer],
+      ["sell", fill.seller],
+    ] as const) {
       const lossAt = (price: number): number => beyond(side, { price: fill.price, reference: price }) * price * fill.size;
       const isTaker = name === takerOf(fill);
       const account = accountOf(name);

@@ -2,7 +2,8 @@
 
 import { fullNodeJoins } from "./full_node_joins.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
+import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
 import type { ProcessScenario } from "./scenario.ts";
 
-export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [fullNodeJoins, oneKeyTwice, releaseUpgrade];
+export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [fullNodeJoins, oneKeyTwice, poisonedForecast, releaseUpgrade];

@@ -1,4 +1,4 @@
-/** Runs a process scenario in which some nodes run an older release. It checks only what all releases expose: agreement, an outcome for
+/** Runs a process scenario in which some nodes run an older release, or which sets the load itself. It checks only what all releases expose: agreement, an outcome for
  *  every transaction, and no unexpected exit. Facts of older releases, if they record any, have another format. */
 
 import { CommandFailure } from "../../../node/command/failure.ts";
@@ -8,6 +8,7 @@ import type { Finding } from "../../control/conclusion.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";
 import { keepTestnet } from "../../control/keeper.ts";
 import type { ChaosRun, LiveOptions } from "../../control/live_testnet.ts";
+import type { TestnetModule } from "../../module_testnet.ts";
 import { untilAborted } from "../waiting.ts";
 import type { ProcessScenario } from "./scenario.ts";
 import { describeScenario, stageOf } from "./stage.ts";
@@ -22,6 +23,8 @@ export interface MixedReleasesOptions {
   readonly output: Output;
   readonly onLook: LiveOptions["onLook"];
   readonly signal: AbortSignal;
+  /** A module that genesis activates. */
+  readonly active?: TestnetModule | undefined;
 }
 
 const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
@@ -34,6 +37,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
   claimDirectory(testnetDirectoryOf(name));
   const kept = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
+    ...(options.active && { modules: [options.active], moduleName: options.active.name }),
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

@@ -11,6 +11,8 @@ export interface ProcessScenario {
   readonly validators: number;
   /** Takes a checkout of an older release, `--from DIR`. */
   readonly takesCheckout: boolean;
+  /** Runs on a testnet with this module active, whose load the script sets. It gets only the checks of a run with older releases. */
+  readonly loadedModule?: string;
   /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
     readonly chaos?: Partial<ChaosRun>;
@@ -22,6 +24,8 @@ export interface ProcessScenario {
 export interface Stage {
   /** Sends commands to the testnet in order, under one label. Returns the last response. */
   act(label: string, validators: readonly number[], ...commands: readonly object[]): Promise<unknown>;
+  /** Sets the load without announcing it. Needs `loadedModule`. */
+  pace(perSecond: number): Promise<unknown>;
   status(): Promise<LiveStatus>;
   /** Waits until all validators have the blocks that were final at the call, and a new block is final. Throws CommandFailure "liveness"
    *  on a timeout. */

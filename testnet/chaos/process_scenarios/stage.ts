@@ -46,6 +46,7 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
         for (const command of commands) answer = await testnet.perform(command);
         return answer;
       }),
+    pace: (perSecond) => testnet.perform({ type: "load", perSecond }),
     status,
     async goOn() {
       const { finalHeight } = await status();

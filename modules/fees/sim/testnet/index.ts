@@ -2,9 +2,10 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
 import { TESTNET_PARAMETERS } from "../../../../testnet/parameters.ts";
 import { parametersFrom } from "../../parameters.ts";
+import { withLoadSeries } from "./load_series_options.ts";
 
 export interface FeeSettings {
   /** Transactions per second. */
@@ -23,13 +24,13 @@ const OPTIONS = {
   },
 } as const;
 
-export const testnet: ModuleTestnet<FeeSettings> = {
+export const testnet = withLoadSeries<FeeSettings>({
   options: OPTIONS,
   help: { example: "sealstone testnet --fee-target 200 --flood --duration 45    # rising fees bring spam down to the target" },
   parameters: parametersFrom(TESTNET_PARAMETERS),
   plan,
   start: async (settings, context) => (await import("./run.ts")).startFees(settings, context),
-};
+});
 
 function plan(
   values: OptionValues<typeof OPTIONS> & { readonly "no-receipts"?: boolean },
