@@ -58,7 +58,7 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
 
 /** Undefined if no process scenario has this name. */
 function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCase | undefined {
-  const scripted = PROCESS_SCENARIOS.find((each) => each.name === name);
+  const scripted = PROCESS_SCENARIOS.find((each) => each.name === name.replaceAll("-", "_"));
   if (scripted === undefined) return undefined;
   const { driver, checkout } = options;
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
