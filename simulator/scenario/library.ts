@@ -25,7 +25,7 @@ const filesOf = (modules: readonly ScenarioHooks[]) => [...listScenarioFiles("dr
 /** A scenario by its name here, or by its file. */
 export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks[]): ScenarioFileResult {
   const library = filesOf(modules);
-  const known = library.find(({ name }) => name === nameOrFile);
+  const known = library.find(({ name }) => name === nameOrFile || name === nameOrFile.replaceAll("-", "_"));
   if (known !== undefined) return readScenarioFile(known.file);
   if (path.extname(nameOrFile) !== "" || nameOrFile.includes("/")) return readScenarioFile(nameOrFile);
   const hint = meantHint(
