@@ -40,6 +40,8 @@ export {
 } from "./follow.ts";
 export { createGateway, type GatewayOptions } from "./gateway.ts";
 export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
+export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "./guards/index.ts";
+export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "./guards/views.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";

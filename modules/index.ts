@@ -91,6 +91,10 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: guards,
     state: () => import("./guards/state/index.ts"),
+    node: () => import("./guards/node.ts"),
+    sim: () => import("./guards/sim/index.ts"),
+    testnet: () => import("./guards/sim/testnet/index.ts"),
+    commands: () => import("./guards/commands/index.ts"),
   },
   {
     api: rent,

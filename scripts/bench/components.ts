@@ -83,6 +83,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./options_bench.ts")).benchOptions({ series: 500, portfolios: 1_000 }),
   },
   {
+    name: "guards",
+    about: "a spot fill and a perpetual's fill, with the guards and without",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./guards_bench.ts")).benchGuards(),
+  },
+  {
     name: "auctions",
     about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
     relativeTo: "hash64Us",

@@ -41,6 +41,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly dividends?: number | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
+  /** Bots that lose money on a perpetual until the guards pause them. */
+  readonly runaway?: number | undefined;
+  /** Pairs of accounts that wash trade on a perpetual. */
+  readonly wash?: number | undefined;
   /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
   readonly feeds?: number | undefined;
   /** So many reporters send wrong prices. */

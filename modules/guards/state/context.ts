@@ -4,10 +4,16 @@ import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { MarginService } from "../../margin/state/service.ts";
-import type { MarketsService } from "../../markets/state/service.ts";
+import type { Framed, MarketsService } from "../../markets/state/service.ts";
 import type { guards } from "../api.ts";
 
 export type GuardsContext = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
+
+/** What the parts that hear of fills share. They reach tables, events and services only through `framed` (X120). */
+export interface Step {
+  readonly context: GuardsContext;
+  framed: Framed;
+}
 
 export type Outcome = "ok" | keyof typeof guards.errors;
 export type Input<K extends keyof typeof guards.operations> = ValuesOf<(typeof guards.operations)[K]>;

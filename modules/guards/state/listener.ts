@@ -1,8 +1,8 @@
 /** The guards as the markets' listener (X120). What it keeps in memory lasts for one market's step. */
 
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
-import { type FillListener, type PendingFill, VERDICT } from "../../markets/state/service.ts";
-import type { GuardsContext } from "./context.ts";
+import { type FillListener, type Framed, type PendingFill, VERDICT } from "../../markets/state/service.ts";
+import type { GuardsContext, Step } from "./context.ts";
 import { SideLoss } from "./losses.ts";
 import { countFrontRun, countWash, Takers } from "./patterns.ts";
 import { forgetSubaccount, startPause } from "./pauses.ts";
@@ -11,6 +11,7 @@ import { Tally } from "./tally.ts";
 
 export class GuardsListener implements FillListener {
   readonly #context: GuardsContext;
+  readonly #step: Step;
   readonly #buyer: SideLoss;
   readonly #seller: SideLoss;
   readonly #takers = new Takers();
@@ -19,15 +20,17 @@ export class GuardsListener implements FillListener {
   #used = 0;
   /** By the slot of a subaccount, its position in `#tallies`. It counts only if the tally there has that slot. */
   #positions = new Uint32Array(1_024);
-  readonly #step = { market: 0, unit: 0 };
+  readonly #terms = { market: 0, unit: 0 };
 
   constructor(context: GuardsContext) {
     this.#context = context;
-    this.#buyer = new SideLoss(context, 1);
-    this.#seller = new SideLoss(context, -1);
+    this.#step = { context, framed: (body) => body() };
+    this.#buyer = new SideLoss(this.#step, 1);
+    this.#seller = new SideLoss(this.#step, -1);
   }
 
-  beginStep(): void {
+  beginStep(framed: Framed): void {
+    this.#step.framed = framed;
     this.#used = 0;
     this.#takers.clear();
   }
@@ -44,7 +47,7 @@ export class GuardsListener implements FillListener {
     this.#seller.count(seller, fill);
     if (fill.trial !== 0) return VERDICT.fill;
     this.#takers.count(buyer, seller, fill);
-    return countWash(this.#context, buyer, seller, fill) ? VERDICT.unrewarded : VERDICT.fill;
+    return countWash(this.#step, buyer, seller, fill) ? VERDICT.unrewarded : VERDICT.fill;
   }
 
   endStep(): void {
@@ -52,7 +55,7 @@ export class GuardsListener implements FillListener {
     for (let position = 0; position < this.#used; position++) {
       const tally = this.#tallies[position] as Tally;
       const { slot, asset, pausingLoss: loss, limit } = tally;
-      countFrontRun(context, tally, this.#step);
+      countFrontRun(context, tally, this.#terms);
       if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
       tally.store(context);
     }
@@ -67,17 +70,22 @@ export class GuardsListener implements FillListener {
   }
 
   #tallyOf(slot: number, fill: PendingFill): Tally {
+    const position = slot < this.#positions.length ? (this.#positions[slot] as number) : this.#used;
+    const tally = position < this.#used ? this.#tallies[position] : undefined;
+    return tally?.slot === slot ? tally : this.#load(slot, fill);
+  }
+
+  #load(slot: number, { market, unit, asset }: PendingFill): Tally {
     if (slot >= this.#positions.length) {
       const grown = new Uint32Array(2 * slot);
       grown.set(this.#positions);
       this.#positions = grown;
     }
-    const position = this.#positions[slot] as number;
-    if (position < this.#used && (this.#tallies[position] as Tally).slot === slot) return this.#tallies[position] as Tally;
-    this.#step.market = fill.market;
-    this.#step.unit = fill.unit;
+    this.#terms.market = market;
+    this.#terms.unit = unit;
     if (this.#used === this.#tallies.length) this.#tallies.push(new Tally());
     this.#positions[slot] = this.#used;
-    return (this.#tallies[this.#used++] as Tally).load(this.#context, slot, fill.asset);
+    const tally = this.#tallies[this.#used++] as Tally;
+    return this.#step.framed(() => tally.load(this.#context, slot, asset));
   }
 }

@@ -4,12 +4,12 @@ import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import { type Contract, discountOf, reducibleOf } from "../../margin/state/service.ts";
 import type { FillSide, PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
-import type { GuardsContext } from "./context.ts";
+import type { Step } from "./context.ts";
 import { bounded, type Tally } from "./tally.ts";
 
 /** One side of a fill. Two of them are used again and again, so that a fill allocates nothing. */
 export class SideLoss {
-  readonly #context: GuardsContext;
+  readonly #step: Step;
   /** 1 for the buyer, -1 for the seller. */
   readonly #sign: number;
   #net = 0;
@@ -17,8 +17,8 @@ export class SideLoss {
   /** The count after the fill if that is above the limit; otherwise 0. */
   #passed = 0;
 
-  constructor(context: GuardsContext, sign: 1 | -1) {
-    this.#context = context;
+  constructor(step: Step, sign: 1 | -1) {
+    this.#step = step;
     this.#sign = sign;
   }
 
@@ -34,7 +34,7 @@ export class SideLoss {
     if (this.#gross > 0) {
       const net = (fill.trial === 0 ? tally.net : tally.trialNet) + this.#net;
       const loss = bounded(Math.min(net, (fill.trial === 0 ? tally.gross : tally.trialGross) + this.#gross));
-      if (loss > 0 && tally.isAboveLimit(this.#context, loss, fill.unit)) this.#passed = loss;
+      if (loss > 0 && tally.isAboveLimit(this.#step, loss, fill.unit)) this.#passed = loss;
     }
     if ((this.#passed === 0 && !tally.isPaused) || fill.isFirm || this.#isAlwaysAllowed(side, fill)) return true;
     if (fill.trial === 0 || fill.taker === (this.#sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell)) this.#pauseIfPassed(tally);
@@ -58,7 +58,7 @@ export class SideLoss {
     const tickLoss = sign * size * tickValue;
     const net = reference === 0 ? 0 : bounded((price - reference) * tickLoss) + fee;
     const isBeyondBook = reference !== 0 && sign * (limit - bookReference) > 0;
-    this.#net = sign * (limit - reference) > 0 ? net : Math.min(0, net);
+    this.#net = net < 0 || sign * (limit - reference) > 0 ? net : 0;
     this.#gross = isBeyondBook ? Math.max(0, bounded((price - bookReference) * tickLoss) + fee) : 0;
   }
 
@@ -72,7 +72,7 @@ export class SideLoss {
   #isAlwaysAllowed({ flags, subaccount }: FillSide, { isContract, market, price, size }: PendingFill): boolean {
     if (!isContract) return false;
     if ((flags & ORDER_FLAGS.forced) !== 0) return true;
-    const { store } = this.#context.margin;
+    const { store } = this.#step.context.margin;
     const contract = store.cleared(market) as Contract;
     const held = store.accounts[subaccount]?.positionIn(contract)?.size ?? 0;
     return size <= reducibleOf(held, this.#sign < 0) && this.#sign * (price - contract.price.mark) <= discountOf(contract);

@@ -4,7 +4,7 @@ import { DAY_MS } from "../../../types/guards/limits.ts";
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import type { PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
-import { addToTotal, type GuardsContext, idAt } from "./context.ts";
+import { addToTotal, type GuardsContext, idAt, type Step } from "./context.ts";
 import { bounded, type Tally } from "./tally.ts";
 
 /** Net trade is below 2% of the lead. */
@@ -13,7 +13,8 @@ const FRONT_RUNS_MAX = 3;
 const SENT = ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
 
 /** Counts a fill, and returns whether it is one between two subaccounts that were found to wash trade before it. */
-export function countWash(context: GuardsContext, buyer: Tally, seller: Tally, fill: PendingFill): boolean {
+export function countWash(step: Step, buyer: Tally, seller: Tally, fill: PendingFill): boolean {
+  const { context } = step;
   if (buyer === seller) return false;
   const value = bounded(fill.price * fill.size * fill.tickValue);
   countPeer(buyer, seller.slot, value);
@@ -22,8 +23,8 @@ export function countWash(context: GuardsContext, buyer: Tally, seller: Tally, f
   if (buyer.peer !== seller.slot || seller.peer !== buyer.slot) return false;
   const { washUnits } = context.parameters;
   const lead = Math.min(buyer.lead, seller.lead);
-  const net = Math.max(Math.abs(buyer.bought), Math.abs(seller.bought));
-  if (washUnits > 0 && lead >= washUnits * fill.unit && LEAD_OF_NET * net < lead) notePair(context, buyer, seller, lead);
+  const net = Math.min(Math.abs(buyer.bought), Math.abs(seller.bought));
+  if (washUnits > 0 && lead >= washUnits * fill.unit && LEAD_OF_NET * net < lead) notePair(step, buyer, seller, lead);
   return false;
 }
 
@@ -41,14 +42,16 @@ function countPeer(tally: Tally, other: number, bought: number): void {
   }
 }
 
-function notePair(context: GuardsContext, buyer: Tally, seller: Tally, value: number): void {
+function notePair({ context, framed }: Step, buyer: Tally, seller: Tally, value: number): void {
   const tillMs = context.block.timeMs + DAY_MS;
   buyer.washPeer = seller.slot;
   seller.washPeer = buyer.slot;
   buyer.washTillMs = seller.washTillMs = tillMs;
-  const { owner: peer, subaccount: peerSubaccount } = idAt(context, seller.slot);
-  context.emit.washTraded({ ...idAt(context, buyer.slot), peer, peerSubaccount, asset: buyer.asset, value, tillMs });
-  addToTotal(context, "washPairs");
+  framed(() => {
+    const { owner: peer, subaccount: peerSubaccount } = idAt(context, seller.slot);
+    context.emit.washTraded({ ...idAt(context, buyer.slot), peer, peerSubaccount, asset: buyer.asset, value, tillMs });
+    addToTotal(context, "washPairs");
+  });
 }
 
 /** The takers of one market's step. */

@@ -4,7 +4,7 @@ import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import { DAY_MS } from "../../../types/guards/limits.ts";
 import { equityOf, mulDivFloor } from "../../margin/state/service.ts";
 import { guards } from "../api.ts";
-import { type GuardsContext, ROWS_MAX } from "./context.ts";
+import { type GuardsContext, ROWS_MAX, type Step } from "./context.ts";
 
 /** X68 */
 const DRAIN_MS = 600_000;
@@ -16,7 +16,7 @@ const AT = Object.fromEntries(Object.entries(LAYOUT.offsets).map(([name, bytes])
 const KEY = new Uint32Array(2);
 const WORDS = new Uint32Array(LAYOUT.words);
 
-export const bounded = (count: number): number => Math.max(-COUNT_MAX, Math.min(COUNT_MAX, count));
+export const bounded = (count: number): number => (Math.abs(count) <= COUNT_MAX ? count : Math.sign(count) * COUNT_MAX);
 
 export class Tally {
   slot = 0;
@@ -35,6 +35,8 @@ export class Tally {
 
   /** The rest holds for one step. -1: not looked up yet. */
   limit = -1;
+  #hasOwnLimit = false;
+  #leastUnits = 0;
   isPaused = false;
   /** The count that starts a pause at the end of the step; 0: none. */
   pausingLoss = 0;
@@ -48,7 +50,7 @@ export class Tally {
   reversalGain = 0;
 
   /** As of the block's time. */
-  load({ tables, block: { timeMs }, markets }: GuardsContext, slot: number, asset: number): this {
+  load({ tables, block: { timeMs }, markets, parameters }: GuardsContext, slot: number, asset: number): this {
     KEY[0] = this.slot = slot;
     KEY[1] = this.asset = asset;
     this.entry = tables.tallies.find(KEY, 0);
@@ -67,6 +69,10 @@ export class Tally {
     this.washPeer = WORDS[AT.washPeer] as number;
     this.washTillMs = readInteger(WORDS, AT.washTillMs);
     this.frontRuns = WORDS[AT.frontRuns] as number;
+    const limits = tables.limits.count === 0 ? 0 : tables.limits.find(KEY, 0);
+    const ownUnits = limits === 0 ? 0 : tables.limits.word(limits, 0);
+    this.#hasOwnLimit = ownUnits > 0;
+    this.#leastUnits = ownUnits || parameters.lossUnitsMin;
     this.limit = -1;
     this.isPaused = markets.pausedTillMsOf(slot) > timeMs;
     this.pausingLoss = this.trial = this.taken = this.reversalGain = 0;
@@ -99,27 +105,25 @@ export class Tally {
   }
 
   /** X68: whether a count of `loss` is above its limit. `unit` is that of its asset. */
-  isAboveLimit(context: GuardsContext, loss: number, unit: number): boolean {
+  isAboveLimit(step: Step, loss: number, unit: number): boolean {
     // The worth takes a loop to find, and most counts stay below the least limit.
-    if (this.limit < 0 && loss <= context.parameters.lossUnitsMin * unit && this.#ownUnits(context) === 0) return false;
-    return loss > this.limitOf(context, unit);
+    if (loss <= this.#leastUnits * unit) return false;
+    return loss > (this.limit < 0 ? this.#findLimit(step, unit) : this.limit);
+  }
+
+  #findLimit({ context, framed }: Step, unit: number): number {
+    return framed(() => this.limitOf(context, unit));
   }
 
   limitOf(context: GuardsContext, unit: number): number {
     if (this.limit >= 0) return this.limit;
-    const { margin, markets, parameters } = context;
+    const { margin, markets } = context;
     margin.store.sync();
     const account = margin.store.accounts[this.slot];
     const worth = account?.pool.asset === this.asset ? equityOf(account) : markets.guarding.spotWorthOf(this.slot, this.asset);
     const share = Math.floor((worth + this.loss) / 10);
-    this.limit = bounded(this.#ownUnits(context) * unit || Math.max(parameters.lossUnitsMin * unit, share));
+    this.limit = bounded(Math.max(this.#leastUnits * unit, this.#hasOwnLimit ? 0 : share));
     return this.limit;
-  }
-
-  #ownUnits({ tables: { limits } }: GuardsContext): number {
-    KEY[0] = this.slot;
-    const entry = limits.count === 0 ? 0 : limits.find(KEY, 0);
-    return entry === 0 ? 0 : limits.word(entry, 0);
   }
 }
 

@@ -272,7 +272,7 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     name: "auction-wash-counts-as-volume",
     rule: "X71",
     file: STEP,
-    find: "    if (isAuction && this.haveOneOwner(buyer, seller)) return;\n",
+    find: ' || (taker === "auction" && this.haveOneOwner(buyer, seller))',
     replace: "",
     what: "An owner trades with itself in auctions, and makes volume for lower fees.",
   },

@@ -30,7 +30,6 @@ export class StepListener {
   };
   #callee: Callee<FillListener> | undefined;
   #hasBegun = false;
-  readonly #beforeFill = (): number => (this.#callee as Callee<FillListener>).callbacks.beforeFill(this.fill);
 
   get isOn(): boolean {
     return this.#callee !== undefined;
@@ -58,9 +57,9 @@ export class StepListener {
     const isAuction = trade.taker > EVENT_TAKERS.both;
     fill.isFirm = trial === 0 && (isAuction || ((fill.buyer.flags | fill.seller.flags) & ORDER_FLAGS.fillOrKill) !== 0);
     const callee = this.#callee as Callee<FillListener>;
-    if (!this.#hasBegun) callee.run(() => callee.callbacks.beginStep());
+    if (!this.#hasBegun) beginStep(callee);
     this.#hasBegun = true;
-    return callee.run(this.#beforeFill);
+    return callee.callbacks.beforeFill(fill);
   }
 
   end(): void {
@@ -77,4 +76,8 @@ function describeSide(side: Writable<FillSide>, words: Uint32Array, at: number, 
   side.reference = words[at + ORDER.reference] as number;
   side.bookReference = words[at + ORDER.bookReference] as number;
   side.fee = fee;
+}
+
+function beginStep(callee: Callee<FillListener>): void {
+  callee.run(() => callee.callbacks.beginStep((body) => callee.run(body)));
 }

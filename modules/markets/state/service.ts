@@ -108,11 +108,15 @@ export interface PendingFill {
   readonly seller: FillSide;
 }
 
+/** Runs `body` as a callback of the listener's module (MK18). */
+export type Framed = <R>(body: () => R) => R;
+
 /** One module offers this as `callbacks: { fillListener }` (MK18). */
 export interface FillListener {
   /** Runs before the first `beforeFill` of a market's step. An earlier step may have been taken back (X47). */
-  beginStep(): void;
-  /** Returns one of VERDICT. The order of a refused side ends with `paused`. */
+  beginStep(framed: Framed): void;
+  /** Returns one of VERDICT. The order of a refused side ends with `paused`. To save time it is a plain call, which may use tables, events
+   *  and services only through `framed`. */
   beforeFill(fill: PendingFill): number;
   /** Runs at the end of a step that had a `beginStep`. */
   endStep(): void;

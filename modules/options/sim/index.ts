@@ -16,7 +16,9 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: optionsGenesis,
   startTraffic: startOptionsTraffic,
-  createFollower({ ledger, openLedger }) {
+  createFollower({ ledger, openLedger, used }) {
+    // The guards cannot run on the store of margin's model.
+    if (used.includes("guards")) return undefined;
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS, new OptionsFollower(OPTIONS_LIMITS));
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },

@@ -33,9 +33,11 @@ export const FEED_OPTIONS = {
 
 type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly options?: string; readonly "no-receipts"?: boolean };
 
-/** Options belong to a perpetual, so `--options` brings one. */
-export const perpsOf = ({ perps, options = "0" }: Pick<Values, "perps" | "options">): number =>
-  integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: Number(options) === 0 ? 0 : 1 });
+/** Options belong to a perpetual, and the guards' bots trade one, so their flags bring one. */
+export function perpsOf({ perps, options, runaway, wash }: Partial<Record<"perps" | "options" | "runaway" | "wash", string | undefined>>): number {
+  const isNeeded = [options, runaway, wash].some((count = "0") => Number(count) !== 0);
+  return integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: isNeeded ? 1 : 0 });
+}
 
 /** Returns undefined without feeds. Reads the price file, so that its mistakes show before any validator starts. Throws CommandFailure. */
 export function planFeeds(values: Values, { application }: PlannedNetwork): ModuleNeeds<FeedSettings> | undefined {

@@ -1,0 +1,59 @@
+/** The model as a module that a ledger can run in place of the real one, on the real markets and margin. It is for chains with fewer than
+ *  1,000 subaccounts. */
+
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import type { FillListener, Framed } from "../../markets/state/service.ts";
+import { guards } from "../api.ts";
+import { ModelFills, withRow } from "./model_fills.ts";
+import * as rules from "./model_operations.ts";
+
+const UNBOUNDED = 2 ** 30;
+const unanswered = (): undefined => undefined;
+
+export const model = implement(guards, (context: rules.Context) => {
+  const { tables, markets, block, emit } = context;
+  const fills = new ModelFills(context);
+  const talliesOf = (slot: number) => tables.tallies.list(rules.ALL).entries.flatMap(({ key }) => (key.slot === slot ? [key] : []));
+
+  function resume(input: rules.Input<"resume">): rules.Result {
+    const slot = rules.controlled(context, input);
+    if (typeof slot === "string") return slot;
+    if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
+    if (tables.ending.has({ slot })) return "stillEnding";
+    markets.guarding.setPause(slot, 0);
+    for (const key of talliesOf(slot)) withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n }));
+    emit.resumed(input);
+    return "ok";
+  }
+
+  let framed: Framed;
+  const fillListener: FillListener = {
+    beginStep(given) {
+      framed = given;
+      fills.beginStep();
+    },
+    beforeFill: (fill) => framed(() => fills.beforeFill(fill)),
+    endStep: () => fills.endStep(),
+    beforeOutflow: (slot, asset, grains, isForced) =>
+      rules.changeLeft(context, rules.idOf(context, slot).owner, asset, (left) => (isForced && left < grains ? 0n : left - BigInt(grains))),
+    afterClose(slot) {
+      for (const table of [tables.limits, tables.ending]) table.delete({ slot });
+      for (const key of talliesOf(slot)) tables.tallies.delete(key);
+    },
+  };
+  return {
+    operations: {
+      setLimits: decoded(context, "setLimits", (input) => rules.setLimits(context, input)),
+      pause: decoded(context, "pause", (input) => rules.pause(context, input)),
+      resume: decoded(context, "resume", resume),
+      protect: decoded(context, "protect", (input) => rules.protect(context, input)),
+      strikeChange: decoded(context, "strikeChange", (input) => rules.strikeChange(context, input)),
+      lift: decoded(context, "lift", (input) => rules.lift(context, input)),
+      rescue: decoded(context, "rescue", (input) => rules.rescue(context, input)),
+    },
+    queries: { status: unanswered, protection: unanswered, monitored: unanswered, overview: unanswered },
+    callbacks: { fillListener },
+    beginBlock: () => rules.beginBlock(context),
+    work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
+  };
+});

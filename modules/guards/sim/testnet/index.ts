@@ -1,0 +1,34 @@
+/** The guards' part of a testnet: bots that run away on the first perpetual, and pairs that wash trade there. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../../../types/guards/limits.ts";
+import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
+
+export interface GuardSettings {
+  readonly runaway: number;
+  readonly wash: number;
+}
+
+const COUNT_MAX = 16;
+
+export const testnet: ModuleTestnet<GuardSettings> = {
+  options: {
+    runaway: { type: "string", value: "N", about: `bots that lose money until they are paused, up to ${COUNT_MAX} (0); opens a perpetual` },
+    wash: { type: "string", value: "N", about: `pairs of accounts that wash trade, up to ${COUNT_MAX} (0); opens a perpetual` },
+  },
+  help: { example: "sealstone testnet --runaway 2 --wash 1 --duration 30        # the guards pause bots" },
+  parameters: DEFAULT_GUARD_PARAMETERS,
+  plan(values) {
+    const countOf = (name: string): number =>
+      integerOf(values[name] as string | undefined, { name: `--${name}`, min: 0, max: COUNT_MAX, fallback: 0 });
+    const settings = { runaway: countOf("runaway"), wash: countOf("wash") };
+    const accounts = settings.runaway + 2 * settings.wash;
+    if (accounts === 0) return undefined;
+    if (perpsOf(values) === 0) throw usageFailure("--runaway and --wash trade on a perpetual: leave out --perps 0");
+    const traffic = `${settings.runaway} runaway bots and ${settings.wash} wash-trading pairs`;
+    return { settings, accounts, extraAssets: 0, activates: true, offOption: "--runaway 0 --wash 0", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startGuards(settings, context),
+};
