@@ -7,8 +7,8 @@ import t from "tap";
 import { libraryErrorOf } from "../../../client/ccxt/errors.ts";
 import { createClient, guards, margin, testnetAccount } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { until } from "../../margin/test/served_venue.ts";
@@ -77,9 +77,11 @@ async function checkPage(t, address: string): Promise<void> {
   await page.setViewportSize(DESK);
   await page.goto(address);
   await page.getByRole("link", { name: "Guards" }).click();
-  await page.getByRole("row", { name: /against a limit of 1(\.0+)? USD/ }).getByRole("link").click();
+  await page
+    .getByRole("row", { name: /against a limit of 1(\.0+)? USD/ })
+    .getByRole("link")
+    .click();
   await page.getByRole("row", { name: /^100(\.0+)? USD 100(\.0+)? USD$/ }).waitFor();
-  await page.screenshot({ path: "/tmp/w/guards_page.png" });
   await checkLayout(t, page);
   t.strictSame(errors, []);
 }

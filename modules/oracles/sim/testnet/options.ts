@@ -34,7 +34,12 @@ export const FEED_OPTIONS = {
 type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly options?: string; readonly "no-receipts"?: boolean };
 
 /** Options belong to a perpetual, and the guards' bots trade one, so their flags bring one. */
-export function perpsOf({ perps, options, runaway, wash }: Partial<Record<"perps" | "options" | "runaway" | "wash", string | undefined>>): number {
+export function perpsOf({
+  perps,
+  options,
+  runaway,
+  wash,
+}: Partial<Record<"perps" | "options" | "runaway" | "wash", string | undefined>>): number {
   const isNeeded = [options, runaway, wash].some((count = "0") => Number(count) !== 0);
   return integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: isNeeded ? 1 : 0 });
 }
