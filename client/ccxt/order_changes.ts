@@ -53,7 +53,8 @@ export async function createOrder(
   const account = await connection.account(typeOf(market), params);
   const found = await send(connection, await prepare(connection, { market, account, request }));
   const refusal = refusalOf(found);
-  if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).`);
+  const advice = found.why === "paused" ? " The guards have paused the subaccount. Its owner can end that with `sealstone resume`." : "";
+  if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
 }
 

@@ -62,9 +62,9 @@ function fillUsOf(world: MarginWorld, market: number, round: number): number {
   };
   world.ledger.execute(world.block(plansOf(64, rest)));
   const block = world.block(plansOf(32, take));
-  const start = process.threadCpuUsage();
+  const start = process.cpuUsage();
   const { events } = world.ledger.execute(block);
-  const { user, system } = process.threadCpuUsage(start);
+  const { user, system } = process.cpuUsage(start);
   world.ledger.execute(world.block(plansOf(1, () => ({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" }))));
   return (user + system) / (decodeMarketEvents(events?.bytes ?? new Uint8Array()) ?? []).filter(({ type }) => type === "fill").length;
 }

@@ -6,6 +6,7 @@ import { clientOf, orFail, sent, type TrustChoice } from "../../../node/cli/clie
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
@@ -23,9 +24,10 @@ const FAST = { prove: false } as const;
 
 export const commands: ModuleCommands = {
   add(program) {
-    const guard = program.command("guard").description("limit what a runaway bot or a stolen key can lose");
+    const guard = program.command("guard").description("limit what a runaway bot or a stolen key can lose").helpGroup(HELP_GROUPS.trading);
     for (const add of [addReading, addLimits, addProtection, addSecondKey]) add(guard);
     addSigned(program, "resume", "end a pause at once, as the owner or its second key")
+      .helpGroup(HELP_GROUPS.trading)
       .argument(...OWNER)
       .option("--subaccount <number>", "default: all that are paused")
       .action(async (owner: string | undefined, options: Options) => {

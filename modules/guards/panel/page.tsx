@@ -42,7 +42,7 @@ export function Page({ node, route }: PageProps) {
       grainDigits = 0,
       symbol = `grains of asset ${asset}`,
     } = catalog.traded.find((each) => each.asset === asset) ?? {};
-    return `${amountText(BigInt(grains) * 10n ** BigInt(grainDigits), decimals)} ${symbol}`;
+    return `${amountText(BigInt(grains) * 10n ** BigInt(grainDigits), decimals).replace(/\.0*$|(\.\d*[1-9])0+$/, "$1")} ${symbol}`;
   };
   const [, owner, subaccount] = /^([0-9a-f]{64})(?:-(\d{1,5}))?$/.exec(route.name ?? "") ?? [];
   const { pauses, timeMs } = overview;

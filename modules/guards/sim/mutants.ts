@@ -26,13 +26,13 @@ export const MUTANTS: readonly Mutant[] = [
     what: "Round trips against a maker at a premium get it paused.",
   },
   {
-    ...PAUSES,
+    ...MODEL,
     file: "modules/guards/state/losses.ts",
     name: "gross-count-ignores-book",
     rule: "X121",
     find: "(price - bookReference) * tickLoss) + fee)",
     replace: "(price - reference) * tickLoss) + fee)",
-    what: "A lagging reference hides what a bot loses across the spread.",
+    what: "The gross count measures against a lagging reference, and not against the book.",
   },
   {
     ...PAUSES,
