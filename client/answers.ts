@@ -32,7 +32,14 @@ const status = select(statusRoute.response, [
 const certificate = select(certificateRoute.response, ["encodedHeader", { certificate: ["hex"] }]);
 const block = select(blockRoute.response, ["transactions"]);
 const BUILDER = ["bond", "feeRecipient", "unbondingHeight?"] as const;
-const account = select(accountRoute.response, ["account", "asset", { "record?": ["available"] }, "nonces?", { "builder?": BUILDER }]);
+const account = select(accountRoute.response, [
+  "account",
+  "asset",
+  { "record?": ["available"] },
+  "nonces?",
+  "lease?",
+  { "builder?": BUILDER },
+]);
 
 export type SubmitOutcome =
   | { readonly type: "accepted"; readonly hash: TransactionHash }
@@ -91,6 +98,8 @@ export interface AccountStatus extends Pick<Infer<typeof account>, "account" | "
   readonly nonces: Infer<typeof account>["nonces"];
   /** "none": the account is no builder. Undefined: the node does not report it. */
   readonly builder: AccountBuilder | "none" | undefined;
+  /** Of the id's account in the fee asset. Missing on a chain without rent. */
+  readonly lease?: Infer<typeof account>["lease"];
   /** Some blocks older than the other fields. Missing in the first seconds after the node's start. */
   readonly certified?: CertifiedAccount | undefined;
 }
@@ -141,10 +150,10 @@ export function certifiedBlockOf(json: unknown): CertifiedBlock | undefined {
 export function accountStatusOf(json: unknown): AccountStatus | undefined {
   const response = account.read(json);
   if (response === undefined) return undefined;
-  const { record, ...rest } = response;
+  const { record, lease, ...rest } = response;
   const builder = objectOf(json)?.builder === null ? "none" : response.builder;
   const certified = certifiedOf(json);
-  return { ...rest, available: record?.available, builder, ...(certified && { certified }) };
+  return { ...rest, available: record?.available, builder, ...(lease && { lease }), ...(certified && { certified }) };
 }
 
 function outcomeOf(json: unknown): SubmitOutcome | undefined {

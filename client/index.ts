@@ -162,6 +162,8 @@ export type { NewSeries, SurfaceReport } from "./options/venue.ts";
 export type { ChainView, ExpiryView, PortfolioPosition, PortfolioView, SeriesView, UnderlyingGreeks, VaultView } from "./options/views.ts";
 export type { FeedChange } from "./oracles/feed_change.ts";
 export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
+export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";
+export type { ColdAmount, ColdHoldings, ColdOptions, ReviveOptions } from "./rent/revival.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
 export type { AmountInput, AmountView } from "./settlement/amounts.ts";

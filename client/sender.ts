@@ -63,12 +63,19 @@ export interface DraftOptions extends FeeOptions {
   readonly expiresAfter?: number | undefined;
   /** X28. Default: true. */
   readonly isPadded?: boolean | undefined;
+  /** CS5: for a sender whose account is cold, so that no node shows its nonces with it. */
+  readonly nextNonce?: number | undefined;
 }
 
 /** A transaction with its nonce, fee and expiry. Signing it needs no node. */
 export interface Draft {
   /** False if the node reports that the sender has no account in the fee asset. */
   readonly isSenderOpen: boolean;
+  /** That account as the node reports it. */
+  readonly own: AccountStatus;
+  readonly isSealed: boolean;
+  /** The first offer. */
+  readonly offer: bigint;
   /** Rejects if the signer does. */
   sign(): Promise<PreparedTransaction | Unsent>;
   /** FE17: asks the node for its prices again. After "raised", `sign` gives a version with the same nonce and a higher offer. */
@@ -196,7 +203,7 @@ function draftOf({ options, genesis, key, operations, how, finalHeight, own, quo
   const first = offerFor({ ...request, quote, kind: kind === "open" && how.isUrgent === true ? "urgent" : kind });
   if (typeof first === "string") return unsent(first);
   let offer = first;
-  const nonce = takeNonce(account.id, own.nonces ?? { base: 0, used: [] });
+  const nonce = takeNonce(account.id, own.nonces ?? { base: how.nextNonce ?? 0, used: [] });
   const terms = { chainId, finalHeight, nonce, expiryHeight: Height.plus(finalHeight, expiresAfter), operations };
   const sizeClass = operations.length <= COMMON_GAS_LIMIT ? COMMON_SIZE_CLASS : undefined;
   const build = (signing: Account): PrepareResult<SealFlaw> =>
@@ -206,6 +213,9 @@ function draftOf({ options, genesis, key, operations, how, finalHeight, own, quo
   const release = (): void => releaseNonce(account.id, nonce);
   return {
     isSenderOpen: own.available !== undefined,
+    own,
+    isSealed: key !== undefined,
+    offer: first,
     release,
     // Once a version is signed, its nonce stays reserved.
     sign: () => signOrRelease(signWith(account, build), offer === first ? release : () => undefined),

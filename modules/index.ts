@@ -100,6 +100,9 @@ export const MODULES: readonly ModuleEntry[] = [
     api: rent,
     state: () => import("./rent/state/index.ts"),
     node: () => import("./rent/node.ts"),
+    sim: () => import("./rent/sim/index.ts"),
+    testnet: () => import("./rent/sim/testnet/index.ts"),
+    commands: () => import("./rent/commands/index.ts"),
   },
   {
     api: fees,

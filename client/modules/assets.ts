@@ -6,7 +6,7 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TableApi } from "../../types/modules/declaration.ts";
 import { findAsset } from "../catalog.ts";
-import { InputError } from "../units.ts";
+import { formatUnits, InputError } from "../units.ts";
 import { inputError, orThrow, show } from "./errors.ts";
 import type { TableClient } from "./interface.ts";
 import { chainOf, createRead, createTableClient, readRpc } from "./reads.ts";
@@ -109,3 +109,6 @@ export function asInput<T>(convert: () => T): T {
     throw error instanceof InputError ? inputError(`${error.message.replace(/^./, (first) => first.toUpperCase())}.`) : error;
   }
 }
+
+export const describeUnits = (units: bigint, { symbol, decimals }: Asset): string =>
+  decimals === undefined ? `${units} smallest units of ${symbol}` : `${formatUnits(units, decimals)} ${symbol}`;

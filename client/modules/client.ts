@@ -9,6 +9,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
 import type { PreparedTransaction } from "../open.ts";
+import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
 import type { Rpc } from "../rpc.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
@@ -28,6 +29,10 @@ export interface Client {
   pay(payment: Payment): Promise<Receipt>;
   /** A proven balance that includes this client's last transaction. */
   balance(options?: BalanceOptions): Promise<Balance>;
+  /** On a chain with rent: an account's money in cold storage, with its proofs. */
+  cold(options?: ColdOptions): Promise<ColdHoldings>;
+  /** Brings that money back to its owner, and returns what it has revived. `pay` does so by itself. */
+  revive(options?: ReviveOptions): Promise<readonly ColdAmount[]>;
   /** Sends operations such as `transfer(…)`, or those of modules, in one transaction, and waits until the result is proven. */
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<Receipt>;
   /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
@@ -68,6 +73,8 @@ export function createClient(options: ClientOptions = {}): Client {
     account: session.signer?.id,
     pay: (payment) => pay(context, payment),
     balance: (query) => balance(context, query),
+    cold: (query) => cold(context, query),
+    revive: (request) => revive(context, request),
     send: async (operations, how) => receiptOrThrow(await transactions.send(operations, how), explained),
     resume: async (transaction, how) => receiptOrThrow(await transactions.resume(transaction, how), explained),
     watch: (filter) => watch(session, filter),

@@ -7,13 +7,14 @@ import type { SendError } from "../sender.ts";
  *  signing account is not open. noSealing: the chain has no encrypted mempool. noFaucet: the address is no testnet's.
  *  moduleInactive, otherDeclaration: the chain does not run
  *  this module, or runs another declaration of it. absenceUnprovable: the node says that the key is missing, and the table is not ordered.
- *  noResultProof: the chain commits to results, and the node serves no proof of one. */
+ *  notRevived: the signing account is in cold storage, and its revival failed. noResultProof: the chain commits to results, and the node serves no proof of one. */
 export type FailureReason =
   | SendError
   | "badInput"
   | "noAccount"
   | "signerFailed"
   | "unknownSender"
+  | "notRevived"
   | "noSealing"
   | "noFaucet"
   | "moduleInactive"

@@ -2,16 +2,17 @@
 
 import type { AccountId, Height } from "../../types/ids.ts";
 import { openAccount, transfer } from "../operations.ts";
+import { findCold } from "../rent/cold.ts";
 import { type FaucetReceipt, type FaucetRequest, requestFunds } from "../testnet.ts";
 import { formatUnits, parseDecimal, parseUnits } from "../units.ts";
-import { type Asset, asInput, parseAssetName, type ResolveAsset } from "./assets.ts";
+import { type Asset, asInput, describeUnits, parseAssetName, type ResolveAsset } from "./assets.ts";
 import { ClientError, checkKeys, inputError, orThrow, receiptOrThrow, show } from "./errors.ts";
 import { fail, unanswered, withAdvice } from "./failures.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "./interface.ts";
 import type { Node } from "./nodes.ts";
 import { chainOf, readRpc } from "./reads.ts";
 import type { Transactions } from "./send.ts";
-import { idOf, type Session } from "./session.ts";
+import { accountOf, idOf, type Session } from "./session.ts";
 
 export interface Payment extends OperationOptions {
   /** The payee's id: 64 hex digits. */
@@ -45,6 +46,8 @@ export interface Balance extends Asset {
   readonly isOpen: boolean;
   /** The balance is that after this block. */
   readonly height: Height;
+  /** On a chain with rent: what is proven to be in cold storage, if anything. It comes on top, and a payment revives it. */
+  readonly cold?: Pick<Balance, "amount" | "units" | "text">;
 }
 
 export interface FaucetOptions extends Omit<FaucetRequest, "account">, Pick<ReadOptions, "signal"> {
@@ -130,9 +133,6 @@ async function amountOf(
   return { asset: asset.asset, units, text: describeUnits(units, asset) };
 }
 
-const describeUnits = (units: bigint, { symbol, decimals }: Asset): string =>
-  decimals === undefined ? `${units} smallest units of ${symbol}` : `${formatUnits(units, decimals)} ${symbol}`;
-
 export async function balance({ session, resolveAsset }: PaymentContext, options: BalanceOptions = {}): Promise<Balance> {
   checkKeys(options, ["account", "asset", "minHeight", "signal"], 'balance({ account, asset: "USD" })');
   const { minHeight = session.writtenHeight, signal } = options;
@@ -141,9 +141,11 @@ export async function balance({ session, resolveAsset }: PaymentContext, options
   const query = { account, asset: asset.asset };
   /** The height that each node had executed when it first reported another balance than it could prove. */
   const awaited = new Map<Node, number>();
+  let hasRent = false;
   const read = await session.nodes.ask(async (node) => {
     const shown = await node.rpc.account(query, { nonces: 0, signal });
     if (!shown.ok) return unanswered(shown.failure);
+    hasRent ||= shown.value.lease !== undefined;
     const proven = await node.light.verifyBalance({ ...query, certified: shown.value.certified });
     if (!proven.ok) return withAdvice(proven);
     // CL15: certified state is a few blocks old. If the node has seen the balance change since, wait until that is certified too.
@@ -156,17 +158,18 @@ export async function balance({ session, resolveAsset }: PaymentContext, options
     return proven.header.executedHeight >= Math.max(minHeight, isCurrent ? 0 : (awaited.get(node) ?? 0)) ? proven : fail("behind");
   }, signal);
   const { value, header } = orThrow(read, { what: "The balance could not be proven" });
-  const units = value ?? 0n;
-  const amount = asset.decimals === undefined ? undefined : formatUnits(units, asset.decimals);
-  return {
-    account,
-    ...asset,
-    amount,
-    units,
-    text: describeUnits(units, asset),
-    isOpen: value !== undefined,
-    height: header.executedHeight,
+  const height = header.executedHeight;
+  const describe = (units: bigint) => {
+    const amount = asset.decimals === undefined ? undefined : formatUnits(units, asset.decimals);
+    return { amount, units, text: describeUnits(units, asset) };
   };
+  const hot = { account, ...asset, ...describe(value ?? 0n), isOpen: value !== undefined, height };
+  // CS13: one node may also deny that the chain has rent.
+  if (!hasRent && (hot.isOpen || session.nodes.inOrder().length === 1)) return hot;
+  const found = await findCold(session, account, { minHeight: height, signal });
+  if (!found.ok && !hasRent) return hot;
+  const leaves = orThrow(found, { what: "The cold balance could not be proven" }).leaves.filter((leaf) => leaf.asset === asset.asset);
+  return leaves.length === 0 ? hot : { ...hot, cold: describe(leaves.reduce((sum, leaf) => sum + leaf.amount, 0n)) };
 }
 
 export async function faucet({ session }: PaymentContext, options: FaucetOptions = {}): Promise<FaucetReceipt> {
@@ -186,10 +189,4 @@ export async function faucet({ session }: PaymentContext, options: FaucetOptions
   // The next transaction is drafted with a node that must know the new account.
   await readRpc(session, (rpc) => rpc.status({ signal }), { signal });
   return value;
-}
-
-function accountOf({ signer }: Session, given: string | undefined): AccountId {
-  if (given !== undefined) return idOf(given, "account");
-  if (signer === undefined) throw inputError("Name an `account` here, or give one to `createClient`.");
-  return signer.id;
 }

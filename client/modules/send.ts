@@ -7,6 +7,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { envelopeOf } from "../follow.ts";
 import { followOffers, type Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
+import { createWake, type SendAsIs, type Wake } from "../rent/waking.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
@@ -19,6 +20,7 @@ import { type EncodedOperations, encodeOperations } from "./transactions.ts";
 
 export interface Transactions {
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<OperationResult>;
+  readonly sendAsIs: SendAsIs;
   /** CL17: submits bytes that may have been submitted before, and waits for their result. */
   resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<OperationResult>;
 }
@@ -43,9 +45,14 @@ export function createTransactions(session: Session): Transactions {
   const inTurn = createLimiter(IN_FLIGHT_MAX);
   const inUrgentTurn = createLimiter(URGENT_IN_FLIGHT_MAX);
 
-  async function submit(encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
+  const sendAsIs: SendAsIs = async (operations, options) => {
+    const encoded = encodeOperations(operations, { isAtomic: false });
+    return encoded.ok ? submit(await draftWith({ session, senders, encoded, options }), encoded, options) : notSent(encoded);
+  };
+  const wake = createWake(session, sendAsIs);
+
+  async function submit(drafted: Drafted, encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
     const { prove, codes, signal } = options;
-    const drafted = await session.nodes.ask((node) => draftAt(node, { session, senders, encoded, options }), signal);
     if (!drafted.ok) return notSent(drafted);
     const signed = await sign(drafted.draft, options);
     if (!signed.ok) return notSent(signed);
@@ -84,13 +91,16 @@ export function createTransactions(session: Session): Transactions {
   }
 
   return {
+    sendAsIs,
     async send(operations, options = {}) {
       const { urgent = false, atomic = !urgent, expiresAfter = EXPIRES_AFTER } = options;
       if (session.signer === undefined) return notSent(fail("noAccount"));
       if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
         return notSent(fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
-      return encoded.ok ? (urgent ? inUrgentTurn : inTurn)(() => submit(encoded, options)) : notSent(encoded);
+      if (!encoded.ok) return notSent(encoded);
+      const run = async () => submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
+      return (urgent ? inUrgentTurn : inTurn)(run);
     },
     async resume(given, options) {
       const bytes = given instanceof Uint8Array ? given : given?.bytes;
@@ -108,7 +118,23 @@ interface Drafting {
   readonly session: Session;
   readonly senders: Map<Node, Sender>;
   readonly encoded: EncodedOperations;
-  readonly options: TransactionOptions;
+  readonly options: Parameters<SendAsIs>[1];
+}
+
+type Drafted = { readonly ok: true; readonly draft: Draft } | Failure;
+
+const draftWith = (drafting: Drafting): Promise<Drafted> =>
+  drafting.session.nodes.ask((node) => draftAt(node, drafting), drafting.options.signal);
+
+/** CS14: on a chain with rent, what the transaction pays from is revived first. */
+async function draftAwake(drafting: Drafting, wake: Wake, { isAgain } = { isAgain: false }): Promise<Drafted> {
+  const first = await draftWith(drafting);
+  if (!first.ok && (first.reason !== "unknownSender" || isAgain)) return first;
+  const draft = first.ok ? first.draft : undefined;
+  const woken = await wake(drafting.encoded.slots, draft, drafting.options);
+  if (typeof woken === "boolean") return woken && !first.ok ? draftAwake(drafting, wake, { isAgain: true }) : first;
+  draft?.release();
+  return woken;
 }
 
 /** CL13: another node is asked for a draft only while nothing is signed, so an operation never gets two nonces. */
@@ -139,9 +165,10 @@ async function draftAt(
     isUrgent: options.urgent,
     fee: options.fee,
     feeCap: options.feeCap,
+    nextNonce: options.nextNonce,
   });
   if ("type" in draft) return withAdvice(draft);
-  if (draft.isSenderOpen && signal?.aborted !== true) return { ok: true, draft };
+  if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
   draft.release();
   return fail("unknownSender", `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`);
 }

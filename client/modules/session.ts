@@ -110,3 +110,10 @@ function signerOf(account: ClientOptions["account"]): Session["signer"] {
     );
   return signer;
 }
+
+/** The given account, or the client's own. Throws ClientError "badInput". */
+export function accountOf({ signer }: Session, given: string | undefined): AccountId {
+  if (given !== undefined) return idOf(given, "account");
+  if (signer === undefined) throw inputError("Name an `account` here, or give one to `createClient`.");
+  return signer.id;
+}

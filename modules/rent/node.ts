@@ -11,8 +11,16 @@ type Status = InferShape<typeof rent.queries.status.output>;
 /** Listing the snapshots reads a directory, so it is done after every so many final blocks. */
 const RELEASE_BLOCKS = 16;
 
-export const node: NodeModule = {
-  start: startReleasing,
+export const node: NodeModule<ModuleService & { readonly feeAsset: number }> = {
+  start: (context) => ({ ...startReleasing(context), feeAsset: context.genesis.parameters.feeAsset }),
+  account: {
+    read({ core, service }, account) {
+      const result = service && activeOf(core.declared)?.query("lease", { account, asset: service.feeAsset });
+      if (result?.ok !== true) return {};
+      const { today, lease } = result.output as InferShape<typeof rent.queries.lease.output>;
+      return { lease: lease === null ? "closed" : lease.lapseDay > today ? "paid" : "lapsed" };
+    },
+  },
   addMetrics({ gauge }, view) {
     const read = (pick: (status: Status) => number) => () => {
       const result = activeOf(view.core.declared)?.query("status", {});

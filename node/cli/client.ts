@@ -104,7 +104,7 @@ const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly 
     "orderNotFound",
   ],
   environment: ["generating", "unanswered"],
-  liveness: ["behind", "stale", "notCertified", "replacedKey"],
+  liveness: ["behind", "stale", "notCertified", "replacedKey", "notRevived"],
 };
 
 function failureOf(reason: string, message: string, failure: unknown): CommandFailure {

@@ -45,6 +45,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly runaway?: number | undefined;
   /** Pairs of accounts that wash trade on a perpetual. */
   readonly wash?: number | undefined;
+  /** Accounts that lapse and are evicted, of which some come back. */
+  readonly dormant?: number | undefined;
+  /** The length of a day of rent for them. Defaults to 100. */
+  readonly dayMs?: number | undefined;
   /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
   readonly feeds?: number | undefined;
   /** So many reporters send wrong prices. */

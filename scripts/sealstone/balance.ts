@@ -32,8 +32,17 @@ export function addBalance(program: Command): void {
     const client = clientOf(options);
     const assets = options.asset === undefined ? await orFail(assetsOf(client, account)) : [options.asset];
     const balances = await orFail(Promise.all(assets.map((asset) => client.balance({ account, asset }))));
-    const listed = balances.map(({ asset, symbol, decimals = null, amount = null, units, isOpen, height }) => {
-      return { asset, symbol, decimals, amount, units, isOpen, height };
+    const listed = balances.map(({ asset, symbol, decimals = null, amount = null, units, isOpen, height, cold }) => {
+      return {
+        asset,
+        symbol,
+        decimals,
+        amount,
+        units,
+        isOpen,
+        height,
+        ...(cold && { cold: { amount: cold.amount ?? null, units: cold.units } }),
+      };
     });
     const table = formatTable(balances.map(rowOf), { right: [0] });
     const isTrader = (await rpcOf(options).subaccount({ owner: account, number: 0 })).ok;
@@ -42,22 +51,24 @@ export function addBalance(program: Command): void {
   });
 }
 
-/** The fee asset, and those in which the node reports an account. */
+/** The fee asset, and those in which the node reports an account or cold money. */
 async function assetsOf(client: Client, account: AccountId): Promise<readonly number[]> {
   const { feeAsset, assets } = await client.read((rpc) => rpc.catalog());
   if (assets.length > ASSETS_MAX) warn(`Only the first ${ASSETS_MAX} of ${assets.length} assets were checked. Name another with --asset.`);
+  const { lease } = await client.read((rpc) => rpc.account({ account, asset: feeAsset }, { nonces: 0 }));
+  const cold = lease === undefined ? [] : (await client.cold({ account })).amounts;
   const held = [feeAsset];
   for (const { asset } of assets.slice(0, ASSETS_MAX).filter((each) => each.asset !== feeAsset)) {
     const { available } = await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }));
     if (available !== undefined) held.push(asset);
   }
-  return held;
+  return [...new Set([...held, ...cold.map(({ asset }) => asset)])];
 }
 
-function rowOf({ amount, units, symbol, isOpen }: Balance): readonly string[] {
+function rowOf({ amount, units, symbol, isOpen, cold }: Balance): readonly string[] {
   return [
     amount ?? String(units),
     amount === undefined ? `smallest units of ${symbol}` : symbol,
-    isOpen ? "" : "(the account is not open)",
+    cold === undefined ? (isOpen ? "" : "(the account is not open)") : `(and ${cold.text} in cold storage, which a payment revives)`,
   ];
 }

@@ -60,6 +60,11 @@ export function hasMovingPrices({ modules: plan }: Scenario, modules: readonly D
   return choicesOf(plan).some((choice) => findChosen(modules, choice)?.movesPrices === true);
 }
 
+/** MK25: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */
+export function hasPrivileged({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
+  return choicesOf(plan).some((choice) => findChosen(modules, choice)?.state.isPrivileged === true);
+}
+
 /** What keeps the scenario from running with these modules; undefined if nothing does. */
 export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHooks[]): string | undefined {
   for (const choice of choicesOf(scenario.modules)) {

@@ -202,6 +202,9 @@ export const accountRoute = defineRoute({
       record: t.nullable(record).describe("after `executedHeight`; null: not open in this asset"),
       nonces: t.nullable(nonces).describe("only with the fee asset"),
       builder: t.nullable(builder).describe("null: the account is no builder"),
+      lease: t
+        .optional(t.enum("paid", "lapsed", "closed"))
+        .describe("of the id's account in the fee asset; only on a chain with rent, where the id may have cold money"),
       executedHeight: height,
       root: t.hash.describe("the state root that the proof leads to"),
       height: height.describe("of that root"),

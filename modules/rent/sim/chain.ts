@@ -87,6 +87,7 @@ export class RentChain {
   }
 
   passDays(days: number): void {
+    if (this.ledger.height === 0) this.execute([]);
     this.timeMs += days * (this.#options.rent?.dayMs ?? DAY_MS);
     this.execute([]);
   }

@@ -15,6 +15,8 @@ import { revive } from "./revival.ts";
 import { clearEmptiedPages, type RentContext, unspentLeafAt } from "./segments.ts";
 
 const SLOTS_SCANNED_MAX = 65_536;
+/** CS8: the time of genesis may lie long before the first block, so day 0 begins with that block. */
+const NOT_STARTED = Number.MAX_SAFE_INTEGER;
 
 export const state: ModuleState = { ...implement(rent, create), isPrivileged: true };
 
@@ -28,12 +30,16 @@ function create(context: RentContext): Handlers<typeof rent> {
     activate() {
       const clock = tables.clock.get({});
       if (clock?.dayMs === dayMs) return;
-      tables.clock.put({}, { day: clock === undefined ? 0 : dayAt(clock, block.timeMs), sinceMs: block.timeMs, dayMs });
+      tables.clock.put({}, { day: clock === undefined ? 0 : dayAt(clock, block.timeMs), sinceMs: NOT_STARTED, dayMs });
     },
     rebuild() {
       leases.clock = tables.clock.get({}) ?? leases.clock;
     },
     beginBlock() {
+      if (leases.clock.sinceMs === NOT_STARTED) {
+        leases.clock = { ...leases.clock, sinceMs: block.timeMs };
+        tables.clock.put({}, leases.clock);
+      }
       clearEmptiedPages(context);
       compact(kernel);
     },

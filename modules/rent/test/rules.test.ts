@@ -80,6 +80,13 @@ t.test("CS8: a plan activates rent on a running chain, and a later one keeps the
   t.throws(() => openWorld({ rent: { rentPerDay: 1, dayMs: 0 } }), /dayMs/);
 });
 
+t.test("CS8: day 0 begins with the first block, however old genesis is", async (t) => {
+  const chain = openWorld();
+  chain.timeMs += 10 ** 12;
+  t.equal(chain.send(KEEPER, evict([tokenKey(ANN)])), "nothingToEvict");
+  t.equal(ask(chain.ledger, "status", {}).today, 0);
+});
+
 t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's own stay", async (t) => {
   const api = defineModule({ id: 7, name: "shares", version: 1 });
   const shares = implement(api, () => ({ callbacks: { pins: { isAssetPinned: (asset) => asset === 9 } } }));

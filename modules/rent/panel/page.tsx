@@ -1,0 +1,80 @@
+/** How much of the state is hot and cold, the latest evictions and revivals, and the cold money of one id. All of it is one node's word. */
+
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { unitsOf } from "../../../client/dashboard/units.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { bytesText, clockText, countOf, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
+import { t } from "../../../types/schema/index.ts";
+
+const counts = { hot: t.u32, evicted: t.u64, revived: t.u64, pagesKept: t.u32, pagesInMemory: t.u32 };
+const status = t.object({ today: t.u32, dayMs: t.u32, ...counts });
+const money = t.object({ account: t.account, asset: t.u32, amount: t.u128, segment: t.u32 });
+const cold = t.object({ leaves: t.list(money, 16), next: t.u32 });
+const revivals = t.object({ events: t.list(t.object({ timeMs: t.u64, fields: money }), 100) });
+
+const PAGE_BYTES = 65_536;
+const EVERY_MS = 2_000;
+const ID = /^[\da-f]{64}$/;
+
+export function Page({ node, route }: PageProps) {
+  const read = useQuery(node, "rent/queries/status", status.read);
+  const revived = useAnswer(`${node}/v1/modules/rent/events/revived?count=10`, revivals.read, EVERY_MS)?.events ?? [];
+  const catalog = useCatalog(node);
+  const account = ID.test(route.name ?? "") ? route.name : undefined;
+  const found = useQuery(node, account && `rent/queries/cold?account=${account}&from=0`, cold.read);
+  if (read === undefined || read === null) return <p role="status">{read === null ? "The node does not respond." : "Loading…"}</p>;
+  const moneyText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
+    catalog === undefined ? "…" : unitsOf(catalog).amountText(asset, amount);
+  const facts = [
+    ["Day", `${numberText(read.today)} (a day lasts ${spanText(read.dayMs)})`],
+    ["Open accounts", numberText(read.hot)],
+    [
+      "Cold accounts",
+      `${numberText(read.evicted - read.revived)} (${numberText(read.evicted)} evicted, ${numberText(read.revived)} revived)`,
+    ],
+    ["Kept by this node", `${bytesText(read.pagesKept * PAGE_BYTES)}, of which ${bytesText(read.pagesInMemory * PAGE_BYTES)} in memory`],
+  ];
+  return (
+    <>
+      <section class="panel">
+        <h1>Cold storage</h1>
+        <Rows rows={facts} />
+      </section>
+      <section class="panel">
+        <h2>Cold money of an account</h2>
+        <input aria-label="Account" placeholder="64 hex digits" size={40} defaultValue={account} onInput={openAccount} />
+        {found && <p role="status">{found.next === 0 ? countOf(found.leaves.length, "cold amount") : "The first cold amounts"}</p>}
+        <Rows rows={(found?.leaves ?? []).map((leaf) => [moneyText(leaf), `segment ${leaf.segment}`])} />
+      </section>
+      <section class="panel">
+        <h2>Latest revivals</h2>
+        {revived.length === 0 && <p role="status">None that this node knows.</p>}
+        <Rows rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), clockText(timeMs)])} />
+      </section>
+    </>
+  );
+}
+
+function openAccount({ currentTarget }: { readonly currentTarget: HTMLInputElement }): void {
+  const id = currentTarget.value.trim().toLowerCase().replace(/^0x/, "");
+  globalThis.location.hash = ID.test(id) ? `#/cold/${id}` : "#/cold";
+}
+
+function Rows({ rows }: { readonly rows: readonly (readonly string[])[] }) {
+  return (
+    <table>
+      <tbody>
+        {rows.map(([name, ...cells]) => (
+          <tr key={`${name} ${cells.join()}`}>
+            <th scope="row">{name}</th>
+            {cells.map((cell) => (
+              <td key={cell}>{cell}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

@@ -1,0 +1,26 @@
+/** Rent's part of the simulator: sleepers and their keeper, the model without eviction, and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { choicesOf } from "../../../simulator/modules/declared.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
+import { rent } from "../api.ts";
+import { state } from "../state/index.ts";
+import { RentModel } from "./model.ts";
+import { MUTANTS } from "./mutants.ts";
+import { peopleOf, startSleepers } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  directory: import.meta.dirname,
+  parameters: { rentPerDay: 1, dayMs: DAY_MS_MIN },
+  genesis: (keys) => (isUsed(keys.scenario) ? { spenders: peopleOf(keys) } : undefined),
+  startTraffic: (context) => (isUsed(context.scenario) ? startSleepers(context) : undefined),
+  createFollower({ ledger, openLedger }) {
+    const model = new RentModel(openLedger(state), FEE_ASSET);
+    return { follow: (block, result) => model.follow(ledger, block, result) };
+  },
+  mutants: MUTANTS,
+};
+
+const isUsed = ({ modules }: Scenario): boolean => choicesOf(modules).some(({ name }) => name === rent.name);
