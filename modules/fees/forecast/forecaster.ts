@@ -89,7 +89,7 @@ export class Forecaster {
     this.#meanCount += (count - this.#meanCount) * Math.max(weightMin, AVERAGE_WEIGHTS[BASELINE]);
     inputs.push(Math.sqrt(this.#meanCount) - baseline);
     const expected = Math.max(0, this.#rootOf({ inputs, baseline }));
-    this.latest = { mean: expected ** 2, upperBound: Math.max(0, expected + this.#margin) ** 2, lastValue, isOn: this.#isOn };
+    this.latest = { mean: expected ** 2, upperBound: (expected + this.#margin) ** 2, lastValue, isOn: this.#isOn };
     this.#pending.push({ inputs, baseline, forecast: this.latest });
     return this.latest;
   }
@@ -103,7 +103,7 @@ export class Forecaster {
     const { inputs, baseline, forecast } = due;
     const step = BOUND_STEP_PART * Math.max(1, baseline, this.#margin);
     if (actual > forecast.upperBound) this.#margin += STEPS_UP_ON_MISS * step;
-    else if (actual > 0 || this.#margin > 0) this.#margin -= step;
+    else this.#margin = Math.max(0, this.#margin - step);
     const power = inputs.reduce((sum, input) => sum + input * input, 0);
     this.#inputPower += (power - this.#inputPower) / INPUT_POWER_STEPS;
     const rate = (LEARNING_RATE * (Math.sqrt(actual) - this.#rootOf(due))) / (power + this.#inputPower + 1e-9);

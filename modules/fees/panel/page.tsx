@@ -19,6 +19,8 @@ const NAMES: Readonly<Record<ForecastSeries, string>> = {
 };
 const COLUMNS = { use: "Use per second", targets: "Target", floors: "Floor", prices: "Price", advised: "Advised" } as const;
 
+const rateText = (rate: number): string => numberText(rate < 10 ? Math.round(10 * rate) / 10 : Math.round(rate));
+
 export function Page({ node }: PageProps) {
   const [series, choose] = useState("transaction");
   const quote = useAnswer(`${node}${feesRoute.path}`, feesRoute.response.read, EVERY_MS);
@@ -54,7 +56,7 @@ function gateText({ near: { isOn, errorRatio, mean, upperBound }, stepMs }: Fore
   const error = errorRatio === null ? "" : ` Its recent error is ${errorRatio.toFixed(2)} times that of the last value.`;
   if (!isOn) return `Off: the node uses the model only after it has beaten the last value for a while.${error}`;
   const seconds = (WINDOW_STEPS.near * stepMs) / 1_000;
-  return `On: ${numberText(mean)} a second in the next ${seconds} s, and 9 times in 10 at most ${numberText(upperBound)}.${error}`;
+  return `On: ${rateText(mean)} a second in the next ${seconds} s, and 9 times in 10 at most ${rateText(upperBound)}.${error}`;
 }
 
 const Prices = ({ quote }: { readonly quote: FeeQuote }) => (
@@ -94,7 +96,7 @@ function Charts({ forecast: { history, series } }: { readonly forecast: Forecast
   const price = [{ name: "price", colour: "accent", values: valuesOf("price") }];
   return (
     <div class="charts">
-      <Chart title={`${NAMES[series]} per second`} time={time} lines={load} bands={[]} format={numberText} />
+      <Chart title={`${NAMES[series]} per second`} time={time} lines={load} bands={[]} format={rateText} />
       <Chart title="Price" time={time} lines={price} bands={[]} format={numberText} />
     </div>
   );

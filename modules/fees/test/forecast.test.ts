@@ -152,6 +152,8 @@ t.test("FE12: a load series as spreadsheets save it reads like a clean one, and 
   t.same(read(clean, "B"), [3, 0, 1, 0]);
   t.throws(() => read("a,b\n1,2\n-3,4\n"), /line 3: "-3" in column "a" is no count/);
   t.throws(() => read("a,b\n1,2\n3,\n5,6\n"), /line 3: "" in column "b"/);
+  t.throws(() => read("a,b\n#DIV/0!,2\n3,4\n5,6\n"), /line 2: "#DIV\/0!"/);
+  t.same(read("timestamp,n\n41821,3\n41821.5,4\n"), [3, 4]);
   t.throws(() => read("5,1\n7,2\n5,3\n"), /holds no times/);
   t.throws(() => read("a\n0\n0\n"), /no count above 0/);
 });

@@ -27,7 +27,7 @@ const DAY_SECONDS = 86_400;
 
 /** In order of time. Rows without numbers, such as a header, are left out. Throws InputError. */
 export function parseRecording(text: string): readonly RecordedMessage[] {
-  const rows = parseCsv(text).rows.filter(({ cells }) => cells.length > 1 && cells.some(isNumber));
+  const rows = parseCsv(text, { keepsErrors: true }).rows.filter(({ cells }) => cells.length > 1 && cells.some(isNumber));
   const mark = decimalMarkOf(rows.slice(0, 100).flatMap(({ cells }) => cells)) ?? ".";
   const messages = rows.flatMap(({ line, cells }): RecordedMessage[] => {
     const [seconds = -1, number = 0, id = -1, size = 0, price = 0, side] = cells.map((cell) => numberOf(cell, mark));

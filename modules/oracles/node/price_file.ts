@@ -14,7 +14,7 @@ export async function readPriceFile(path: string, what = "the price file"): Prom
 }
 
 /** `readPriceFile` for the bytes of the file at `path`. */
-export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file", noun = "price"): PriceTable {
+export function decodePriceFile(bytes: Uint8Array, path: string, what = "the price file", noun?: "count"): PriceTable {
   const text = csvTextOf(bytes, `${what} ${path}`);
   const explained = <T>(read: () => T): T => {
     try {

@@ -11,10 +11,15 @@ export interface CsvRow {
 
 /** A comma is last, because it also stands inside numbers. */
 const SEPARATORS = ["\t", ";", "|", ","] as const;
+const SPREADSHEET_ERROR = /^(#[A-Z/0]+[!?]|#N\/?[AV]|#{3,})$/;
 const SAMPLE_LINES = 50;
 
-/** Leaves out empty rows and comments. Throws InputError for a quote that is not closed. */
-export function parseCsv(text: string): { readonly separator: string; readonly rows: readonly CsvRow[] } {
+/** Leaves out empty rows and comments. With `keepsErrors`, a row that begins with a spreadsheet's error is no comment. Throws InputError for
+ *  a quote that is not closed. */
+export function parseCsv(
+  text: string,
+  { keepsErrors } = { keepsErrors: false },
+): { readonly separator: string; readonly rows: readonly CsvRow[] } {
   const separator = separatorOf(text);
   const cell = new RegExp(` *(?:=?"([^"]*(?:""[^"]*)*)" *|([^${separator}\\r\\n]*))([${separator}]|\\r\\n?|\\n|$)`, "y");
   const rows: CsvRow[] = [];
@@ -27,7 +32,8 @@ export function parseCsv(text: string): { readonly separator: string; readonly r
     end = after;
     if (end === separator) continue;
     while (cells.at(-1) === "") cells.pop();
-    if (cells.length > 0 && !/^(#|sep=)/.test(cells[0] ?? "")) rows.push({ line: first, cells });
+    const isComment = /^(#|sep=)/.test(cells[0] ?? "") && !(keepsErrors && SPREADSHEET_ERROR.test(cells[0] ?? ""));
+    if (cells.length > 0 && !isComment) rows.push({ line: first, cells });
     cells = [];
     first = ++line;
   }

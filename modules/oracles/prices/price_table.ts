@@ -36,15 +36,16 @@ const PRICE_NAMES = ["price", "close", "last"];
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 const isValue = (cell: string): boolean => isNumber(cell) || isDateOrClock(cell);
 
-/** Throws InputError with the line of the mistake. Its messages call the numbers `noun`. */
-export function parsePriceTable(text: string, noun = "price"): PriceTable {
-  const { separator, rows: all } = parseCsv(text);
+/** Throws InputError with the line of the mistake. Of counts every row matters, and of their times only the order. */
+export function parsePriceTable(text: string, noun: "price" | "count" = "price"): PriceTable {
+  const { separator, rows: all } = parseCsv(text, { keepsErrors: noun === "count" });
   const { names, rows } = splitHeader(all, noun);
   const cellsOf = (column: number): readonly string[] => rows.map(({ cells }) => cells[column] ?? "");
   const fileMark = decimalMarkOf(rows.flatMap(({ cells }) => cells)) ?? (separator === "," ? "." : undefined);
   const timeColumns = timeColumnsOf(names, rows[0]?.cells ?? []);
   const stamps = rows.map(({ cells }, row) => (timeColumns.length === 0 ? `${row}` : timeColumns.map((at) => cells[at] ?? "").join(" ")));
-  const times = timesOf(stamps, { mark: decimalMarkOf(stamps) ?? fileMark ?? ".", name: names[timeColumns[0] ?? -1] ?? "" });
+  const timeName = noun === "count" ? "date" : (names[timeColumns[0] ?? -1] ?? "");
+  const times = timesOf(stamps, { mark: decimalMarkOf(stamps) ?? fileMark ?? ".", name: timeName });
   const timed = rows.map((row, at) => {
     const timeMs = times[at];
     if (timeMs === undefined) throw cellError(row, stamps[at], "is no time; write Unix seconds, or as 2025-10-31T21:15:00Z");
@@ -97,7 +98,9 @@ export function pointAt(series: readonly PricePoint[], atMs: number): PricePoint
  *  last row are left out. */
 function splitHeader(all: readonly CsvRow[], noun: string): { readonly names: readonly string[]; readonly rows: readonly CsvRow[] } {
   const hasValue = ({ cells }: CsvRow): boolean => cells.some(isValue);
-  const first = all.findIndex((row, at) => hasValue(row) && all.slice(at + 1, at + 3).every((next) => !isHeaderBelow(next, row)));
+  const first = all.findIndex(
+    (row, at) => (hasValue(row) || row.cells[0]?.startsWith("#")) && all.slice(at + 1, at + 3).every((next) => !isHeaderBelow(next, row)),
+  );
   if (first < 0) throw new InputError(`no row holds ${noun}s`);
   const hasUnits = first > 1 && all[first - 1]?.cells.every((cell) => UNIT.test(cell));
   const names = all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow, noun);
