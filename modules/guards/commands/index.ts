@@ -1,4 +1,4 @@
-/** The commands of the guards: `sealstone guard` and `sealstone resume`. */
+/** The commands of the guards: `sealstone guard`, `resume` and `surveil`. */
 
 import type { Command } from "commander";
 import { type GuardReceipt, type GuardsClient, guards, type Receipt } from "../../../client/index.ts";
@@ -11,6 +11,7 @@ import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { print, withSigner } from "../../markets/commands/options.ts";
+import { addSurveil, SURVEIL_EXAMPLES } from "./surveil.ts";
 import { describeOverview, describeProtection, describeStatus, timeText } from "./text.ts";
 
 interface Options extends SignerChoice, TrustChoice, JsonChoice {
@@ -33,6 +34,7 @@ export const commands: ModuleCommands = {
       .action(async (owner: string | undefined, options: Options) => {
         reportOn(options, await sent((await signerOf(options)).resume({ ...(await guardedOf(owner, options)), ...FAST })), "resumed");
       });
+    addSurveil(program);
   },
   planDraft: async () => DEFAULT_GUARD_PARAMETERS,
   examples: {
@@ -46,6 +48,7 @@ export const commands: ModuleCommands = {
     "guard strike": ["guard strike ACCOUNT --seed-file second.seed"],
     "guard lift": ["guard lift ACCOUNT 20000 USD --seed-file second.seed"],
     "guard rescue": ["guard rescue ACCOUNT 20000 USD --subaccount 1 --seed-file second.seed"],
+    surveil: SURVEIL_EXAMPLES,
     resume: ["resume --from 1", "resume ACCOUNT --seed-file second.seed"],
   },
 };
