@@ -68,6 +68,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/markets/test/node.test.ts",
   "modules/markets/test/node_proofs.test.ts",
   "modules/markets/test/upgrade_plan.test.ts",
+  "modules/rent/test/cluster.test.ts",
   "modules/rent/test/users.test.ts",
   "modules/venue/test/node.test.ts",
   "modules/guards/test/cluster.test.ts",

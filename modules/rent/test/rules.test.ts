@@ -1,11 +1,17 @@
 /** The rules of rent, eviction and revival on the real ledger. The model without eviction checks every block. */
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import t from "tap";
 import { closeAccount, closeAsset, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { verifyAccountProof } from "../../../ledger/proofs/account_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
+import { createRealFiles } from "../../../storage/files/real_files.ts";
+import { STORE_LIMITS } from "../../../storage/limits.ts";
+import { Snapshots } from "../../../storage/snapshots/snapshots.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
@@ -225,8 +231,11 @@ t.test("CS6, CS9, CS10, MK24: pages leave memory once stored, the table shrinks,
   t.equal(release(), 1);
   const leaves = keys.slice(0, 1_024).map((key) => leafOf(chain, key));
   restart(chain);
-  t.equal(chain.send(ISSUER, leaves.slice(0, 128).flatMap(revive)), "ok");
-  for (let at = 128; at < 1_024; at += 128) chain.send(ISSUER, leaves.slice(at, at + 128).flatMap(revive));
+  for (let at = 0; at < 1_024; at += 128) {
+    t.same(leafOf(chain, keys[at]), leaves[at], "a page stays while one of its segments has an unspent leaf");
+    t.equal(chain.send(ISSUER, leaves.slice(at, at + 128).flatMap(revive)), "ok");
+    chain.passDays(1);
+  }
   chain.passDays(1);
   restart(chain);
   t.match(ask(chain.ledger, "status", {}), { revived: 1_024, pagesKept: 2 });
@@ -234,6 +243,44 @@ t.test("CS6, CS9, CS10, MK24: pages leave memory once stored, the table shrinks,
   release();
   parts.clear();
   t.throws(() => leafOf(chain, keys[1_025]), /has lost the part/);
+});
+
+t.test("CS6: pages that have left memory outlive the snapshot that first stored them, and a restart", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "sealstone-rent-"));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  const open = () => new Snapshots(createRealFiles(), { directory, limits: STORE_LIMITS });
+  const keys = sleepers(1_100).map(feeKey);
+  const chain = openWorld({ more: keys.map((key) => ({ ...key, amount: 500n })) });
+  chain.onBlock = undefined;
+  chain.passDays(180);
+  evictAll(chain, keys);
+  const [leaf, first, snapshots] = [leafOf(chain, keys[7]), chain.ledger.height, open()];
+  for (let round = 0; round <= STORE_LIMITS.snapshotsKept + 1; round++) {
+    await snapshots.save({ ...chain.ledger.snapshot(), keygen: new Uint8Array(0) });
+    startReleasing({ ledger: chain.ledger, store: { snapshots } }).onFinal();
+    chain.send(KEEPER, [pay(ANN, 1n)]);
+  }
+  t.notOk(snapshots.heights.includes(first));
+  t.match(ask(chain.ledger, "status", {}), { pagesKept: 2, pagesInMemory: 1 });
+  t.same(leafOf(chain, keys[7]), leaf);
+  restart(chain, open().load(() => true).snapshot);
+  t.equal(chain.send(leaf.account, revive(leafOf(chain, keys[7]))), "ok");
+});
+
+t.test("CS9: an account with a pending transfer keeps its slot until that is resolved", async (t) => {
+  const chain = openWorld({ more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
+  chain.send(ANN, [pend({ to: CAT, asset: TOKEN, amount: 5n, timeToLiveMs: 0 })]);
+  chain.passDays(180);
+  evictAll(chain, [feeKey(BOB), tokenKey(BOB), feeKey(CAT)]);
+  const freeSlots = () => {
+    chain.passDays(1);
+    chain.passDays(1);
+    const { slots, hot } = ask(chain.ledger, "status", {});
+    return slots - hot;
+  };
+  t.equal(freeSlots(), 1);
+  t.equal(chain.send(ANN, [post({ payer: ANN, nonce: 0, index: 0, amount: 5n })]), "ok");
+  t.same([freeSlots(), chain.balanceOf(CAT, TOKEN)], [0, 6n]);
 });
 
 t.test("CS11: an id with many leaves is read in pages", async (t) => {
