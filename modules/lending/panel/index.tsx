@@ -1,0 +1,5 @@
+/** Lending's panel of the dashboard. Its page is loaded when it is first opened. */
+
+import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
+
+export const panel = lazyPanel({ name: "Lending", pages: ["lending"], module: "lending", load: () => import("./page.tsx") });
