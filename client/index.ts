@@ -46,6 +46,8 @@ export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./histor
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";
 export { type Account, accountFromSeed, generateSeed, parseId } from "./keys.ts";
+export { type CollateralRequest, type CollateralTerms, type LendingClient, type LendingRequest, lending } from "./lending/index.ts";
+export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "./lending/views.ts";
 export {
   createLightClient,
   type LightClient,

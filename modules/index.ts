@@ -87,6 +87,9 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: lending,
     state: () => import("./lending/state/index.ts"),
+    node: () => import("./lending/node.ts"),
+    testnet: () => import("./lending/sim/testnet/index.ts"),
+    commands: () => import("./lending/commands/index.ts"),
   },
   {
     api: guards,

@@ -138,7 +138,11 @@ async function moveCollateral(context: LendingContext, name: "post" | "release",
 }
 
 async function setCollateral(context: LendingContext, terms: CollateralTerms): Promise<Governed> {
-  checkKeys(terms, ["market", "feed", "haircut", "cap", ...SEND_KEYS], 'setCollateral({ market: "ETH/USD", haircut: "20%", cap: "500000" })');
+  checkKeys(
+    terms,
+    ["market", "feed", "haircut", "cap", ...SEND_KEYS],
+    'setCollateral({ market: "ETH/USD", haircut: "20%", cap: "500000" })',
+  );
   const { market: name, feed: symbol, haircut, cap, ...how } = terms;
   const listed = await context.listed();
   const spot = await context.lookUp(({ markets }) => findMarket({ markets: markets.filter(({ isContract }) => !isContract) }, name));
@@ -154,6 +158,11 @@ async function setCollateral(context: LendingContext, terms: CollateralTerms): P
   const others = listed.filter((each) => each.spot.quote.asset === spot.quote.asset && each.spot.market !== spot.market);
   const left = others.reduce((units, { stored }) => units - stored.capUnits, Math.floor(bounds.CAPS_MAX / spot.quote.unit));
   const most = Math.min(left, 2 ** 32 - 1);
-  if (capUnits > most) throw inputError(`The cap must be at most ${formatGrains(spot.quote, most * spot.quote.unit)} ${spot.quote.symbol}.`);
-  return govern(context.client, context.lending.operations.setCollateral({ market: spot.market, feed: feed.feed, haircutPpm, capUnits }), how);
+  if (capUnits > most)
+    throw inputError(`The cap must be at most ${formatGrains(spot.quote, most * spot.quote.unit)} ${spot.quote.symbol}.`);
+  return govern(
+    context.client,
+    context.lending.operations.setCollateral({ market: spot.market, feed: feed.feed, haircutPpm, capUnits }),
+    how,
+  );
 }

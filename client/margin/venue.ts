@@ -195,7 +195,7 @@ export function termsOf({ initialRate, cap, takerFee, makerFee }: ContractTerms,
   return { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm };
 }
 
-function capOf(quote: TradedAsset, cap: string): number {
+export function capOf(quote: TradedAsset, cap: string): number {
   const grains = grainsOrZeroOf(quote, cap, "cap");
   if (grains % quote.unit === 0) return grains / quote.unit;
   throw inputError(`The cap must be a multiple of ${formatGrains(quote, quote.unit)} ${quote.symbol}.`);

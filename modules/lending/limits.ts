@@ -23,8 +23,6 @@ export const LENDING_LIMITS: LendingLimits = {
   paidMax: 1_024,
 };
 
-/** What the collateral of one pool may count for, in grains. It keeps the sums of X90 exact. */
-export const CAPS_MAX = 2 ** 49;
 export const SHARES_MAX = 2n ** 127n;
 /** X110: 1 % a minute. */
 export const RISE_PPM_PER_SECOND = 167;

@@ -35,7 +35,8 @@ export const node: NodeModule = {
     for (const [name, help, read] of POOL_GAUGES) gauge(`lending_${name}`, help, ofPools(read), ["asset"]);
     for (const [name, help, read] of POOL_COUNTERS) counter(`lending_${name}`, help, ofPools(read), ["asset"]);
     for (const [name, help, read] of COLLATERAL_GAUGES) {
-      const samples = () => query(core, "collateral")?.assets.map((each) => [{ market: `${each.market}`, feed: each.symbol }, read(each)] as const);
+      const samples = () =>
+        query(core, "collateral")?.assets.map((each) => [{ market: `${each.market}`, feed: each.symbol }, read(each)] as const);
       gauge(`lending_${name}`, help, samples, ["market", "feed"]);
     }
     gauge("lending_accounts", "Margin accounts with collateral, of at most 8,192.", () => query(core, "pools")?.accounts);

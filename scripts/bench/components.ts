@@ -83,6 +83,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./options_bench.ts")).benchOptions({ series: 500, portfolios: 1_000 }),
   },
   {
+    name: "lending",
+    about: "new values for 8,192 debtors, a charge of interest, and a sale of their collateral",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./lending_bench.ts")).benchLending({ debtors: 8_192 }),
+  },
+  {
     name: "guards",
     about: "a spot fill and a perpetual's fill, with the guards and without",
     relativeTo: "hash64Us",

@@ -134,6 +134,10 @@ function addVenue(collateral: Command): void {
     .argument(...ASSET)
     .argument("<cap>", "the new cap, in the quote asset; 0 stops all posting")
     .action(async (asset: string, cap: string, options: Options) => {
-      report(options, await sent((await signerOf(options)).lowerCap({ asset, cap, prove: false })), `lowered the cap of ${asset} to ${cap}`);
+      report(
+        options,
+        await sent((await signerOf(options)).lowerCap({ asset, cap, prove: false })),
+        `lowered the cap of ${asset} to ${cap}`,
+      );
     });
 }

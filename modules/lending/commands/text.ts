@@ -10,7 +10,15 @@ const indexOf = ({ isLive }: { readonly isLive: boolean }): string => (isLive ? 
 export function describePools(pools: readonly PoolView[]): string {
   if (pools.length === 0) return NOTHING_LISTED;
   const heads = ["pool", "value", "debts", "available", "utilisation", "debtors pay", "lenders earn"];
-  const rows = pools.map((each) => [each.asset, each.value, each.debts, each.available, each.utilisation, each.borrowRate, each.supplyRate]);
+  const rows = pools.map((each) => [
+    each.asset,
+    each.value,
+    each.debts,
+    each.available,
+    each.utilisation,
+    each.borrowRate,
+    each.supplyRate,
+  ]);
   const seized = pools.flatMap((pool) => pool.seized.map(({ amount, asset }) => `The ${pool.asset} pool is selling ${amount} ${asset}.`));
   return [table(heads, rows, 1), ...seized].join("\n");
 }

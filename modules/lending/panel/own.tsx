@@ -58,7 +58,10 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
             figures={[
               ["Lent", money(lender?.value ?? 0)],
               ["Waiting to be paid", money(lender?.redemptions.reduce((sum, { value }) => sum + value, 0) ?? 0)],
-              [`Collateral of subaccount ${subaccount}`, loan?.collateral.map((each) => `${grouped(each.amount)} ${each.asset}`).join(", ") || "None"],
+              [
+                `Collateral of subaccount ${subaccount}`,
+                loan?.collateral.map((each) => `${grouped(each.amount)} ${each.asset}`).join(", ") || "None",
+              ],
               ["Debt", moneyIn(quote, loan?.debt ?? "0")],
               ["Equity", moneyIn(quote, loan?.equity ?? "0")],
               ["Maintenance margin", moneyIn(quote, loan?.maintenanceMargin ?? "0")],
@@ -84,7 +87,10 @@ function Forms({ quote, spots, lender, send }: FormsProps) {
     return { name: "redeem", fields: { asset, shares: sharesFor(lender, parseGrains(quote, amount)) } };
   };
   const supply = (amount: string): LendingAct => ({ name: "supply", fields: { asset, grains: parseGrains(quote, amount) } });
-  const move = (name: "deposit" | "withdraw") => (amount: string) => ({ name, fields: { subaccount, asset, grains: parseGrains(quote, amount) } });
+  const move = (name: "deposit" | "withdraw") => (amount: string) => ({
+    name,
+    fields: { subaccount, asset, grains: parseGrains(quote, amount) },
+  });
   const moveLots = (name: "post" | "release", spot: MarketInfo) => (amount: string) => ({
     name,
     fields: { subaccount, market: spot.market, lots: parseSize(spot, amount) },

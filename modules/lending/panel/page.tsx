@@ -17,7 +17,8 @@ const readPools = t.object(lending.queries.pools.output).read;
 const readCollateral = t.object(lending.queries.collateral.output).read;
 
 export function Page({ feed, node }: PageProps) {
-  const { status } = useStore(feed.state);
+  const chainId = useStore(feed.state).status?.chainId;
+  const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
   const catalog = useCatalog(node);
   const pools = useQuery(node, "lending/queries/pools", readPools);
   const collateral = useQuery(node, "lending/queries/collateral", readCollateral);
@@ -29,7 +30,7 @@ export function Page({ feed, node }: PageProps) {
     <>
       <h1>Lending</h1>
       {pools.pools.map((pool) => (
-        <Pool key={pool.asset} node={node} catalog={catalog} pool={pool} assets={collateral.assets} testnetId={status?.testnet?.id} />
+        <Pool key={pool.asset} node={node} catalog={catalog} pool={pool} assets={collateral.assets} testnetId={testnetId} />
       ))}
     </>
   );

@@ -35,7 +35,6 @@ export async function perform({ seed, name, fields }: LendingTask, { rpc, chainI
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
   const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  const done = describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), {});
-  const advice = Object.values(api.errors).find((error) => !done.isDone && done.text.includes(error.name))?.advice;
-  return advice === undefined ? done : { ...done, text: `${done.text} ${advice}` };
+  const advice = Object.fromEntries(Object.values(api.errors).map((error) => [error.name, ` ${error.advice}`]));
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), advice);
 }

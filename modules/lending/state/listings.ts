@@ -3,7 +3,6 @@
 import * as bounds from "../../../types/lending/terms.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { openFund, type Pool } from "../../margin/state/service.ts";
-import { CAPS_MAX } from "../limits.ts";
 import type { Input, Listing, ListingRecord, Outcome, Parts } from "./context.ts";
 
 const UNPRICED = { lots: 0, indexValue: 0, lotValue: 0, isLive: false, movedSecond: 0, soldSecond: 0, validMs: 0, graceUntilMs: 0 };
@@ -57,7 +56,8 @@ export function setCollateral(parts: Parts, { market, ...terms }: Input<"setColl
   const unit = markets.asset(spot.quote)?.unit ?? 0;
   if (unit === 0 || others.some((other) => other.spot.base === spot.base)) return "badListing";
   const caps = others.reduce((sum, { record }) => sum + Math.max(record.capUnits * unit, record.lots * record.lotValue), capUnits * unit);
-  if (haircutPpm < Math.max(bounds.HAIRCUT_PPM_MIN, jumpPpm) || haircutPpm > bounds.HAIRCUT_PPM_MAX || caps > CAPS_MAX) return "badTerms";
+  if (haircutPpm < Math.max(bounds.HAIRCUT_PPM_MIN, jumpPpm) || haircutPpm > bounds.HAIRCUT_PPM_MAX || caps > bounds.CAPS_MAX)
+    return "badTerms";
   const listing = parts.listings.get(market) ?? addListing(parts, spot, terms);
   if (listing === undefined) return "noRoom";
   changeListing(parts, listing, terms);

@@ -30,7 +30,7 @@ export const release = (lots: number, subaccount = 0) => op("release", { subacco
 export const supply = (dollars: number) => op("supply", { asset: USD, grains: dollars * DOLLAR });
 export const withdraw = (dollars: number, subaccount = 0) => world.op("withdraw", { subaccount, grains: dollars * DOLLAR });
 
-export function eventsOf({ result }: world.Outcome): readonly ({ readonly name: string } & Values)[] {
+export function eventsOf({ result }: Pick<world.Outcome, "result">): readonly ({ readonly name: string } & Values)[] {
   const layouts = Object.values(lending.events) as readonly Layout[];
   return (result.moduleEvents ?? []).flatMap(({ module, event, payload }) =>
     module === lending.id ? [{ name: layouts[event]?.name ?? "", ...layouts[event]?.decode(payload, 0) }] : [],

@@ -1,9 +1,10 @@
 /** X111: the order with which a module sells collateral in a spot market. */
 
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
-import { MARKET, STATUS } from "./market_layout.ts";
+import { MARKET, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { Band } from "./reference.ts";
 import { type MarketsService, ORDER_FLAGS } from "./service.ts";
@@ -11,8 +12,18 @@ import { type MarketsService, ORDER_FLAGS } from "./service.ts";
 const FLAGS = ORDER_OPTIONS.sell | ORDER_OPTIONS.immediateOrCancel | ORDER_FLAGS.forced;
 
 /** The slot of the order; 0 if there is none. */
-export const saleOf = ({ orders }: MarketsState, subaccount: number, market: number): number =>
+const saleOf = ({ orders }: MarketsState, subaccount: number, market: number): number =>
   orders.find(subaccount, SENT_ORDER_ID_FIRST + market);
+
+export function openSaleSize(state: MarketsState, subaccount: number, market: number): number {
+  const order = saleOf(state, subaccount, market);
+  return order === 0 ? 0 : state.orders.records.get(order, ORDER.size);
+}
+
+export function endSale(state: MarketsState, subaccount: number, market: number): void {
+  const order = saleOf(state, subaccount, market);
+  if (order !== 0) state.orders.end(order, GONE_REASONS.unfilled);
+}
 
 export function sendSale(state: MarketsState, sale: Parameters<MarketsService["sendSale"]>[0], timeMs: number): boolean {
   const { markets, holdings, orders, arrivals, limits } = state;

@@ -24,7 +24,7 @@ import {
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
-import { saleOf, sendSale } from "./forced_sale.ts";
+import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { writeGrains } from "./integers.ts";
@@ -234,21 +234,19 @@ export class ModuleService implements MarketsService {
 
   sendSale(sale: Parameters<MarketsService["sendSale"]>[0]): boolean {
     this.#beforeChange(4);
-    if (this.subaccountAt(sale.subaccount)?.owner !== moduleAccountOf(this.#id)) throw new TypeError("a module sells only its own money");
-    if (this.#state.isContract(this.#read(sale.market))) throw new TypeError(`market ${sale.market} is no spot market`);
+    const isOwn = this.subaccountAt(sale.subaccount)?.owner === moduleAccountOf(this.#id);
+    if (!isOwn || this.#state.isContract(this.#read(sale.market))) throw new TypeError("a sale is of own money, in a spot market");
     return sendSale(this.#state, sale, this.#parts.declared.block.timeMs);
   }
 
   openSaleSize(subaccount: number, market: number): number {
     this.#frame.spend(1);
-    const order = saleOf(this.#state, subaccount, market);
-    return order === 0 ? 0 : this.#state.orders.records.get(order, ORDER.size);
+    return openSaleSize(this.#state, subaccount, market);
   }
 
   endSale(subaccount: number, market: number): void {
     this.#beforeChange(1);
-    const order = this.#state.isContract(this.#read(market)) ? 0 : saleOf(this.#state, subaccount, market);
-    if (order !== 0) this.#end(order, GONE_REASONS.unfilled);
+    if (!this.#state.isContract(this.#read(market))) endSale(this.#state, subaccount, market);
   }
 
   holdingsEnd(): number {

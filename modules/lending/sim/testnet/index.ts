@@ -12,15 +12,19 @@ export interface LendingSettings {
 
 export const testnet: ModuleTestnet<LendingSettings> = {
   options: {
-    lenders: { type: "string", value: "N", about: `lenders, and as many debtors whose collateral follows a feed, up to ${LENDERS_MAX} (0)` },
+    lenders: {
+      type: "string",
+      value: "N",
+      about: `lenders, and as many debtors whose collateral follows a feed, up to ${LENDERS_MAX} (0)`,
+    },
   },
   help: { example: "sealstone testnet --lenders 4 --duration 30                 # loans, interest and sales of collateral" },
   parameters: { collateral: "", periodSeconds: 3 },
   plan(values) {
     const lenders = lendersOf(values);
     if (lenders === 0) return undefined;
-    // The markets' traffic has its own prices for the assets before this one.
-    const extraAssets = 1 + (Number(values.markets) || 0);
+    // The markets' traffic has its own prices for the assets before this one. The second is BTC, like the first feed.
+    const extraAssets = Math.max(2, 1 + (Number(values.markets) || 0));
     const traffic = `${lenders} lender${lenders === 1 ? "" : "s"} and as many debtors`;
     const settings = { lenders, asset: FEE_ASSET + extraAssets };
     return { settings, accounts: 2 * lenders + 1, extraAssets, activates: true, offOption: "--lenders 0", traffic };

@@ -1,6 +1,7 @@
 /** Lists the collateral of a testnet, runs its lenders, debtors and maker, and checks at the end that their money is conserved. */
 
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
+import { MarketsContext } from "../../../../client/markets/context.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
@@ -49,8 +50,8 @@ export async function startLending({ lenders: count, asset }: LendingSettings, c
   const feeds = context.earlier.get(oracles.name) as FeedsRun | undefined;
   assert(feeds?.feeds[0] !== undefined, "--lenders also plans a feed");
   const senders = createSenders(context, (await loadBlsSuite()).suite);
-  const [venue, maker, ...others] = [operatorOf(context.files), ...context.accounts].map((account): User =>
-    senders.clientOf(account).use(margin).use(lending),
+  const [venue, maker, ...others] = [operatorOf(context.files), ...context.accounts].map(
+    (account): User => senders.clientOf(account).use(margin).use(lending),
   );
   assert(venue !== undefined && maker !== undefined, "the plan asks for these accounts");
   const [lenders, debtors] = [others.slice(0, count), others.slice(count)];
@@ -82,10 +83,9 @@ async function listCollateral(
 ): Promise<Spot> {
   const read = async () => readValue(await venue.lending.collateral({}))?.assets.find((each) => each.feed === feed.feed);
   const lot = Math.max(1, 10 ** (7 - Math.floor(Math.log10(feed.price()))));
-  const listed = await venue.rpc.markets();
-  if (!listed.ok) throw new CommandFailure("liveness", "the markets cannot be read");
+  const listed = await new MarketsContext(venue).lookUp(({ markets }) => markets);
   const known = (await read())?.market;
-  const market = known ?? 1 + Math.max(0, ...listed.value.markets.map((each) => each.market));
+  const market = known ?? 1 + Math.max(0, ...listed.map((each) => each.market));
   const opening = [
     ...[FEE_ASSET, asset].map((each) => admitAsset({ asset: each, grainDigits: 0, unit: UNIT })),
     openMarket({ market, base: asset, quote: FEE_ASSET, lot, tickValue: TICK_VALUE }),
@@ -132,7 +132,12 @@ async function conclude(reader: User, spot: Spot, before: Awaited<ReturnType<typ
   });
   const pool = await poolOf(reader);
   const added = (total: "interest" | "sold" | "seized"): number => (pool[total] - before[total]) / UNIT;
-  const summary: LendingSummary = { interest: added("interest"), sold: added("sold"), seized: added("seized"), conserved: error === undefined };
+  const summary: LendingSummary = {
+    interest: added("interest"),
+    sold: added("sold"),
+    seized: added("seized"),
+    conserved: error === undefined,
+  };
   const text =
     `interest ${summary.interest}, collateral sold for ${Math.round(summary.sold)} and seized for ${Math.round(summary.seized)}; ` +
     (error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`);

@@ -62,7 +62,7 @@ async function findNegativeEquity(reader: Reader, { accounts }: Books): Promise<
   return undefined;
 }
 
-async function entriesOf<T extends TableApi>(table: TableClient<T>): Promise<TablePage<T>["entries"]> {
+export async function entriesOf<T extends TableApi>(table: TableClient<T>): Promise<TablePage<T>["entries"]> {
   let page = readValue(await table.list({ count: 100 }));
   const entries = [...page.entries];
   while (page.next !== undefined) {

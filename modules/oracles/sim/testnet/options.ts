@@ -16,10 +16,11 @@ export interface FeedSettings {
   readonly lying: number;
   /** Undefined: a random walk. */
   readonly replay?: (Replay & { readonly file: string }) | undefined;
-  /** The prices stand still until the traffic of the perpetuals starts them. */
-  readonly isHeld: boolean;
+  /** The prices stand still until so many later modules have started their traffic. */
+  readonly holds: number;
 }
 
+export const LENDERS_MAX = 64;
 const LYING_MAX = Math.floor((REPORTERS_MAX - 1) / 3);
 
 export const FEED_OPTIONS = {
@@ -31,7 +32,8 @@ export const FEED_OPTIONS = {
   "prices-speed": { type: "string", value: "N", about: "seconds of --prices for each second of the run (about one row)" },
 } as const;
 
-type Values = OptionValues<typeof FEED_OPTIONS> & { readonly perps?: string; readonly options?: string; readonly "no-receipts"?: boolean };
+type Values = OptionValues<typeof FEED_OPTIONS> &
+  Partial<Readonly<Record<"perps" | "options" | "lenders", string> & { "no-receipts": boolean }>>;
 
 /** Options belong to a perpetual, and the guards' bots trade one, so their flags bring one. */
 export function perpsOf({
@@ -44,15 +46,20 @@ export function perpsOf({
   return integerOf(perps, { name: "--perps", min: 0, max: TESTNET_FEEDS_MAX, fallback: isNeeded ? 1 : 0 });
 }
 
+export const lendersOf = ({ lenders }: Pick<Values, "lenders">): number =>
+  integerOf(lenders, { name: "--lenders", min: 0, max: LENDERS_MAX, fallback: 0 });
+
 /** Returns undefined without feeds. Reads the price file, so that its mistakes show before any validator starts. Throws CommandFailure. */
 export function planFeeds(values: Values, { application }: PlannedNetwork): ModuleNeeds<FeedSettings> | undefined {
   const perps = perpsOf(values);
-  const feeds = integerOf(values.feeds, { name: "--feeds", min: 0, max: TESTNET_FEEDS_MAX, fallback: perps });
+  const hasLenders = lendersOf(values) > 0;
+  const feeds = integerOf(values.feeds, { name: "--feeds", min: 0, max: TESTNET_FEEDS_MAX, fallback: Math.max(perps, Number(hasLenders)) });
   const lying = integerOf(values.lying, { name: "--lying", min: 0, max: LYING_MAX, fallback: 0 });
   const ofPrices = (["prices-columns", "prices-skip", "prices-speed"] as const).find((name) => values[name] !== undefined);
-  const flag = perps === 0 ? "--feeds" : values.perps === undefined ? "--options" : "--perps";
+  const flag = perps === 0 ? (hasLenders ? "--lenders" : "--feeds") : values.perps === undefined ? "--options" : "--perps";
   const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
     [feeds < perps, "--feeds must be at least --perps: each perpetual follows a feed"],
+    [feeds === 0 && hasLenders, "--lenders needs --feeds 1 or more: the collateral follows a feed"],
     [feeds === 0 && lying > 0, "--lying needs --feeds or --perps"],
     [feeds === 0 && values.prices !== undefined, "--prices needs --perps or --feeds, as in: --perps 1 --prices FILE"],
     [ofPrices !== undefined && values.prices === undefined, `--${ofPrices} needs --prices FILE`],
@@ -64,7 +71,7 @@ export function planFeeds(values: Values, { application }: PlannedNetwork): Modu
   if (feeds === 0) return undefined;
   const reporters = Math.max(REPORTERS_MIN, 3 * lying + 1);
   return {
-    settings: { feeds, lying, replay: replayOf(values, feeds), isHeld: perps > 0 },
+    settings: { feeds, lying, replay: replayOf(values, feeds), holds: Number(perps > 0) + Number(hasLenders) },
     accounts: reporters,
     extraAssets: 0,
     activates: true,

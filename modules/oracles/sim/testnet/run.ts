@@ -35,7 +35,7 @@ export interface FeedsRun extends ModuleRun {
   /** The clients of the reporters, of which the first `lying` lie. */
   readonly reporters: readonly Client[];
   readonly lying: number;
-  /** Lets the prices move. */
+  /** Lets the prices move, once all modules that hold them have called it. */
   release(): void;
 }
 
@@ -79,11 +79,13 @@ export async function startFeeds(settings: FeedSettings, context: ModuleContext)
     `${context.accounts.length} reporters, of which ${settings.lying} lie, report ${feeds.map(({ symbol }) => symbol).join(", ")}`,
   );
   const measured = { from: secondNow(), until: Infinity };
+  let { holds } = settings;
   const release = (): void => {
+    if (--holds > 0) return;
     firstSecond = secondNow();
     measured.from = firstSecond;
   };
-  if (!settings.isHeld) release();
+  if (holds === 0) release();
   return {
     feeds,
     reporters: clients,
@@ -122,9 +124,9 @@ async function summarize(
   };
 }
 
-async function pathsOf({ feeds, replay, isHeld }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
+async function pathsOf({ feeds, replay, holds }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
   if (replay !== undefined) return replayedFeeds(await readPriceFile(replay.file), replay, feeds);
-  return walkingFeeds({ feeds, calmSeconds: isMeasured && isHeld ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
+  return walkingFeeds({ feeds, calmSeconds: isMeasured && holds > 0 ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
 }
 
 /** The liars agree on a side, which changes every ten seconds. */

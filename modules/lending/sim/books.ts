@@ -1,0 +1,142 @@
+/** The state of lending and of margin in BigInt, read from the tables as any client can. It shares no code with the module. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { ExecutionResult } from "../../../types/application.ts";
+import type { Market } from "../../../types/markets/markets.ts";
+import { type Holder, Holdings, type SeriesRow } from "../../margin/sim/invariants.ts";
+import { marginOf } from "../../margin/sim/tables.ts";
+import { rowsOf } from "../../margin/test/conservation.ts";
+import { marketsOf } from "../../markets/state/index.ts";
+import { lending } from "../api.ts";
+
+type Tables = typeof lending.tables;
+type Events = typeof lending.events;
+
+export type Row<Name extends keyof Tables> = ValuesOf<Tables[Name]["key"]> & ValuesOf<Tables[Name]["value"]>;
+export type LendingEvent = { [Name in keyof Events]: { readonly name: Name } & ValuesOf<Events[Name]> }[keyof Events];
+export type Listing = Row<"listings"> & { readonly spot: Market };
+
+const EVENTS = Object.values(lending.events);
+
+export const sum = (values: readonly (bigint | number)[]): bigint => values.reduce<bigint>((total, each) => total + BigInt(each), 0n);
+export const min = (...values: readonly bigint[]): bigint => values.reduce((least, each) => (each < least ? each : least));
+export const max = (...values: readonly bigint[]): bigint => values.reduce((most, each) => (each > most ? each : most));
+/** For a dividend from 0 on. */
+export const ceilDiv = (dividend: bigint, divisor: bigint): bigint => (dividend + divisor - 1n) / divisor;
+
+export const moduleNamed = (ledger: Ledger, name: string): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.name === name);
+
+export function eventsOf({ moduleEvents = [] }: Pick<ExecutionResult, "moduleEvents">): LendingEvent[] {
+  return moduleEvents
+    .filter(({ module }) => module === lending.id)
+    .map(({ event, payload }) => ({ name: EVENTS[event]?.name, ...EVENTS[event]?.decode(payload, 0) }) as LendingEvent);
+}
+
+/** Its `equityOf` counts collateral. A model changes the rows of a `copy`. */
+export class Books extends Holdings {
+  listings: readonly Listing[] = [];
+  holdings: readonly Row<"holdings">[] = [];
+  reserves: readonly Row<"reserves">[] = [];
+  shares: readonly Row<"shares">[] = [];
+  /** In the order in which they are paid. */
+  redemptions: readonly Row<"redemptions">[] = [];
+  units: ReadonlyMap<number, number> = new Map();
+
+  /** Undefined until a plan has activated the module. */
+  static of(ledger: Ledger): Books | undefined {
+    const tables = moduleNamed(ledger, lending.name)?.tables;
+    const markets = marketsOf(ledger);
+    if (tables === undefined || markets === undefined) return undefined;
+    const read = <Name extends keyof Tables>(name: Name) => rowsOf(tables[name]) as Row<Name>[];
+    const books = new Books().readAll(marginOf(ledger) as ActiveModule);
+    const series = moduleNamed(ledger, "options")?.tables.series;
+    books.series = series === undefined ? [] : (rowsOf(series) as SeriesRow[]);
+    books.listings = read("listings").map((row) => ({ ...row, spot: markets.market(row.market) as Market }));
+    books.holdings = read("holdings");
+    books.reserves = read("reserves");
+    books.shares = read("shares");
+    books.redemptions = read("redemptions").sort((left, right) => left.sequence - right.sequence);
+    books.units = new Map(markets.assets().map(({ asset, unit }) => [asset, unit]));
+    return books;
+  }
+
+  /** These accounts at the marks of `prices`, and at these values of collateral. */
+  copy(prices: Books = this, listings = prices.listings): Books {
+    const { holdings, reserves, shares, redemptions, units, pools } = this;
+    const { contracts, series } = prices;
+    const books = Object.assign(new Books(), { holdings, reserves, shares, redemptions, units, pools, contracts, series, listings });
+    for (const [name, holder] of this.holders) books.holders.set(name, holder);
+    return books;
+  }
+
+  at(slot: number): Holder {
+    return [...this.holders.values()].find((holder) => holder.slot === slot) as Holder;
+  }
+
+  listing(market: number): Listing {
+    return this.listings.find((listing) => listing.market === market) as Listing;
+  }
+
+  reserve(asset: number): Row<"reserves"> {
+    return this.reserves.find((reserve) => reserve.asset === asset) as Row<"reserves">;
+  }
+
+  unit(asset: number): bigint {
+    return BigInt(this.units.get(asset) ?? 0);
+  }
+
+  isPool({ slot }: Pick<Holder, "slot">): boolean {
+    return this.reserves.some((reserve) => reserve.slot === slot);
+  }
+
+  holdingsOf({ slot }: Pick<Holder, "slot">): readonly Row<"holdings">[] {
+    return this.holdings.filter((holding) => holding.slot === slot);
+  }
+
+  collateralOf(holder: Pick<Holder, "slot">, isMeant: (listing: Listing) => boolean = () => true): bigint {
+    const holdings = this.holdingsOf(holder).filter(({ market }) => isMeant(this.listing(market)));
+    return sum(holdings.map(({ market, lots }) => BigInt(lots) * BigInt(this.listing(market).lotValue)));
+  }
+
+  override equityOf(holder: Holder): bigint {
+    return super.equityOf(holder) + this.collateralOf(holder);
+  }
+
+  /** X114: a pool may owe. */
+  protected override coverOf(holder: Holder): bigint | undefined {
+    return this.isPool(holder) ? undefined : this.collateralOf(holder);
+  }
+
+  debtOf(holder: Holder): bigint {
+    return max(0n, -super.equityOf(holder));
+  }
+
+  /** The accounts with collateral, by slot. */
+  borrowersIn(asset: number): Holder[] {
+    const slots = new Set(this.holdings.map(({ slot }) => slot));
+    const holders = [...this.holders.values()].filter((each) => slots.has(each.slot) && each.asset === asset && !this.isPool(each));
+    return holders.sort((left, right) => left.slot - right.slot);
+  }
+
+  debtsIn(asset: number): bigint {
+    return sum(this.borrowersIn(asset).map((holder) => this.debtOf(holder)));
+  }
+
+  /** The account with the pool's money. */
+  poolIn(asset: number): Holder {
+    return this.at(this.reserve(asset).slot);
+  }
+
+  addCash({ owner, subaccount }: Holder, grains: bigint): void {
+    const holder = this.holders.get(`${owner}/${subaccount}`) as Holder;
+    this.holders.set(`${owner}/${subaccount}`, { ...holder, cash: holder.cash + grains });
+  }
+
+  addLots(slot: number, market: number, added: number): void {
+    const isIt = (holding: Row<"holdings">): boolean => holding.slot === slot && holding.market === market;
+    const lots = (this.holdings.find(isIt)?.lots ?? 0) + added;
+    const holdings = [...this.holdings.filter((each) => !isIt(each)), ...(lots === 0 ? [] : [{ slot, market, lots, paidIn: 0 }])];
+    this.holdings = holdings.sort((left, right) => left.slot - right.slot || left.market - right.market);
+  }
+}

@@ -1,0 +1,188 @@
+/** Runs random lenders, debtors, traders and prices on a ledger, with the follower behind every block. Each operation has a block of its
+ *  own, so that the model can say what it must do. A twin from a snapshot must reach the same roots. */
+
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { linked } from "../../../client/operations.ts";
+import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
+import { show } from "../../margin/sim/tables.ts";
+import { state as marginState } from "../../margin/state/index.ts";
+import * as margin from "../../margin/test/margin_world.ts";
+import { LENDING_LIMITS } from "../limits.ts";
+import { LendingWorld, op, post, release } from "../test/lending_world.ts";
+import { type Books, ceilDiv, eventsOf, max } from "./books.ts";
+import { LendingFollower } from "./follower.ts";
+import * as model from "./model.ts";
+
+const { BTC, DOLLAR, ETH, SPOT, USD, idOf } = margin;
+const DEBTORS = ["alice", "carol", "dave"];
+const LENDERS = ["erin", "dave"];
+const SUBACCOUNTS = [0, 1];
+const PERIOD_SECONDS = 3;
+const LIMITS = { ...LENDING_LIMITS, salesMax: 3, paidMax: 2 };
+
+export interface Comparison {
+  readonly difference: string | undefined;
+  /** By name, how many events and loans the model has confirmed. */
+  readonly compared: ReadonlyMap<string, number>;
+}
+
+class Difference extends Error {}
+
+class FollowedWorld extends LendingWorld {
+  /** Undefined while the constructors run. */
+  readonly follower: LendingFollower | undefined = new LendingFollower({ ledger: this.ledger, limits: LIMITS, periodSeconds: PERIOD_SECONDS });
+
+  get books(): Books {
+    return this.follower?.books as Books;
+  }
+
+  override run(plans?: readonly margin.Plan[], afterMs?: number): margin.Outcome {
+    const outcome = super.run(plans, afterMs);
+    check(this.follower?.follow({ timeMs: this.timeMs as never }, outcome.result));
+    return outcome;
+  }
+
+  /** `wanted` is the event, or the error. */
+  expect(plan: margin.Plan, wanted: model.Expected | string): void {
+    const { codes, result } = this.run([plan]);
+    if (codes[0] !== (typeof wanted === "string" ? wanted : "ok")) check(`the result is ${codes[0]}; the model has ${show(wanted)}`);
+    const events = eventsOf(result).filter(({ name }) => name !== "collateralSold");
+    check(this.follower?.compare(events, typeof wanted === "string" ? [] : [wanted]));
+  }
+}
+
+export function compareLending({ seed, steps }: { readonly seed: number; readonly steps: number }): Comparison {
+  const stream = createStream(seed, "lending comparison");
+  const parameters = { collateral: `ETH/USD:${SPOT}:${stream.pick(["10%", "20%"])}:${stream.pick([60_000, 1_000_000])}`, periodSeconds: PERIOD_SECONDS };
+  // With margin's own state named, a failed handler reaches the follower.
+  const world = new FollowedWorld({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState });
+  const compared = world.follower?.compared as Map<string, number>;
+  const scale = stream.pick([300, 4_000, 30_000]);
+  try {
+    world.fundSpot("bob").open("bob", 10 ** 7);
+    world.must(["bob", margin.op("giveToFund", { market: BTC, grains: 10 ** 6 * DOLLAR })]);
+    world.must(...DEBTORS.map((name): margin.Plan => [name, ...SUBACCOUNTS.map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const)]));
+    for (let step = 0; step < steps; step++) {
+      if (step % 50 === 10) world.twins.splice(0, Infinity, world.addTwin());
+      stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(world, stream, scale);
+    }
+  } catch (error) {
+    if (!(error instanceof Difference || (error instanceof Error && error.message.includes("twin")))) throw error;
+    return { difference: `height ${world.ledger.height}: ${error.message}`, compared };
+  }
+  return { difference: undefined, compared };
+}
+
+function check(difference: string | undefined): void {
+  if (difference !== undefined) throw new Difference(difference);
+}
+
+/** Prices slide and jump, the collateral's feed is sometimes silent, and its market sometimes has buyers. */
+function passTime(world: FollowedWorld, stream: Stream): void {
+  const moved = (price: number): number =>
+    Math.min(15_000, Math.max(2_000, Math.round(price * stream.pick([1, 1, 1, 1.01, 0.99, 0.97, 0.95, 1.06, 0.91, 0.75, 1.3]))));
+  const index = moved(Math.round(world.listing.indexValue / 100));
+  const bid = { bid: Math.round(index * stream.pick([0.999, 0.999, 0.98, 0.94])), bidSize: stream.pick([0, 700, 100_000, 100_000]) };
+  world.run([["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, ask: 0, askSize: 0, tillMs: 0, number: 0 }]]);
+  const isSilent = stream.chance(0.06);
+  world.seconds(isSilent ? 7 : stream.between(1, 3), { [BTC]: moved(world.contract().mark), [ETH]: isSilent ? 0 : index });
+  if (!stream.chance(0.01)) return;
+  world.run([], 31_000);
+  world.seconds(62, { [ETH]: index });
+}
+
+function lend(world: FollowedWorld, stream: Stream, scale: number): void {
+  const { books } = world;
+  const [name, timeMs] = [stream.pick(LENDERS), world.timeMs + 1];
+  if (stream.chance(0.55)) {
+    const grains = stream.between(0, stream.pick([20, scale]) * 1_000) * 1_001;
+    world.expect([name, op("supply", { asset: USD, grains })], model.supplied(books, { asset: USD, offered: BigInt(grains), timeMs }));
+    return;
+  }
+  const asked = (world.lender(name).shares * BigInt(stream.pick([1, 200, 500, 999, 1_000, 1_001]))) / 1_000n;
+  const wanted = model.queued(books, { owner: idOf(name), asset: USD, asked, timeMs, periodMs: 1_000 * PERIOD_SECONDS });
+  world.expect([name, op("redeem", { asset: USD, shares: asked })], wanted);
+}
+
+function pickDebtor({ books }: FollowedWorld, stream: Stream) {
+  const [name, subaccount] = [stream.pick(DEBTORS), stream.pick(SUBACCOUNTS)];
+  return { name, subaccount, holder: books.holders.get(nameOf({ owner: idOf(name), subaccount })) };
+}
+
+/** X109, X110: does live collateral cover the debt's margin? Positions need more, so only a refusal is certain where it has some. */
+const isCovered = (books: Books, holder: Holder): boolean =>
+  books.equityOf(holder) - books.collateralOf(holder, ({ isLive }) => !isLive) >= ceilDiv(books.debtOf(holder), 10n);
+
+/** Withdraws all that the module allows, or a grain more. */
+function borrow(world: FollowedWorld, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(world, stream);
+  if (holder === undefined) return;
+  const { withdrawable, paidIn } = world.health(name, subaccount);
+  const grains = stream.chance(0.2) ? withdrawable + 1 : Math.floor(withdrawable * stream.pick([0.5, 1, 1]));
+  if (grains === 0 || grains > paidIn) return;
+  const [before, books] = [world.books, world.books.copy()];
+  books.addCash(holder, -BigInt(grains));
+  const borrowed = books.debtOf(books.at(holder.slot)) - before.debtOf(holder);
+  const isAllowed = isCovered(books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
+  const code = world.send(name, margin.op("withdraw", { subaccount, grains }));
+  if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
+    check(`X109: a withdrawal of ${grains} from ${nameOf(holder)} is ${code}`);
+  const interest = code === "ok" ? model.interestOf(borrowed, model.rateOf(books, USD), 1_000 * PERIOD_SECONDS) : 0n;
+  const charged = world.books.reserve(USD).interest - before.reserve(USD).interest;
+  if (BigInt(charged) !== interest) check(`X39: a loan of ${borrowed} cost ${charged}; the model has ${interest}`);
+  if (interest > 0n) world.follower?.compared.set("loan", (world.follower.compared.get("loan") ?? 0) + 1);
+}
+
+function moveCollateral(world: FollowedWorld, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(world, stream);
+  const books = world.books.copy();
+  const listing = books.listing(SPOT);
+  const held = (holder && books.holdingsOf(holder)[0]?.lots) ?? 0;
+  if (holder !== undefined && held > 0 && stream.chance(0.5)) {
+    if (stream.chance(0.3)) return void world.send(name, margin.op("deposit", { subaccount, asset: USD, grains: 3_000 * DOLLAR }));
+    const lots = Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]));
+    books.addLots(holder.slot, SPOT, -lots);
+    const code = world.send(name, release(lots, subaccount));
+    const isAllowed = isCovered(books, holder);
+    if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
+      check(`X108: a release of ${lots} lots from ${nameOf(holder)} is ${code}`);
+    return;
+  }
+  const lots = stream.between(1, 20_000);
+  // A chain that fails takes the post back, which the twin and the scans would notice if memory kept it.
+  if (stream.chance(0.2)) return void world.send(name, linked([...post(lots, subaccount), ...post(0, subaccount)]));
+  const unrestricted = (BigInt(listing.indexValue) * BigInt(1_000_000 - listing.haircutPpm)) / 1_000_000n;
+  const errors = {
+    indexNotValid: !listing.isLive,
+    capReached: BigInt(listing.lots + lots) * max(unrestricted, BigInt(listing.lotValue)) > BigInt(listing.capUnits * DOLLAR),
+    collateralTooSmall: held === 0 && lots * listing.lotValue < 1_000 * DOLLAR,
+  };
+  const [error] = Object.entries(errors).find(([, isMade]) => isMade) ?? [];
+  world.expect([name, post(lots, subaccount)], error ?? { name: "posted", subaccount, lots });
+}
+
+/** A debtor trades the perpetual with a friend, at the mark or far from it. */
+function trade(world: FollowedWorld, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(world, stream);
+  if (holder === undefined) return;
+  const before = world.books;
+  const { mark, tickValue } = world.contract();
+  const held = holder.positions[0]?.size ?? 0n;
+  const isClosing = held !== 0n && stream.chance(0.4);
+  const sign = isClosing ? -Math.sign(Number(held)) : stream.pick([1, -1]);
+  const size = isClosing ? Math.abs(Number(held)) : 1 + Math.floor((Number(before.equityOf(holder)) * stream.between(1, 9)) / (mark * tickValue));
+  const price = Math.round(mark * (1 + sign * stream.pick([0, 0, 0.02, 0.06])));
+  const cancel = { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" } as const;
+  const { marketEvents } = world.run([
+    ["bob", margin.order(sign > 0 ? "sell" : "buy", size, price, { mode: "postOnly" })],
+    [name, margin.order(sign > 0 ? "buy" : "sell", size, price, { subaccount, mode: "immediateOrCancel" })],
+  ]);
+  const after = world.books;
+  world.send("bob", cancel);
+  const now = after.at(holder.slot);
+  const isExempt = sign * Number(held) <= -size && sign * (price - mark) <= mark / 40;
+  const hasFilled = marketEvents.some((event) => event.type === "fill" && event.market === BTC && event.size === size && event.price === price);
+  if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0) return;
+  const isLent = after.debtOf(now) === 0n || max(0n, after.debtOf(now) - before.debtOf(holder)) < model.creditOf(before, USD);
+  if (!isLent || !isCovered(after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
+}

@@ -1,0 +1,17 @@
+# Collateral crashes while a validator is killed: it is sold or seized, every grain is conserved, and only lenders lose.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: lending_crash
+seed: 3839
+protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
+topology: { type: uniform, delayMs: 35ms..45ms }
+markets: { perSecond: 0 }
+modules:
+  perSecond: 0
+  genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: lending }]
+  prices: [100, 100, 100, 100, 100, 97, 94.5, 94, 94, 78, 78, 78, 78, 80]
+workload: { clients: 1, perSecond: 1 }
+faults:
+  - { type: kill, validator: 1, at: 6s, for: 5s }
+phases: { faultsMs: 16s, settleMsMax: 1m }
+expect: pass

@@ -1,0 +1,33 @@
+/** Lending's part of the simulator: lenders and debtors, the model with its invariants, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import { LENDING_LIMITS } from "../limits.ts";
+import { compareLending } from "./comparison.ts";
+import { LendingFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { lendingGenesis, PARAMETERS, startLendingTraffic } from "./traffic.ts";
+
+const STEPS_PER_CASE = 300;
+
+export const sim: ModuleSim = {
+  parameters: PARAMETERS,
+  genesis: lendingGenesis,
+  startTraffic: startLendingTraffic,
+  createFollower: ({ ledger }) => new LendingFollower({ ledger, limits: LENDING_LIMITS }),
+  directory: import.meta.dirname,
+  mutants: MUTANTS,
+  mutationCase,
+};
+
+function mutationCase(index: number): MutationCase {
+  const seed = index + 1;
+  const replay = ["scripts/margin.ts", "--lending", "--seed", String(seed), "--operations", String(STEPS_PER_CASE)];
+  return {
+    name: { index, name: `lending seed ${seed}`, replay },
+    run() {
+      const { difference } = compareLending({ seed, steps: STEPS_PER_CASE });
+      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
+    },
+  };
+}

@@ -1,0 +1,172 @@
+/** A second implementation of lending's rules, in BigInt and by full scans. From the state before a step, it says what the step must do.
+ *  Positions and marks are taken as given, since margin has its own model. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import type { ContractRows, Holder } from "../../margin/sim/invariants.ts";
+import type { LendingLimits } from "../limits.ts";
+import { type Books, ceilDiv, type Listing, max, min, sum } from "./books.ts";
+
+const MILLION = 1_000_000n;
+const YEAR_MS = 31_536_000_000n;
+
+/** An event that the module must emit, with the fields that the model knows. */
+export type Expected = { readonly name: string } & Readonly<Record<string, unknown>>;
+
+/** X38, X110, X42: a listing after the first block of a second. `indexValue` is 0 without a valid index. */
+export function listingAfter(books: Books, listing: Listing, { indexValue, timeMs }: { indexValue: bigint; timeMs: number }): Listing {
+  if (indexValue === 0n || indexValue >= 2n ** 40n) return { ...listing, isLive: false };
+  const graceUntilMs = listing.lots > 0 && timeMs - listing.validMs >= 30_000 ? timeMs + 60_000 : listing.graceUntilMs;
+  if (timeMs < graceUntilMs) return { ...listing, isLive: false, validMs: timeMs, graceUntilMs };
+  const [before, movedSecond] = [BigInt(listing.lotValue), Math.floor(timeMs / 1_000)];
+  let value = (indexValue * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
+  if (before > 0n) value = min(value, before + ceilDiv(before * 167n * BigInt(Math.min(30, movedSecond - listing.movedSecond)), MILLION));
+  if (listing.lots > 0 && value > before)
+    value = max(before, min(value, (BigInt(listing.capUnits) * books.unit(listing.spot.quote)) / BigInt(listing.lots)));
+  return { ...listing, isLive: true, validMs: timeMs, movedSecond, indexValue: Number(indexValue), lotValue: Number(value) };
+}
+
+/** X112: `moved` has the same accounts as `old`, at the new prices. */
+export function seizures(old: Books, moved: Books): Expected[] {
+  const bankrupt = old.reserves.flatMap(({ asset }) => old.borrowersIn(asset)).filter((holder) => moved.equityOf(holder) < 0n);
+  return bankrupt
+    .sort((left, right) => left.slot - right.slot)
+    .map((holder) => {
+      const alone = holder.positions.map((position) => ({ ...holder, slot: 0, positions: [position] }));
+      const positionsLoss = sum(alone.map((each) => max(0n, old.equityOf(each) - moved.equityOf(each))));
+      const loss = max(0n, old.collateralOf(holder) - moved.collateralOf(holder));
+      const paid = old.collateralOf(holder) - (loss === 0n ? 0n : (old.equityOf(holder) * loss) / (loss + positionsLoss));
+      return { name: "collateralSeized", owner: holder.owner, subaccount: holder.subaccount, grains: max(0n, paid) };
+    });
+}
+
+/** X39. */
+export function rateOf(books: Books, asset: number): bigint {
+  const [debts, { cash }] = [books.debtsIn(asset), books.poolIn(asset)];
+  const utilisation = debts === 0n ? 0n : debts >= cash ? MILLION : (debts * MILLION) / cash;
+  return utilisation <= 800_000n ? ceilDiv(utilisation, 10n) : 80_000n + 3n * (utilisation - 800_000n);
+}
+
+export const interestOf = (debt: bigint, ratePpm: bigint, ms: number): bigint => ceilDiv(debt * ratePpm * BigInt(ms), MILLION * YEAR_MS);
+
+const unpaidMsOf = (books: Books, asset: number, timeMs: number): number => Math.min(7_200_000, timeMs - books.reserve(asset).chargedMs);
+
+export function creditOf(books: Books, asset: number): bigint {
+  const [{ shares, leaving }, pool] = [books.reserve(asset), books.poolIn(asset)];
+  const waiting = leaving === 0n ? 0n : (leaving * max(0n, books.equityOf(pool))) / shares;
+  return max(0n, (max(0n, pool.cash - waiting) * 9n) / 10n - books.debtsIn(asset));
+}
+
+/** X39, X114, X113: the end of a period. It changes `books`. */
+export function endPeriod(books: Books, asset: number, { timeMs, limits }: { timeMs: number; limits: LendingLimits }): Expected[] {
+  const [debts, ratePpm, ms] = [books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs)];
+  const charges = books.borrowersIn(asset).map((holder) => [holder, min(interestOf(books.debtOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
+  const grains = sum(charges.map(([, charge]) => charge));
+  for (const [holder, charge] of charges) books.addCash(holder, -charge);
+  books.addCash(books.poolIn(asset), grains);
+  const events: Expected[] = grains === 0n ? [] : [{ name: "interestCharged", asset, debts, ratePpm, grains }];
+  const equity = books.equityOf(books.poolIn(asset));
+  const covered = min(books.unit(asset) - equity, BigInt(books.pools.find((pool) => pool.asset === asset)?.fees ?? 0));
+  if (covered > 0n && (equity < 0n || books.reserve(asset).shares > 0n)) {
+    books.addCash(books.poolIn(asset), covered);
+    events.push({ name: "shortfallCovered", asset, grains: covered });
+  }
+  return [...events, ...payments(books, asset, { timeMs, count: limits.paidMax })];
+}
+
+function payments(books: Books, asset: number, { timeMs, count }: { timeMs: number; count: number }): Expected[] {
+  const staleOf = (holder: Holder): bigint => books.collateralOf(holder, ({ isLive }) => !isLive);
+  const pool = books.poolIn(asset);
+  const unknown = staleOf(pool) + sum(books.borrowersIn(asset).map((each) => max(0n, staleOf(each) - books.equityOf(each))));
+  const isAnyStale = books.listings.some(({ isLive, spot }) => !isLive && spot.quote === asset);
+  if (isAnyStale && 100n * unknown > books.equityOf(pool)) return [];
+  const events: Expected[] = [];
+  const held = BigInt(books.pools.find((each) => each.asset === asset)?.held ?? 0);
+  let [free, value, total] = [min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held), books.equityOf(pool), books.reserve(asset).shares];
+  for (const { owner, shares: asked, dueMs } of books.redemptions.filter((each) => each.asset === asset).slice(0, count)) {
+    if (dueMs > timeMs || free <= 0n) break;
+    const shares = (asked * value) / total <= free ? asked : (free * total) / value;
+    const grains = (shares * value) / total;
+    if (shares > 0n) events.push({ name: "redeemed", owner, asset, grains, shares });
+    if (shares < asked) break;
+    [free, value, total] = [free - grains, value - grains, total - shares];
+  }
+  return events;
+}
+
+/** X113: the event, or the error. */
+export function supplied(books: Books, { asset, offered, timeMs }: { asset: number; offered: bigint; timeMs: number }): Expected | string {
+  const [pool, { shares: total }, unit] = [books.poolIn(asset), books.reserve(asset), books.unit(asset)];
+  if (offered < 10n * unit) return "badAmount";
+  if (books.equityOf(pool) < 0n || (total > 0n && books.equityOf(pool) === 0n)) return "poolInsolvent";
+  const seized = books.holdingsOf(pool).map(({ market, lots }) => ({ ...books.listing(market), lots }));
+  if (seized.some(({ isLive }) => !isLive)) return "indexNotValid";
+  if (total === 0n) return { name: "supplied", grains: offered, shares: offered - unit };
+  const accrued = interestOf(books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs));
+  const value = pool.cash + accrued + sum(seized.map(({ lots, indexValue }) => BigInt(lots) * BigInt(indexValue)));
+  const shares = (offered * total) / value;
+  return shares === 0n || total + shares >= 2n ** 127n ? "badAmount" : { name: "supplied", grains: ceilDiv(shares * value, total), shares };
+}
+
+/** X113: the event, or the error. */
+export function queued(books: Books, given: { owner: AccountId; asset: number; asked: bigint; timeMs: number; periodMs: number }) {
+  const { owner, asset, asked, timeMs, periodMs } = given;
+  const isOwn = (row: { readonly owner: AccountId; readonly asset: number }): boolean => row.owner === owner && row.asset === asset;
+  const held = books.shares.find(isOwn)?.shares ?? 0n;
+  if (asked === 0n || asked > held) return "badAmount";
+  const isSmall = (shares: bigint): boolean =>
+    (shares * max(0n, books.equityOf(books.poolIn(asset)))) / books.reserve(asset).shares < 10n * books.unit(asset);
+  if (!isSmall(held - asked) && isSmall(asked)) return "badAmount";
+  if (books.redemptions.filter(isOwn).length >= 8) return "tooManyRedemptions";
+  return { name: "redemptionQueued", shares: isSmall(held - asked) ? held : asked, dueMs: timeMs - (timeMs % periodMs) + 2 * periodMs };
+}
+
+/** X36, X109: of an account without series. */
+export function maintenanceOf(books: Books, holder: Holder): bigint {
+  const margins = holder.positions.map(({ market, size }) => {
+    const { mark, tickValue, initialPpm } = books.contracts.get(market) as ContractRows;
+    const value = max(size, -size) * BigInt(mark) * BigInt(tickValue);
+    return size === 0n ? 0n : max(5n * books.unit(holder.asset), ceilDiv(value * BigInt(initialPpm >> 1), MILLION));
+  });
+  return sum(margins) + ceilDiv(books.debtOf(holder), 20n);
+}
+
+/** X111: the least price of a sale, in ticks. */
+export function limitOf({ indexValue, lotValue, haircutPpm, spot }: Listing, feePpm: number): bigint {
+  const nearIndex = (BigInt(indexValue) * (MILLION - BigInt(haircutPpm) / 4n)) / MILLION;
+  return ceilDiv(max(nearIndex, (BigInt(lotValue + 1) * MILLION) / (MILLION - BigInt(feePpm)) + 1n), BigInt(spot.tickValue));
+}
+
+export interface Offered {
+  readonly holder: Holder;
+  readonly market: number;
+  readonly lots: bigint;
+}
+
+/** X111: what is offered in these listings, in the order of the fills. */
+export function offers(books: Books, due: readonly Listing[], { feePpm, salesMax }: { feePpm: number; salesMax: number }): Offered[] {
+  const priceOf = (market: number): bigint => limitOf(books.listing(market), feePpm) * BigInt(books.listing(market).spot.tickValue);
+  const dueOf = (holder: Holder) => books.holdingsOf(holder).filter(({ market }) => due.some((each) => each.market === market));
+  const stepOf = ({ asset }: Holder, { market, lots }: { readonly market: number; readonly lots: number }): bigint =>
+    min(BigInt(lots), max(ceilDiv(BigInt(lots), 5n), ceilDiv(1_000n * books.unit(asset), priceOf(market))));
+  const pools = books.reserves.map(({ asset }) => books.poolIn(asset));
+  const seized = pools.flatMap((holder) => dueOf(holder).map((each) => ({ holder, market: each.market, lots: stepOf(holder, each) })));
+  const chosen: (Offered & { readonly covers: bigint })[] = [];
+  const offer = (holder: Holder, wanted: bigint): void => {
+    const worth = ({ market, lots }: { readonly market: number; readonly lots: number }) => lots * books.listing(market).lotValue;
+    const [holding] = dueOf(holder).sort((left, right) => worth(right) - worth(left));
+    if (holding === undefined || chosen.length === salesMax || chosen.some((each) => each.holder === holder)) return;
+    const lots = min(stepOf(holder, holding), ceilDiv(wanted, priceOf(holding.market)));
+    chosen.push({ holder, market: holding.market, lots, covers: min(wanted, lots * priceOf(holding.market)) });
+  };
+  const debtors = pools.flatMap(({ asset }) => books.borrowersIn(asset)).filter((holder) => books.debtOf(holder) > 0n);
+  const by = (measure: (holder: Holder) => bigint) => debtors.toSorted((left, right) => Number(measure(left) - measure(right)) || left.slot - right.slot);
+  for (const holder of by((each) => (1_024n * books.equityOf(each)) / maintenanceOf(books, each)))
+    if (books.equityOf(holder) < maintenanceOf(books, holder)) offer(holder, books.debtOf(holder));
+  for (const { asset, cash } of pools) {
+    for (const holder of by((each) => -books.debtOf(each)).filter((each) => each.asset === asset)) {
+      const excess = books.debtsIn(asset) - max(0n, cash) - sum(chosen.flatMap((each) => (each.holder.asset === asset ? [each.covers] : [])));
+      if (excess > 0n) offer(holder, min(excess, books.debtOf(holder)));
+    }
+  }
+  return [...seized, ...chosen];
+}

@@ -1,0 +1,31 @@
+/** The module against its BigInt model: on random operations, and in a simulated cluster. Each test shows what the model has reached. */
+
+import t from "tap";
+import { runScenario } from "../../../simulator/run.ts";
+import { modules, readCorpusScenario } from "../../../test/support/simulator.ts";
+import { compareLending } from "../sim/comparison.ts";
+
+const EVENTS = ["interestCharged", "collateralSold", "collateralSeized", "redeemed"];
+
+t.test("X38, X39, X108 to X114: random lenders, debtors and prices give the model's results", async (t) => {
+  const runs = [1, 2].map((seed) => compareLending({ seed, steps: 200 }));
+  t.same(
+    runs.map(({ difference }) => difference),
+    [undefined, undefined],
+  );
+  const missing = [...EVENTS, "supplied", "redemptionQueued", "posted", "loan"].filter((name) => !runs.some(({ compared }) => compared.has(name)));
+  t.same(missing, []);
+});
+
+t.test("UP6, DM8, MC1, MC5: lending_plan_members: loans go through a crash under a plan, a state sync and a new validator", async (t) => {
+  let follower;
+  const watched = modules.map((module) =>
+    module.name === "lending" ? { ...module, createFollower: (context) => (follower = module.createFollower(context)) } : module,
+  );
+  const { violation } = runScenario(readCorpusScenario("lending_plan_members").scenario, { modules: watched });
+  t.equal(violation, undefined);
+  t.same(
+    EVENTS.filter((name) => !follower.compared.has(name)),
+    [],
+  );
+});
