@@ -88,6 +88,7 @@ export const MODULES: readonly ModuleEntry[] = [
     api: lending,
     state: () => import("./lending/state/index.ts"),
     node: () => import("./lending/node.ts"),
+    sim: () => import("./lending/sim/index.ts"),
     testnet: () => import("./lending/sim/testnet/index.ts"),
     commands: () => import("./lending/commands/index.ts"),
   },

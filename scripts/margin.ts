@@ -1,6 +1,7 @@
 /** Compares the margin module with its model, or replays a crash: `npm run margin`, see modules/margin/sim/README.md. */
 
 import process from "node:process";
+import { compareLending, STEPS_OF_SEED } from "../modules/lending/sim/comparison.ts";
 import { compareMargin, OPERATIONS_OF_SEED } from "../modules/margin/sim/comparison.ts";
 import { type CrashSummary, replayCrash } from "../modules/margin/sim/crash.ts";
 import { CRASH_SECONDS_MAX, readCrashPrices, readCrashSizes } from "../modules/margin/sim/crash_files.ts";
@@ -31,6 +32,7 @@ const OPTIONS = {
   operations: { type: "string", value: "N", about: `random operations in all (${OPERATIONS})` },
   seed: { type: "string", value: "N", about: `of the first ${OPERATIONS_OF_SEED} operations, or of the accounts of a replay (1)` },
   options: { type: "boolean", about: "compare dated futures, options and vaults too" },
+  lending: { type: "boolean", about: "compare collateral and lending instead; an operation then also takes blocks and seconds" },
   ...CRASH_OPTIONS,
   json: { type: "boolean", about: "the result as one line of JSON on standard output" },
   help: { type: "boolean", short: "h", about: "this text" },
@@ -57,7 +59,7 @@ async function main(args: readonly string[]): Promise<number> {
   const output = createOutput({ json: values.json === true, stdout: process.stdout, stderr: process.stderr, nowMs });
   const isReplay = Object.keys(CRASH_OPTIONS).some((name) => values[name as keyof Values] !== undefined);
   try {
-    const error = isReplay ? await replay(values, seed, output) : compare(values, seed, output);
+    const error = isReplay ? await replay(values, seed, output) : (values.lending === true ? compareLoans : compare)(values, seed, output);
     return error === undefined ? EXIT_CODES.ok : EXIT_CODES.safety;
   } catch (error) {
     throw error instanceof InputError ? usageFailure(error.message) : error;
@@ -88,6 +90,24 @@ function compare(values: Values, first: number, output: Output): string | undefi
   const coverage = `${branches.length - missed.length} of ${branches.length} branches of the rules`;
   output.say(difference ?? `equal: ${total.operations} operations in ${total.blocks} blocks reached ${coverage}, ${seconds} s`);
   output.event({ type: "margin", ...total, seconds, reached, missed, difference: difference ?? null });
+  return difference;
+}
+
+function compareLoans(values: Values, first: number, output: Output): string | undefined {
+  const wanted = integerOf(values.operations, { name: "--operations", min: 1, max: 1e12, fallback: 20 * STEPS_OF_SEED });
+  const compared: Record<string, number> = {};
+  let [operations, difference] = [0, undefined as string | undefined];
+  for (let seed = first; operations < wanted && difference === undefined; seed++) {
+    const steps = Math.min(STEPS_OF_SEED, wanted - operations);
+    output.live(`seed ${seed}, ${operations} operations`);
+    const run = compareLending({ seed, steps });
+    operations += steps;
+    for (const [name, count] of run.compared) compared[name] = (compared[name] ?? 0) + count;
+    if (run.difference !== undefined) difference = `seed ${seed}, ${run.difference}`;
+  }
+  const counts = Object.entries(compared).map(([name, count]) => `${count} ${name}`);
+  output.say(difference ?? `equal: ${operations} operations, with ${counts.join(", ")}`);
+  output.event({ type: "lending", operations, compared, difference: difference ?? null });
   return difference;
 }
 

@@ -17,7 +17,7 @@ const readPools = t.object(lending.queries.pools.output).read;
 const readCollateral = t.object(lending.queries.collateral.output).read;
 
 export function Page({ feed, node }: PageProps) {
-  const chainId = useStore(feed.state).status?.chainId;
+  const chainId = useStore(feed.state).nodes.find(({ status }) => status !== undefined)?.status?.chainId;
   const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
   const catalog = useCatalog(node);
   const pools = useQuery(node, "lending/queries/pools", readPools);

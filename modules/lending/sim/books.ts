@@ -20,12 +20,14 @@ export type Listing = Row<"listings"> & { readonly spot: Market };
 const EVENTS = Object.values(lending.events);
 
 export const sum = (values: readonly (bigint | number)[]): bigint => values.reduce<bigint>((total, each) => total + BigInt(each), 0n);
-export const min = (...values: readonly bigint[]): bigint => values.reduce((least, each) => (each < least ? each : least));
-export const max = (...values: readonly bigint[]): bigint => values.reduce((most, each) => (each > most ? each : most));
+const ascending = (values: bigint[]): bigint[] => values.sort((left, right) => Number(left - right));
+export const min = (...values: bigint[]): bigint => ascending(values)[0] as bigint;
+export const max = (...values: bigint[]): bigint => ascending(values).at(-1) as bigint;
 /** For a dividend from 0 on. */
 export const ceilDiv = (dividend: bigint, divisor: bigint): bigint => (dividend + divisor - 1n) / divisor;
 
-export const moduleNamed = (ledger: Ledger, name: string): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.name === name);
+export const moduleNamed = (ledger: Ledger, name: string): ActiveModule | undefined =>
+  ledger.modules.active.find(({ api }) => api.name === name);
 
 export function eventsOf({ moduleEvents = [] }: Pick<ExecutionResult, "moduleEvents">): LendingEvent[] {
   return moduleEvents

@@ -1,8 +1,8 @@
 /** Runs random lenders, debtors, traders and prices on a ledger, with the follower behind every block. Each operation has a block of its
  *  own, so that the model can say what it must do. A twin from a snapshot must reach the same roots. */
 
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { linked } from "../../../client/operations.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
 import { state as marginState } from "../../margin/state/index.ts";
@@ -20,6 +20,8 @@ const SUBACCOUNTS = [0, 1];
 const PERIOD_SECONDS = 3;
 const LIMITS = { ...LENDING_LIMITS, salesMax: 3, paidMax: 2 };
 
+export const STEPS_OF_SEED = 300;
+
 export interface Comparison {
   readonly difference: string | undefined;
   /** By name, how many events and loans the model has confirmed. */
@@ -30,7 +32,7 @@ class Difference extends Error {}
 
 class FollowedWorld extends LendingWorld {
   /** Undefined while the constructors run. */
-  readonly follower: LendingFollower | undefined = new LendingFollower({ ledger: this.ledger, limits: LIMITS, periodSeconds: PERIOD_SECONDS });
+  readonly follower: LendingFollower | undefined = new LendingFollower({ ledger: this.ledger, limits: LIMITS });
 
   get books(): Books {
     return this.follower?.books as Books;
@@ -53,7 +55,10 @@ class FollowedWorld extends LendingWorld {
 
 export function compareLending({ seed, steps }: { readonly seed: number; readonly steps: number }): Comparison {
   const stream = createStream(seed, "lending comparison");
-  const parameters = { collateral: `ETH/USD:${SPOT}:${stream.pick(["10%", "20%"])}:${stream.pick([60_000, 1_000_000])}`, periodSeconds: PERIOD_SECONDS };
+  const parameters = {
+    collateral: `ETH/USD:${SPOT}:${stream.pick(["10%", "20%"])}:${stream.pick([60_000, 1_000_000])}`,
+    periodSeconds: PERIOD_SECONDS,
+  };
   // With margin's own state named, a failed handler reaches the follower.
   const world = new FollowedWorld({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState });
   const compared = world.follower?.compared as Map<string, number>;
@@ -61,7 +66,9 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
   try {
     world.fundSpot("bob").open("bob", 10 ** 7);
     world.must(["bob", margin.op("giveToFund", { market: BTC, grains: 10 ** 6 * DOLLAR })]);
-    world.must(...DEBTORS.map((name): margin.Plan => [name, ...SUBACCOUNTS.map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const)]));
+    world.must(
+      ...DEBTORS.map((name): margin.Plan => [name, ...SUBACCOUNTS.map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const)]),
+    );
     for (let step = 0; step < steps; step++) {
       if (step % 50 === 10) world.twins.splice(0, Infinity, world.addTwin());
       stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(world, stream, scale);
@@ -170,7 +177,9 @@ function trade(world: FollowedWorld, stream: Stream): void {
   const held = holder.positions[0]?.size ?? 0n;
   const isClosing = held !== 0n && stream.chance(0.4);
   const sign = isClosing ? -Math.sign(Number(held)) : stream.pick([1, -1]);
-  const size = isClosing ? Math.abs(Number(held)) : 1 + Math.floor((Number(before.equityOf(holder)) * stream.between(1, 9)) / (mark * tickValue));
+  const size = isClosing
+    ? Math.abs(Number(held))
+    : 1 + Math.floor((Number(before.equityOf(holder)) * stream.between(1, 9)) / (mark * tickValue));
   const price = Math.round(mark * (1 + sign * stream.pick([0, 0, 0.02, 0.06])));
   const cancel = { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" } as const;
   const { marketEvents } = world.run([
@@ -181,8 +190,11 @@ function trade(world: FollowedWorld, stream: Stream): void {
   world.send("bob", cancel);
   const now = after.at(holder.slot);
   const isExempt = sign * Number(held) <= -size && sign * (price - mark) <= mark / 40;
-  const hasFilled = marketEvents.some((event) => event.type === "fill" && event.market === BTC && event.size === size && event.price === price);
-  if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0) return;
+  const hasFilled = marketEvents.some(
+    (event) => event.type === "fill" && event.market === BTC && event.size === size && event.price === price,
+  );
+  if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0)
+    return;
   const isLent = after.debtOf(now) === 0n || max(0n, after.debtOf(now) - before.debtOf(holder)) < model.creditOf(before, USD);
   if (!isLent || !isCovered(after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
 }

@@ -26,7 +26,6 @@ interface Step {
 export interface Chain {
   readonly ledger: Ledger;
   readonly limits: LendingLimits;
-  readonly periodSeconds: number;
 }
 
 const PERIOD_EVENTS = ["interestCharged", "shortfallCovered", "redeemed"];
@@ -54,7 +53,9 @@ export class LendingFollower {
     const isNewSecond = Math.floor(timeMs / 1_000) > this.#second;
     const isPlain = !isWaiting && !this.#wasWaiting;
     [this.books, this.#wasWaiting, this.#second] = [after, isWaiting, Math.floor(timeMs / 1_000)];
-    const error = failure ? `lending.${failure.handler} failed: ${failure.message}` : (findFailure(ledger, result) ?? findViolation(ledger, after));
+    const error = failure
+      ? `lending.${failure.handler} failed: ${failure.message}`
+      : (findFailure(ledger, result) ?? findViolation(ledger, after));
     if (error !== undefined || before === undefined || before.listings.length !== after.listings.length) return error;
     const step = { before, after, timeMs, result, events: eventsOf(result) };
     return findLotsError(step) ?? (isPlain && isNewSecond ? this.#compareSecond(step) : undefined) ?? this.#compareSales(step);
@@ -70,15 +71,19 @@ export class LendingFollower {
   }
 
   #compareSecond({ before, after, timeMs, result, events }: Step): string | undefined {
-    const { ledger, limits, periodSeconds } = this.#chain;
+    const { ledger, limits } = this.#chain;
+    const periodSeconds = moduleNamed(ledger, lending.name)?.parameters.periodSeconds as number;
     const listings = before.listings.map((each) => model.listingAfter(before, each, { indexValue: indexValueOf(ledger, each), timeMs }));
     for (const [at, wanted] of listings.entries()) {
-      const field = (["lotValue", "indexValue", "isLive", "graceUntilMs"] as const).find((name) => after.listings[at]?.[name] !== wanted[name]);
+      const field = (["lotValue", "indexValue", "isLive", "graceUntilMs"] as const).find(
+        (name) => after.listings[at]?.[name] !== wanted[name],
+      );
       if (field !== undefined) return `X110: ${field} of ${show(after.listings[at])} is ${wanted[field]} in the model`;
     }
     const ofMargin = marginEventsOf(result);
     const closes = ofMargin.flatMap((event) => (event.name === "positionClosed" && event.why !== "takeover" ? [event.why] : []));
-    const hasOthers = closes.some((why) => why !== "bankrupt") || ofMargin.some(({ name }) => name === "toppedUp" || name === "contractSettled");
+    const hasOthers =
+      closes.some((why) => why !== "bankrupt") || ofMargin.some(({ name }) => name === "toppedUp" || name === "contractSettled");
     if (hasOthers || before.series.length + after.series.length > 0) return undefined;
     const moved = before.copy(after, listings);
     const seized = model.seizures(before, moved);
@@ -98,7 +103,10 @@ export class LendingFollower {
     const ofMarkets = decodeMarketEvents(result.events?.bytes ?? new Uint8Array(0)) ?? [];
     const feePpm = Math.max(...(marketsOf(ledger)?.parameters.feeLevels ?? []).flatMap(({ takerPpm, makerPpm }) => [takerPpm, makerPpm]));
     const low = ofMarkets.find(
-      (event) => event.type === "fill" && due.some(({ market }) => market === event.market) && event.seller.id >= SENT_ORDER_ID_FIRST &&
+      (event) =>
+        event.type === "fill" &&
+        due.some(({ market }) => market === event.market) &&
+        event.seller.id >= SENT_ORDER_ID_FIRST &&
         event.price < model.limitOf(after.listing(event.market), feePpm),
     );
     if (low !== undefined) return `X111: ${show(low)} is below the limit`;
@@ -116,7 +124,9 @@ export class LendingFollower {
     const offered = model.offers(books, due, { feePpm, salesMax: limits.salesMax });
     const wanted: model.Expected[] = [];
     for (const { market } of due) {
-      const fills = ofMarkets.flatMap((event) => (event.type === "fill" && event.market === market && event.seller.id >= SENT_ORDER_ID_FIRST ? [event] : []));
+      const fills = ofMarkets.flatMap((event) =>
+        event.type === "fill" && event.market === market && event.seller.id >= SENT_ORDER_ID_FIRST ? [event] : [],
+      );
       const isCutShort = ofMarkets.some((event) => event.type === "gone" && event.id === SENT_ORDER_ID_FIRST + market);
       const filled = sum(fills.map(({ size }) => size));
       const proceeds = sum(fills.map(({ price, size, seller }) => price * size * after.listing(market).spot.tickValue - seller.fee));
@@ -156,8 +166,14 @@ function indexValueOf(ledger: Ledger, { feed, spot }: Listing): bigint {
   const index = indices?.get({ feed });
   if (index?.status !== "valid") return 0n;
   const [base, quote] = [spot.base, spot.quote].map((asset) => ({
-    whole: 10n ** BigInt(ledger.query("asset", asset)?.decimals ?? 0),
-    grain: 10n ** BigInt(marketsOf(ledger)?.assets().find((each) => each.asset === asset)?.grainDigits ?? 0),
+    whole: 10n ** BigInt(ledger.query("assets", { from: asset, count: 1 })[0]?.decimals ?? 0),
+    grain:
+      10n **
+      BigInt(
+        marketsOf(ledger)
+          ?.assets()
+          .find((each) => each.asset === asset)?.grainDigits ?? 0,
+      ),
   })) as [Record<"whole" | "grain", bigint>, Record<"whole" | "grain", bigint>];
   const step = 10n ** BigInt(terms?.get({ feed })?.decimals as number);
   return (BigInt(index.price as number) * BigInt(spot.lot) * base.grain * quote.whole) / (step * base.whole * quote.grain);

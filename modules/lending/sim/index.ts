@@ -3,12 +3,10 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { LENDING_LIMITS } from "../limits.ts";
-import { compareLending } from "./comparison.ts";
+import { compareLending, STEPS_OF_SEED } from "./comparison.ts";
 import { LendingFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { lendingGenesis, PARAMETERS, startLendingTraffic } from "./traffic.ts";
-
-const STEPS_PER_CASE = 300;
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
@@ -22,11 +20,11 @@ export const sim: ModuleSim = {
 
 function mutationCase(index: number): MutationCase {
   const seed = index + 1;
-  const replay = ["scripts/margin.ts", "--lending", "--seed", String(seed), "--operations", String(STEPS_PER_CASE)];
+  const replay = ["scripts/margin.ts", "--lending", "--seed", String(seed), "--operations", String(STEPS_OF_SEED)];
   return {
     name: { index, name: `lending seed ${seed}`, replay },
     run() {
-      const { difference } = compareLending({ seed, steps: STEPS_PER_CASE });
+      const { difference } = compareLending({ seed, steps: STEPS_OF_SEED });
       return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
     },
   };

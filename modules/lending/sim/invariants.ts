@@ -22,7 +22,10 @@ function findCustodyError(ledger: Ledger, books: Books, { account }: ActiveModul
   for (const { market, lots, spot } of books.listings) {
     if (sum(books.holdings.flatMap((each) => (each.market === market ? [each.lots] : []))) !== BigInt(lots))
       return `X38: the holdings of market ${market} do not add up to its ${lots} lots`;
-    const digits = marketsOf(ledger)?.assets().find(({ asset }) => asset === spot.base)?.grainDigits ?? 0;
+    const digits =
+      marketsOf(ledger)
+        ?.assets()
+        .find(({ asset }) => asset === spot.base)?.grainDigits ?? 0;
     const grains = sum(books.listings.flatMap((each) => (each.spot.base === spot.base ? [BigInt(each.lots) * BigInt(each.spot.lot)] : [])));
     const [balance, owed] = [balanceOf(ledger, { account, asset: spot.base }), grains * 10n ** BigInt(digits)];
     if (balance < owed) return `X38: the module has ${balance} of asset ${spot.base}, and owes ${owed}`;
@@ -34,12 +37,16 @@ function findPoolError(books: Books, module: ActiveModule): string | undefined {
   const answer = module.query("pools", {});
   const views = (answer.ok ? answer.output?.pools : []) as readonly Readonly<Record<string, number>>[];
   for (const [index, { asset, shares, leaving }] of books.reserves.entries()) {
-    const [owned, waiting] = [books.shares, books.redemptions].map((rows) => sum(rows.flatMap((row) => (row.asset === asset ? [row.shares] : []))));
+    const [owned, waiting] = [books.shares, books.redemptions].map((rows) =>
+      sum(rows.flatMap((row) => (row.asset === asset ? [row.shares] : []))),
+    );
     if (waiting !== leaving) return `X113: ${waiting} shares wait in the pool of asset ${asset}, which counts ${leaving}`;
-    if (shares > 0n && shares - leaving - (owned as bigint) < books.unit(asset)) return `X113: the pool of asset ${asset} lacks its first unit`;
+    if (shares > 0n && shares - leaving - (owned as bigint) < books.unit(asset))
+      return `X113: the pool of asset ${asset} lacks its first unit`;
     const wanted = { debts: books.debtsIn(asset), credit: creditOf(books, asset), ratePpm: rateOf(books, asset) };
     for (const [name, value] of Object.entries(wanted))
-      if (String(views[index]?.[name]) !== String(value)) return `X39: the pool's ${name} is ${views[index]?.[name]}; the model has ${value}`;
+      if (String(views[index]?.[name]) !== String(value))
+        return `X39: the pool's ${name} is ${views[index]?.[name]}; the model has ${value}`;
   }
   return undefined;
 }

@@ -59,7 +59,9 @@ export function creditOf(books: Books, asset: number): bigint {
 /** X39, X114, X113: the end of a period. It changes `books`. */
 export function endPeriod(books: Books, asset: number, { timeMs, limits }: { timeMs: number; limits: LendingLimits }): Expected[] {
   const [debts, ratePpm, ms] = [books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs)];
-  const charges = books.borrowersIn(asset).map((holder) => [holder, min(interestOf(books.debtOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
+  const charges = books
+    .borrowersIn(asset)
+    .map((holder) => [holder, min(interestOf(books.debtOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
   const grains = sum(charges.map(([, charge]) => charge));
   for (const [holder, charge] of charges) books.addCash(holder, -charge);
   books.addCash(books.poolIn(asset), grains);
@@ -81,7 +83,11 @@ function payments(books: Books, asset: number, { timeMs, count }: { timeMs: numb
   if (isAnyStale && 100n * unknown > books.equityOf(pool)) return [];
   const events: Expected[] = [];
   const held = BigInt(books.pools.find((each) => each.asset === asset)?.held ?? 0);
-  let [free, value, total] = [min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held), books.equityOf(pool), books.reserve(asset).shares];
+  let [free, value, total] = [
+    min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held),
+    books.equityOf(pool),
+    books.reserve(asset).shares,
+  ];
   for (const { owner, shares: asked, dueMs } of books.redemptions.filter((each) => each.asset === asset).slice(0, count)) {
     if (dueMs > timeMs || free <= 0n) break;
     const shares = (asked * value) / total <= free ? asked : (free * total) / value;
@@ -159,12 +165,14 @@ export function offers(books: Books, due: readonly Listing[], { feePpm, salesMax
     chosen.push({ holder, market: holding.market, lots, covers: min(wanted, lots * priceOf(holding.market)) });
   };
   const debtors = pools.flatMap(({ asset }) => books.borrowersIn(asset)).filter((holder) => books.debtOf(holder) > 0n);
-  const by = (measure: (holder: Holder) => bigint) => debtors.toSorted((left, right) => Number(measure(left) - measure(right)) || left.slot - right.slot);
+  const by = (measure: (holder: Holder) => bigint) =>
+    debtors.toSorted((left, right) => Number(measure(left) - measure(right)) || left.slot - right.slot);
   for (const holder of by((each) => (1_024n * books.equityOf(each)) / maintenanceOf(books, each)))
     if (books.equityOf(holder) < maintenanceOf(books, holder)) offer(holder, books.debtOf(holder));
   for (const { asset, cash } of pools) {
     for (const holder of by((each) => -books.debtOf(each)).filter((each) => each.asset === asset)) {
-      const excess = books.debtsIn(asset) - max(0n, cash) - sum(chosen.flatMap((each) => (each.holder.asset === asset ? [each.covers] : [])));
+      const excess =
+        books.debtsIn(asset) - max(0n, cash) - sum(chosen.flatMap((each) => (each.holder.asset === asset ? [each.covers] : [])));
       if (excess > 0n) offer(holder, min(excess, books.debtOf(holder)));
     }
   }

@@ -30,7 +30,10 @@ export const PARAMETERS = { collateral: formatCollateralList([{ feed: "BTC/USD",
 export function lendingGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   if (!namesModule(keys.scenario, lending.name)) return undefined;
   const assets = [FEE_ASSET, asset].map((each) => ({ asset: each, grainDigits: 0, unit: UNIT }));
-  return { spenders: actorsOf(keys), sections: { listings: { assets, markets: [{ base: FEE_ASSET, quote: asset, lot: 100, tickValue: 1 }] } } };
+  return {
+    spenders: actorsOf(keys),
+    sections: { listings: { assets, markets: [{ base: FEE_ASSET, quote: asset, lot: 100, tickValue: 1 }] } },
+  };
 }
 
 export function startLendingTraffic(context: TrafficContext): ModuleTraffic | undefined {
@@ -44,7 +47,8 @@ export function startLendingTraffic(context: TrafficContext): ModuleTraffic | un
       simulatedClient.later(atUs, () => {
         act(turn + 1, atUs + stream.between(1, 2 * PAUSE_US));
         const operations = (ROLES[index] as (typeof ROLES)[number])(stream, turn);
-        if (simulatedClient.openCount < OPEN_MAX) simulatedClient.send({ client: FIRST_CLIENT + index, ...compose(traffic, actor, operations) }, atUs);
+        if (simulatedClient.openCount < OPEN_MAX)
+          simulatedClient.send({ client: FIRST_CLIENT + index, ...compose(traffic, actor, operations) }, atUs);
       });
     };
     act(0, stream.between(1, PAUSE_US));
@@ -70,7 +74,17 @@ function buyerOperations(stream: Stream, turn: number): readonly Operation[] {
     encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }),
     encodeMarketOperation({ type: "deposit", subaccount: 0, asset, grains: 20_000 * UNIT }),
     ...[7_700, 9_300].map((price, at) =>
-      encodeMarketOperation({ type: "place", subaccount: 0, market, side: "buy", mode: "postOnly", price, size: stream.between(5, 30), tillMs: 0, id: 2 * turn + at }),
+      encodeMarketOperation({
+        type: "place",
+        subaccount: 0,
+        market,
+        side: "buy",
+        mode: "postOnly",
+        price,
+        size: stream.between(5, 30),
+        tillMs: 0,
+        id: 2 * turn + at,
+      }),
     ),
   ];
 }

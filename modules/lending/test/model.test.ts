@@ -13,19 +13,22 @@ t.test("X38, X39, X108 to X114: random lenders, debtors and prices give the mode
     runs.map(({ difference }) => difference),
     [undefined, undefined],
   );
-  const missing = [...EVENTS, "supplied", "redemptionQueued", "posted", "loan"].filter((name) => !runs.some(({ compared }) => compared.has(name)));
+  const missing = [...EVENTS, "supplied", "redemptionQueued", "posted", "loan"].filter(
+    (name) => !runs.some(({ compared }) => compared.has(name)),
+  );
   t.same(missing, []);
 });
 
 t.test("UP6, DM8, MC1, MC5: lending_plan_members: loans go through a crash under a plan, a state sync and a new validator", async (t) => {
-  let follower;
+  const followers = [];
+  const kept = (follower) => followers[followers.push(follower) - 1];
   const watched = modules.map((module) =>
-    module.name === "lending" ? { ...module, createFollower: (context) => (follower = module.createFollower(context)) } : module,
+    module.name === "lending" ? { ...module, createFollower: (context) => kept(module.createFollower(context)) } : module,
   );
   const { violation } = runScenario(readCorpusScenario("lending_plan_members").scenario, { modules: watched });
   t.equal(violation, undefined);
   t.same(
-    EVENTS.filter((name) => !follower.compared.has(name)),
+    EVENTS.filter((name) => !followers[0].compared.has(name)),
     [],
   );
 });

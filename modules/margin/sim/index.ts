@@ -17,8 +17,8 @@ export const sim: ModuleSim = {
   createFollower({ ledger, openLedger, used }) {
     // The options module cannot run on the model's store. Its own follower has both models.
     if (used.includes("options")) return undefined;
-    // Nor can the guards, whose follower checks margin's invariants.
-    if (used.includes("guards")) return undefined;
+    // Nor can the guards or lending, whose followers check margin's invariants.
+    if (used.includes("guards") || used.includes("lending")) return undefined;
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },

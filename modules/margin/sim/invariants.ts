@@ -70,6 +70,11 @@ export class Holdings {
     return tally(holder, this.#emptySums()) as bigint;
   }
 
+  /** X38: what its collateral adds to its equity. Undefined: MC5 does not apply to it. */
+  protected coverOf(_holder: Holder): bigint | undefined {
+    return 0n;
+  }
+
   /** Describes the first violated invariant. */
   findError(ledger: Ledger): string | undefined {
     const money = new Map(this.pools.map(({ asset, fees, held }) => [asset, { cash: BigInt(fees - held), funding: 0n }]));
@@ -78,7 +83,8 @@ export class Holdings {
       (money.get(holder.asset) as { cash: bigint }).cash += holder.cash;
       const equity = tally(holder, sums);
       if (equity === undefined) return `MC4: ${nameOf(holder)} has a position in a closed market`;
-      if (equity < 0n) return `MC5: ${nameOf(holder)} has an equity of ${equity}`;
+      const cover = this.coverOf(holder);
+      if (cover !== undefined && equity + cover < 0n) return `MC5: ${nameOf(holder)} has an equity of ${equity + cover}`;
     }
     for (const contract of this.#cleared()) {
       const { market, longs, floor, dust, asset } = contract;

@@ -29,7 +29,7 @@ import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { writeGrains } from "./integers.ts";
 import { LISTENER } from "./listener.ts";
-import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { MARKET, MARKET_ASSET, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { ordersOf } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";

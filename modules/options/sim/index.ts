@@ -17,8 +17,8 @@ export const sim: ModuleSim = {
   genesis: optionsGenesis,
   startTraffic: startOptionsTraffic,
   createFollower({ ledger, openLedger, used }) {
-    // The guards cannot run on the store of margin's model.
-    if (used.includes("guards")) return undefined;
+    // The guards and lending cannot run on the store of margin's model.
+    if (used.includes("guards") || used.includes("lending")) return undefined;
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS, new OptionsFollower(OPTIONS_LIMITS));
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },
