@@ -1,8 +1,9 @@
-/** The module against its BigInt model: on random operations, and in a simulated cluster. Each test shows what the model has reached. */
+/** The module against its BigInt model: on random operations, and in a simulated cluster. Each test shows what its run has reached. */
 
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
 import { modules, readCorpusScenario } from "../../../test/support/simulator.ts";
+import { eventsOf } from "../sim/books.ts";
 import { compareLending } from "../sim/comparison.ts";
 
 const EVENTS = ["interestCharged", "collateralSold", "collateralSeized", "redeemed"];
@@ -20,15 +21,23 @@ t.test("X38, X39, X108 to X114: random lenders, debtors and prices give the mode
 });
 
 t.test("UP6, DM8, MC1, MC5: lending_plan_members: loans go through a crash under a plan, a state sync and a new validator", async (t) => {
-  const followers = [];
-  const kept = (follower) => followers[followers.push(follower) - 1];
-  const watched = modules.map((module) =>
-    module.name === "lending" ? { ...module, createFollower: (context) => kept(module.createFollower(context)) } : module,
-  );
+  const seen = new Set<string>();
+  const watched = modules.map((module) => {
+    if (module.name !== "lending") return module;
+    const createFollower = (context) => {
+      const follower = module.createFollower(context);
+      const follow = (block, result) => {
+        for (const { name } of eventsOf(result)) seen.add(name);
+        return follower.follow(block, result);
+      };
+      return { follow };
+    };
+    return { ...module, createFollower };
+  });
   const { violation } = runScenario(readCorpusScenario("lending_plan_members").scenario, { modules: watched });
   t.equal(violation, undefined);
   t.same(
-    EVENTS.filter((name) => !followers[0].compared.has(name)),
+    EVENTS.filter((name) => !seen.has(name)),
     [],
   );
 });
