@@ -3,8 +3,8 @@
  *  Run: node scripts/bench/lending_bench.ts [debtors] */
 
 import process from "node:process";
-import { eventsOf, LendingWorld, post, supply, withdraw } from "../../modules/lending/test/lending_world.ts";
-import { ETH, type Plan, SPOT, START_PRICE } from "../../modules/margin/test/margin_world.ts";
+import { eventsOf, LendingWorld, post, supply, withdraw } from "../../modules/lending/sim/world.ts";
+import { ETH, type Plan, SPOT, START_PRICE } from "../../modules/margin/sim/world.ts";
 import { medianOf } from "./harness.ts";
 import { loadHasher } from "./ledger_bench.ts";
 

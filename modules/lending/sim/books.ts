@@ -5,8 +5,7 @@ import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.t
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { type Holder, Holdings, type SeriesRow } from "../../margin/sim/invariants.ts";
-import { marginOf } from "../../margin/sim/tables.ts";
-import { rowsOf } from "../../margin/test/conservation.ts";
+import { marginOf, readTable } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";
 
@@ -18,6 +17,8 @@ export type LendingEvent = { [Name in keyof Events]: { readonly name: Name } & V
 export type Listing = Row<"listings"> & { readonly spot: Market };
 
 const EVENTS = Object.values(lending.events);
+
+const rowsOf = readTable as (module: ActiveModule, name: string) => unknown[];
 
 export const sum = (values: readonly (bigint | number)[]): bigint => values.reduce<bigint>((total, each) => total + BigInt(each), 0n);
 const ascending = (values: bigint[]): bigint[] => values.sort((left, right) => Number(left - right));
@@ -47,13 +48,13 @@ export class Books extends Holdings {
 
   /** Undefined until a plan has activated the module. */
   static of(ledger: Ledger): Books | undefined {
-    const tables = moduleNamed(ledger, lending.name)?.tables;
+    const module = moduleNamed(ledger, lending.name);
     const markets = marketsOf(ledger);
-    if (tables === undefined || markets === undefined) return undefined;
-    const read = <Name extends keyof Tables>(name: Name) => rowsOf(tables[name]) as Row<Name>[];
+    if (module === undefined || markets === undefined) return undefined;
+    const read = <Name extends keyof Tables>(name: Name) => rowsOf(module, name) as Row<Name>[];
     const books = new Books().readAll(marginOf(ledger) as ActiveModule);
-    const series = moduleNamed(ledger, "options")?.tables.series;
-    books.series = series === undefined ? [] : (rowsOf(series) as SeriesRow[]);
+    const options = moduleNamed(ledger, "options");
+    books.series = options === undefined ? [] : (rowsOf(options, "series") as SeriesRow[]);
     books.listings = read("listings").map((row) => ({ ...row, spot: markets.market(row.market) as Market }));
     books.holdings = read("holdings");
     books.reserves = read("reserves");

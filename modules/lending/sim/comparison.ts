@@ -5,13 +5,13 @@ import { linked } from "../../../client/operations.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
+import * as margin from "../../margin/sim/world.ts";
 import { state as marginState } from "../../margin/state/index.ts";
-import * as margin from "../../margin/test/margin_world.ts";
 import { LENDING_LIMITS } from "../limits.ts";
-import { LendingWorld, op, post, release } from "../test/lending_world.ts";
 import { type Books, ceilDiv, eventsOf, max } from "./books.ts";
 import { LendingFollower } from "./follower.ts";
 import * as model from "./model.ts";
+import { LendingWorld, op, post, release } from "./world.ts";
 
 const { BTC, DOLLAR, ETH, SPOT, USD, idOf } = margin;
 const DEBTORS = ["alice", "carol", "dave"];

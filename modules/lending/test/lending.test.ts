@@ -1,8 +1,8 @@
 /** The rules of collateral, debts and pools on a real ledger, as traders with an edge would try them. */
 
 import t from "tap";
-import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { eventsOf, LendingWorld, op, post, release, supply, withdraw } from "./lending_world.ts";
+import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/sim/world.ts";
+import { eventsOf, LendingWorld, op, post, release, supply, withdraw } from "../sim/world.ts";
 
 const dollars = (grains) => Math.round(grains / DOLLAR);
 const named = (events, name) => events.filter((event) => event.name === name);

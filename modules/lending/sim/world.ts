@@ -4,7 +4,7 @@
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
-import * as world from "../../margin/test/margin_world.ts";
+import * as world from "../../margin/sim/world.ts";
 import { lending } from "../api.ts";
 import { LENDING_LIMITS, type LendingLimits } from "../limits.ts";
 import { lendingWithLimits } from "../state/index.ts";
