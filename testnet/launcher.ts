@@ -2,7 +2,7 @@
  *  generates keys, and starts when the arguments arrive on standard input as a JSON list. When standard input closes, the testnet has
  *  exited, and the validator exits too.
  *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records facts for the checkers.
- *  `--planted-bugs BUGS` lets modules break their own code. */
+ *  `--planted-bugs BUGS` lets modules break their own code. `--state-sync DISTANCES` shortens those of state sync. */
 
 import { dirname } from "node:path";
 import process from "node:process";
@@ -23,6 +23,7 @@ const FACTS = process.argv.indexOf("--facts");
 /** Makes a builder record its bids. */
 const BID_FACTS = process.argv.indexOf("--bid-facts");
 const PLANTED_BUGS = process.argv.indexOf("--planted-bugs");
+const STATE_SYNC = process.argv.indexOf("--state-sync");
 
 const LOADED = Promise.all([
   import("../node/operator/command_line.ts"),
@@ -36,7 +37,7 @@ async function run(line: string, modules: readonly LaunchedModule[]): Promise<nu
   const [{ runCommandLine }] = await LOADED;
   if (PLANTED_BUGS > 0) await plantBugs(modules, JSON.parse(process.argv[PLANTED_BUGS + 1] ?? ""));
   const args = JSON.parse(line) as string[];
-  return runCommandLine(args, { modules, ...(await withWatch(await withBids(await partsOf(args)))) });
+  return runCommandLine(args, { modules, ...(await withWatch(await withBids(await withStateSync(await partsOf(args))))) });
 }
 
 async function plantBugs(modules: readonly LaunchedModule[], bugs: Readonly<Record<string, number>>): Promise<void> {
@@ -56,6 +57,12 @@ async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<Repla
   if (!process.argv.includes("--unheld-bids")) return parts;
   const { withUnheldBids } = await import("./byzantine/unheld_bids.ts");
   return withUnheldBids(parts);
+}
+
+async function withStateSync(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
+  if (STATE_SYNC < 0) return parts;
+  const { withDistances } = await import("./state_sync_distances.ts");
+  return withDistances(parts, JSON.parse(process.argv[STATE_SYNC + 1] ?? ""));
 }
 
 async function withWatch(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {

@@ -29,6 +29,7 @@ import { createConnections } from "../proxy/connections.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
+import type { StateSyncDistances } from "../state_sync_distances.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
@@ -74,6 +75,8 @@ export interface ChaosRun {
   readonly watches?: readonly Watch[];
   /** For the configuration of every node. */
   readonly forecastStepMs?: number;
+  /** Shorter distances, so that a short run reaches state sync. */
+  readonly stateSync?: StateSyncDistances;
   /** Seeds the random decisions of faults. */
   readonly seed: number;
   /** Routes the connections between validators through a relay, so that they can be reset or frozen. */
@@ -311,9 +314,13 @@ const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined =
 const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
-function clusterPartsOf({ timing, chain, late, watches, checkoutOf, forecastStepMs, smallDisks = [] }: ChaosRun, directory: string) {
+function clusterPartsOf(
+  { timing, chain, late, watches, checkoutOf, forecastStepMs, stateSync, smallDisks = [] }: ChaosRun,
+  directory: string,
+) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
-  return { timing, chain, late, checkoutOf, forecastStepMs, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
+  const launch = stateSync && { launcherArguments: ["--state-sync", JSON.stringify(stateSync)] };
+  return { timing, chain, late, checkoutOf, forecastStepMs, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
 }
 
 function processOptionsOf({ runtime, application, applicationFile, parameters, control, signatures, isDevChain, name }: LiveOptions) {

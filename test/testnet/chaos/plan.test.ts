@@ -21,6 +21,12 @@ function planOf(given: Scenario): ProcessPlan {
   return result.plan;
 }
 
+t.test("planProcesses: real nodes get the distances of state sync only from a scenario that has them", async (t) => {
+  const stateSync = { commonHeightsApart: 32, joiningLead: 64 };
+  t.same(planOf(quiet({ protocol: { ...quiet().protocol, ...stateSync } })).chaos.stateSync, stateSync);
+  t.equal(planOf(quiet()).chaos.stateSync, undefined);
+});
+
 t.test("planProcesses: faults, begun and ended by the commands of a live testnet, over at the heal at the latest", async (t) => {
   const given = quiet({
     faults: [

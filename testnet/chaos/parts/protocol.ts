@@ -1,4 +1,4 @@
-/** Only the protocol settings that genesis holds apply. The others describe simulated nodes. */
+/** Only the protocol settings that genesis holds apply, and the distances of state sync. The others describe simulated nodes. */
 
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { Protocol } from "../../../simulator/scenario/manifest.ts";
@@ -14,8 +14,6 @@ export const protocolPart: ScenarioPart = {
     const optional = [
       "answerBytesMax",
       "newRulesFromHeight",
-      "commonHeightsApart",
-      "joiningLead",
       "checkpointDepth",
       "proofDelayMs",
       "sharedChecks",
@@ -24,4 +22,6 @@ export const protocolPart: ScenarioPart = {
     const only = [...changed, ...optional.filter((name) => protocol[name] !== undefined)];
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
+  chaos: ({ protocol: { commonHeightsApart, joiningLead } }) =>
+    (commonHeightsApart ?? joiningLead) === undefined ? {} : { stateSync: { commonHeightsApart, joiningLead } },
 };

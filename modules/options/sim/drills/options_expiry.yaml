@@ -4,7 +4,7 @@ version: 1
 name: options_expiry
 seed: 3002
 validators: 5
-protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 32, joiningLead: 64 }
 members:
   seats: 4
   changes:
