@@ -216,8 +216,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "bankrupt-equity-to-one-fund",
     rule: "X45",
     file: "losses",
-    find: "losses.map((each) => mulDivFloor(equity, each, loss))",
-    replace: "losses.map((each) => mulDivFloor(0, each, loss))",
+    find: "0 : mulDivFloor(equity, each, loss)",
+    replace: "0 : mulDivFloor(0, each, loss)",
     what: "One fund gets all equity of a bankrupt account, and the others pay for it.",
   },
   {
