@@ -28,7 +28,7 @@ export function Page({ node, route }: PageProps) {
   const moneyText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
     catalog === undefined ? "…" : unitsOf(catalog).amountText(asset, amount);
   const facts = [
-    ["Day", `${numberText(read.today)} (a day lasts ${spanText(read.dayMs)})`],
+    ["Day", `${numberText(read.today)} (a day lasts ${read.dayMs < 1_000 ? `${read.dayMs} ms` : spanText(read.dayMs)})`],
     ["Open accounts", numberText(read.hot)],
     [
       "Cold accounts",
