@@ -69,6 +69,7 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
     world.must(
       ...DEBTORS.map((name): margin.Plan => [name, ...SUBACCOUNTS.map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const)]),
     );
+    if (seed % 4 === 3) exhaustPool(world);
     for (let step = 0; step < steps; step++) {
       if (step % 50 === 10) world.twins.splice(0, Infinity, world.addTwin());
       stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(world, stream, scale);
@@ -82,6 +83,16 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
 
 function check(difference: string | undefined): void {
   if (difference !== undefined) throw new Difference(difference);
+}
+
+/** X114, which chance hardly reaches: a loss beyond a small pool, while the venue has fees. */
+function exhaustPool(world: FollowedWorld): void {
+  world.must(["erin", op("supply", { asset: USD, grains: 100 * DOLLAR })], ["alice", post(2_000)]);
+  world.must(["carol", margin.op("deposit", { asset: USD, grains: 100_000 * DOLLAR })]);
+  world.trade("bob", "alice", 8_000);
+  world.trade("carol", "bob", 500_000);
+  world.second({ [BTC]: 10_900 });
+  world.seconds(9, { [ETH]: 2_000 });
 }
 
 /** Prices slide and jump, the collateral's feed is sometimes silent, and its market sometimes has buyers. */
@@ -147,7 +158,8 @@ function moveCollateral(world: FollowedWorld, stream: Stream): void {
   const held = (holder && books.holdingsOf(holder)[0]?.lots) ?? 0;
   if (holder !== undefined && held > 0 && stream.chance(0.5)) {
     if (stream.chance(0.3)) return void world.send(name, margin.op("deposit", { subaccount, asset: USD, grains: 3_000 * DOLLAR }));
-    const lots = Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]));
+    const spare = Math.min(held, Math.max(1, Math.floor(Number(books.equityOf(holder)) / listing.lotValue)));
+    const lots = stream.pick([spare, Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]))]);
     books.addLots(holder.slot, SPOT, -lots);
     const code = world.send(name, release(lots, subaccount));
     const isAllowed = isCovered(books, holder);
