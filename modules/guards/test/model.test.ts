@@ -69,7 +69,7 @@ function plansOf(stream, world) {
   });
 }
 
-t.test("X56, X68, X69: the module equals its model and keeps the invariants", async (t) => {
+t.test("X56, X68, X69, X120, X121: the module equals its model and keeps the invariants", async (t) => {
   const seen = new Set();
   for (const seed of [1, 2]) {
     const stream = createStream(seed, "guards");
