@@ -43,6 +43,8 @@ export interface NewDividend {
   /** For all holders together. */
   readonly amount: AmountInput;
   readonly recordMs: number;
+  /** Pay although some of the asset lies where it gets nothing: in cold accounts, or as the cash of margin accounts. Default: false. */
+  readonly isPartial?: boolean | undefined;
 }
 
 export interface DividendView {
@@ -50,6 +52,8 @@ export interface DividendView {
   readonly symbol: string;
   readonly amount: AmountView;
   readonly recordMs: number;
+  /** Cold accounts and the cash of margin accounts hold some of the asset, and get nothing unless it leaves them by the record. */
+  readonly isPartial: boolean;
   /** The record is taken, and the payout is under way. */
   readonly isRecorded: boolean;
 }
@@ -63,10 +67,11 @@ export interface SettlementClient {
   decline(offer: number, options?: OperationOptions): Promise<Receipt>;
   /** The proven terms of an open offer. Undefined: there is none with this number. */
   terms(offer: number, options?: ReadOptions): Promise<OfferView | undefined>;
-  /** Up to 256 open offers from or to an account, by default your own, from the number `from` on. They are one node's word. */
+  /** Up to 256 open offers from or to an account, by default your own, from the number `from` on. They are one node's word.
+   *  `firmUntilMs` is the expiry, or an earlier record time of a dividend. */
   offers(
     options?: ReadOptions & { readonly account?: string | undefined; readonly from?: number | undefined },
-  ): Promise<readonly (OfferView & { readonly isFirm: boolean })[]>;
+  ): Promise<readonly (OfferView & { readonly isFirm: boolean; readonly firmUntilMs: number })[]>;
   /** For an issuer: pays in a dividend. It cannot be taken back. */
   dividend(dividend: NewDividend, options?: OperationOptions): Promise<Receipt>;
   /** The dividends that are not paid out yet, and the chain's notice period, as one node reports them. */
@@ -104,15 +109,13 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
       async offers({ account = client.account, from = 0, ...options } = {}) {
         if (account === undefined) throw inputError("Name an `account`, or give the client one.");
         const { value } = orThrow(await raw.offersOf({ account: idOf(account, "account"), from }, options), READ);
-        return Promise.all((value?.offers ?? []).map(async (each) => ({ ...(await offerViewOf(client, each)), isFirm: each.isFirm })));
+        return Promise.all((value?.offers ?? []).map(async ({ isFirm, firmUntilMs, ...each }) => ({ ...(await offerViewOf(client, each)), isFirm, firmUntilMs })));
       },
       async dividend(given, options) {
-        checkKeys(given, ["asset", "amount", "recordMs"], 'dividend({ asset: "ACME", amount: "50000 USD", recordMs })');
+        checkKeys(given, ["asset", "amount", "recordMs", "isPartial"], 'dividend({ asset: "ACME", amount: "50000 USD", recordMs })');
         const [{ asset }, paid] = [await client.asset(given.asset ?? ""), await parseAmount(client, given.amount, "amount")];
-        return client.send(
-          [raw.operations.dividend({ asset, payAsset: paid.asset, amount: paid.units, recordMs: given.recordMs })],
-          options,
-        );
+        const { recordMs, isPartial = false } = given;
+        return client.send([raw.operations.dividend({ asset, payAsset: paid.asset, amount: paid.units, recordMs, isPartial })], options);
       },
       dividends: (options) => dividends(client, raw, options),
       async collect(name, options) {

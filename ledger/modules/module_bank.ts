@@ -6,10 +6,10 @@ import { createLayout } from "../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { t } from "../../types/schema/index.ts";
 import { OPERATION_CODES as CODES, describeCode } from "../../types/transactions/result_codes.ts";
-import { copyWords, isAmountZero } from "../bank/amounts.ts";
+import { copyWords, isAmountZero, readAmount } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { decodeAccountRecord } from "../proofs/account_proof.ts";
-import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
+import { ACCOUNT, ID_WORDS, idText, idWords } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import type { BankCodeName, HolderBank, ObjectBank, WordBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
@@ -136,10 +136,12 @@ function createHolderBank({ accounts: { table }, assets }: LedgerState, frame: F
       frame.spend(BANK_WORK + (table.count >> 6));
       const holders = [];
       for (let slot = 1; slot < table.count; slot++) {
-        if (table.words(slot)[recordOffset(slot) + ACCOUNT.asset] !== asset) continue;
+        const words = table.words(slot);
+        const at = recordOffset(slot);
+        if (words[at + ACCOUNT.asset] !== asset) continue;
         frame.spend(1);
-        const { account, creditsPosted, debitsPosted } = decodeAccountRecord(table.record(slot));
-        if (creditsPosted > debitsPosted) holders.push({ account, amount: creditsPosted - debitsPosted });
+        const amount = readAmount(words, at + ACCOUNT.creditsPosted) - readAmount(words, at + ACCOUNT.debitsPosted);
+        if (amount > 0n) holders.push({ account: idText<AccountId>(words, at + ACCOUNT.id), amount });
       }
       return holders;
     },

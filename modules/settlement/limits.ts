@@ -10,11 +10,9 @@ export const SETTLEMENT_LIMITS = {
   /** Records in a block, and payouts that go on in a block. */
   turnsMax: 4,
   payoutsMax: 256,
-  /** X118: what one payout does in a block: the holdings that it pays, and the slots that it looks at. */
-  holdingsMax: 1_024,
+  /** What one payout does in a block: the holdings, notes or claims that it pays, and the slots that it looks at. */
+  holdingsMax: 1_000,
   slotsMax: 2 ** 18,
-  /** X119: the holders outside subaccounts that one record pays. */
-  accountsMax: 16_384,
 };
 
 export type SettlementLimits = Readonly<typeof SETTLEMENT_LIMITS>;

@@ -29,7 +29,8 @@ function read(line: string): string | undefined {
   const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
   const ran: string[] = [];
   for (const leaf of leavesOf(program)) leaf.action(() => void ran.push(leaf.name()));
-  program.parse(line.split(" "), { from: "user" });
+  const words = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
+  program.parse(words, { from: "user" });
   return ran[0];
 }
 

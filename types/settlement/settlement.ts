@@ -7,6 +7,7 @@ import { t } from "../schema/index.ts";
 
 export const OFFER_DAYS_MAX = 30;
 export const RECORD_DAYS_MAX = 366;
+export const NOTICE_SECONDS_MIN = 86_400;
 /** The least dividend, in units (about dollars) of the asset in which it is paid. */
 export const DIVIDEND_UNITS_MIN = 100;
 /** The most entries in the response to a query. */
@@ -15,10 +16,14 @@ export const LISTED_MAX = 256;
 /** The maker gives one leg and wants the other. */
 const legs = { giveAsset: t.u32, giveAmount: t.u128, wantAsset: t.u32, wantAmount: t.u128 };
 const offer = { ...legs, maker: t.account, taker: t.account, expiryMs: t.u64, deposit: t.u128 };
-const dividend = { payAsset: t.u32, amount: t.u128, recordMs: t.u64 };
+const listedOffer = t.object({ offer: t.u64, ...offer, isFirm: t.bool, firmUntilMs: t.u64 });
+/** `isPartial`: the issuer knows that some holders cannot be paid (X119). */
+const dividend = { payAsset: t.u32, amount: t.u128, recordMs: t.u64, isPartial: t.bool };
+const parameters = { offerDeposit: t.u128, noticeSeconds: t.u32, allowsShortNotice: t.bool };
 const totals = { offers: t.u64, swapped: t.u64, dividends: t.u64 };
 const parties = { offer: t.indexed(t.u64), maker: t.indexed(t.account), taker: t.indexed(t.account) };
 const asset = t.indexed(t.u32);
+const part = { asset, account: t.indexed(t.account), payAsset: t.u32, amount: t.u128, held: t.u128 };
 
 /** The module of offers and dividends in its own units. `settlement` of the SDK wraps it in symbols and decimals. */
 export const settlement = defineModule({
@@ -26,8 +31,8 @@ export const settlement = defineModule({
   name: "settlement",
   version: 1,
   needs: [markets],
-  /** What an open offer locks in the fee asset, and how far ahead a record time must be. */
-  parameters: { offerDeposit: t.u128, noticeSeconds: t.u32 },
+  /** What an open offer locks in the fee asset, and how far ahead a record time must be. Less than a day is for test chains. */
+  parameters,
   tables: {
     offers: { key: { offer: t.u64 }, value: offer, depth: 20, ordered: true },
     expiries: { key: { expiryMs: t.u64, offer: t.u64 }, value: {}, depth: 20, ordered: true },
@@ -45,6 +50,8 @@ export const settlement = defineModule({
     payouts: { key: { asset: t.u32 }, value: {}, depth: 9, ordered: true },
     /** X118: what a holding had at the record, if it has changed before its turn in the payout. */
     notes: { key: { asset: t.u32, slot: t.u32 }, value: { owner: t.account, number: t.u16, grains: t.u64 }, depth: 28, ordered: true },
+    /** X119: what an owner had outside subaccounts at the record, until it is paid. */
+    claims: { key: { asset: t.u32, account: t.account }, value: { held: t.u128 }, depth: 28, ordered: true },
     /** X117: the last offer that was made before an asset's latest record. */
     records: { key: { asset: t.u32 }, value: { offer: t.u64 }, depth: 11, ordered: true },
     totals: { key: {}, value: totals, depth: 4 },
@@ -61,18 +68,19 @@ export const settlement = defineModule({
     swapped: { ...parties, ...legs },
     offerEnded: { ...parties, reason: t.enum("expired", "declined", "lapsed") },
     dividendAnnounced: { asset, ...dividend },
-    recorded: { asset, supply: t.u128 },
-    dividendPaid: { asset, account: t.indexed(t.account), payAsset: t.u32, amount: t.u128, held: t.u128 },
+    recorded: { asset, supply: t.u128, omitted: t.u128 },
+    dividendPaid: part,
+    dividendMissed: part,
     dividendEnded: { asset, payAsset: t.u32, paid: t.u128, returned: t.u128 },
     owing: { account: t.indexed(t.account), asset: t.u32, amount: t.u128 },
   },
   queries: {
-    status: { input: {}, output: { timeMs: t.u64, offerDeposit: t.u128, noticeSeconds: t.u32, open: t.u32, announced: t.u32, ...totals } },
+    status: { input: {}, output: { timeMs: t.u64, ...parameters, open: t.u32, announced: t.u32, ...totals } },
     /** The open offers from the number `from` on: all, or those in which `account` is a party. */
-    openOffers: { input: { from: t.u64 }, output: { offers: t.list(t.object({ offer: t.u64, ...offer, isFirm: t.bool }), LISTED_MAX) } },
+    openOffers: { input: { from: t.u64 }, output: { offers: t.list(listedOffer, LISTED_MAX) } },
     offersOf: {
       input: { account: t.account, from: t.u64 },
-      output: { offers: t.list(t.object({ offer: t.u64, ...offer, isFirm: t.bool }), LISTED_MAX) },
+      output: { offers: t.list(listedOffer, LISTED_MAX) },
     },
     /** By asset, from the number `from` on. */
     openDividends: {
@@ -97,5 +105,6 @@ export const settlement = defineModule({
     dividendTooSmall: `Pay at least ${DIVIDEND_UNITS_MIN} units, which is about as many dollars.`,
     badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone dividends), at most ${RECORD_DAYS_MAX} days ahead.`,
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
+    holdersOmitted: "Cold accounts, margin cash and fee deposits get no dividend, and some of this asset lies there. To pay the others, add --partial.",
   },
 });

@@ -14,9 +14,10 @@ export function addDividends(program: Command): void {
     .argument("<asset>", "a symbol or a number")
     .requiredOption("--amount <amount>", 'for all holders together, such as "50000 USD"')
     .requiredOption("--record <time>", "such as 2027-03-31T16:00Z, or from now on, such as 2d")
-    .action(async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>>) => {
+    .option("--partial", "pay although cold accounts or margin accounts' cash hold some of the asset, and get nothing")
+    .action(async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
       const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
-      const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs }));
+      const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs, isPartial: options.partial }));
       printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs });
     });
   withTrustOptions(program.command("dividends"))
@@ -42,7 +43,7 @@ async function list(options: TrustChoice & JsonChoice): Promise<void> {
     each.symbol,
     each.amount.text,
     timeText(each.recordMs),
-    each.isRecorded ? "paying" : "announced",
+    `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts" : ""}`,
   ]);
   const table =
     rows.length === 0 ? "No dividend is announced." : formatTable([["asset", "amount", "record time", "status"], ...rows], { right: [1] });

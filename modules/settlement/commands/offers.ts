@@ -66,9 +66,9 @@ async function list(name: string, options: TrustChoice & JsonChoice & { readonly
   const from = numberOf(options.first, "--first");
   const account = await resolveAccount(name, { name: "the account", node: options.node });
   const offers = await clientOf(options).use(settlement).settlement.offers({ account, from });
-  const rows = offers.map(({ offer: number, maker, taker, give, want, expiryMs, isFirm }) => {
+  const rows = offers.map(({ offer: number, maker, taker, give, want, firmUntilMs, isFirm }) => {
     const [party, receives, pays] = maker === account ? [`to ${taker}`, want, give] : [`from ${maker}`, give, want];
-    return [`${number}`, receives.text, pays.text, isFirm ? timeText(expiryMs) : "lapsed", party];
+    return [`${number}`, receives.text, pays.text, isFirm ? timeText(firmUntilMs) : "lapsed", party];
   });
   const more = offers.length < LISTED_MAX ? "" : `\nFor more, add: --first ${(offers.at(-1)?.offer ?? 0) + 1}`;
   const table = formatTable([["offer", "receive", "pay", "until", "counterparty"], ...rows], { right: [0, 1, 2] });

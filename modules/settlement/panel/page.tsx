@@ -9,8 +9,8 @@ import { countOf, dateText, numberText, shortHash, spanText } from "../../../cli
 import { t } from "../../../types/schema/index.ts";
 
 const legs = { giveAsset: t.u32, giveAmount: t.u128, wantAsset: t.u32, wantAmount: t.u128 };
-const offer = t.object({ offer: t.u64, ...legs, maker: t.account, taker: t.account, expiryMs: t.u64, isFirm: t.bool });
-const dividend = t.object({ asset: t.u32, payAsset: t.u32, amount: t.u128, recordMs: t.u64, isRecorded: t.bool });
+const offer = t.object({ offer: t.u64, ...legs, maker: t.account, taker: t.account, firmUntilMs: t.u64, isFirm: t.bool });
+const dividend = t.object({ asset: t.u32, payAsset: t.u32, amount: t.u128, recordMs: t.u64, isPartial: t.bool, isRecorded: t.bool });
 const OFFERS = t.object({ offers: t.list(offer, 256) });
 const DIVIDENDS = t.object({ dividends: t.list(dividend, 256) });
 const STATUS = t.object({ timeMs: t.u64, open: t.u32, swapped: t.u64, dividends: t.u64 });
@@ -37,7 +37,7 @@ export function Page({ node }: PageProps) {
             symbolOf(each.asset),
             amountText(each.payAsset, each.amount),
             dateText(each.recordMs),
-            each.isRecorded ? "paying" : "announced",
+            `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts" : ""}`,
           ])}
         />
       </section>
@@ -57,7 +57,7 @@ export function Page({ node }: PageProps) {
               amountText(each.giveAsset, each.giveAmount),
               linkOf(each.taker),
               amountText(each.wantAsset, each.wantAmount),
-              each.isFirm ? spanText(Math.max(0, each.expiryMs - status.timeMs)) : "lapsed",
+              each.isFirm ? spanText(Math.max(0, each.firmUntilMs - status.timeMs)) : "lapsed",
             ])}
         />
       </section>

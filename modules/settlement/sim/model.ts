@@ -49,6 +49,7 @@ export class SettlementModel {
     if (dividend === undefined) return `X53: ${event.name} without a dividend`;
     if (event.name === "recorded") return timeMs < dividend.recordMs ? "X53: a record came early" : this.#record(dividend, event.supply);
     if (event.name === "dividendPaid") return pay(dividend, event);
+    if (event.name === "dividendMissed") return `X119: ${event.account} has missed ${event.amount}`;
     this.dividends.delete(event.asset);
     if (dividend.due?.length !== 0) return `X118: a dividend has ended without paying ${dividend.due?.join(", ")}`;
     const isWhole = event.paid === dividend.paid && event.paid + event.returned === dividend.amount;

@@ -11,7 +11,7 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { settlement } from "../api.ts";
 
-export const PARAMETERS = { offerDeposit: 50n, noticeSeconds: 1 };
+export const PARAMETERS = { offerDeposit: 50n, noticeSeconds: 1, allowsShortNotice: true };
 
 /** Above the numbers of all other clients. */
 const FIRST_CLIENT = 7_000;
@@ -71,7 +71,7 @@ export function startSettlementTraffic(context: TrafficContext): ModuleTraffic {
   }
 
   function announce(afterUs: number): void {
-    const terms = { asset: SECOND_ASSET, payAsset: FEE_ASSET, amount: BigInt(stream.between(1e6, 1e9)) };
+    const terms = { asset: SECOND_ASSET, payAsset: FEE_ASSET, amount: BigInt(stream.between(1e6, 1e9)), isPartial: true };
     const dividend = (nowMs: number) => slotsOf(settlement, "dividend", { ...terms, recordMs: nowMs + stream.between(1_200, 2_500) });
     send(issuer, afterUs, dividend, (_, atUs) => announce(atUs));
   }

@@ -1,5 +1,5 @@
 /** X53 dividends: announcement, record and payout. X117 the record ends orders and offers. X118 a holding is paid for what it had at the
- *  record. X119 all other holders are paid at the record itself. */
+ *  record. X119 all other holders get a claim at the record itself. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
@@ -7,14 +7,15 @@ import type { MarketAsset } from "../../../types/markets/markets.ts";
 import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../../../types/settlement/settlement.ts";
 import type { HeldGrains, HoldingListener } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
-import { type Context, count, DAY_MS, owe, type Payment, payOrOwe, totalsOf, tryPay } from "./context.ts";
-import { holdersOf, isReserved } from "./holders.ts";
+import { type Context, count, DAY_MS, owe, payOrOwe, totalsOf, tryPay } from "./context.ts";
+import { holdersOf, isReserved, NOBODY, omitsHolders } from "./holders.ts";
 
 type Dividend = ValuesOf<typeof settlement.tables.dividends.value>;
+type Payout = { -readonly [K in keyof Dividend]: Dividend[K] };
 
 export function announce(context: Context, input: ValuesOf<typeof settlement.operations.dividend>) {
   const { tables, bank, block, markets, parameters } = context;
-  const { asset, payAsset, amount, recordMs } = input;
+  const { asset, payAsset, amount, recordMs, isPartial } = input;
   if (markets.asset(asset) === undefined) return "notAdmitted";
   if (bank.issuerOf(asset) !== context.sender.id) return "notIssuer";
   if (payAsset === asset || (markets.asset(payAsset)?.unit ?? 0) === 0) return "badPayAsset";
@@ -22,8 +23,9 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   const aheadMs = recordMs - block.timeMs;
   if (aheadMs < Math.max(1, 1_000 * parameters.noticeSeconds) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
   if (tables.dividends.has({ asset })) return "dividendPending";
+  if (!isPartial && omitsHolders(context, asset)) return "holdersOmitted";
   bank.take({ asset: payAsset, amount });
-  tables.dividends.put({ asset }, { payAsset, amount, recordMs, supply: 0n, left: amount, cursor: 0, end: 0 });
+  tables.dividends.put({ asset }, { payAsset, amount, recordMs, isPartial, supply: 0n, left: amount, cursor: 0, end: 0 });
   tables.schedule.put({ recordMs, asset }, {});
   context.emit.dividendAnnounced(input);
   return "ok";
@@ -33,7 +35,7 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
 export function runDividends(context: Context): void {
   const { tables, block, limits, attempt } = context;
   for (const due of dueAt(context, block.timeMs)) if (tables.payouts.count < limits.payoutsMax) attempt(() => record(context, due));
-  for (const { key } of tables.payouts.list({ limit: limits.turnsMax }).entries) attempt(() => payHoldings(context, key.asset));
+  for (const { key } of tables.payouts.list({ limit: limits.turnsMax }).entries) attempt(() => payTurn(context, key.asset));
 }
 
 export function listenerOf(context: Context): HoldingListener {
@@ -59,15 +61,16 @@ const dueAt = ({ tables, limits }: Context, timeMs: number) =>
   tables.schedule.list({ limit: limits.turnsMax }).entries.flatMap(({ key }) => (key.recordMs <= timeMs ? [key] : []));
 
 function record(context: Context, due: { readonly recordMs: number; readonly asset: number }): true {
-  const { tables, markets, limits } = context;
+  const { tables, markets } = context;
   const { asset } = due;
   const { supply, holders } = holdersOf(context, asset);
   const dividend = { ...(tables.dividends.get({ asset }) as Dividend), supply, cursor: 1, end: markets.holdingsEnd() };
-  context.emit.recorded({ asset, supply });
-  for (const { account, amount: held } of holders.slice(0, limits.accountsMax)) {
-    const payment = { account, asset: dividend.payAsset, amount: (dividend.amount * held) / supply };
-    if (payment.amount > 0n && payAccount(context, payment)) dividend.left -= notePaid(context, payment, { asset, held });
+  let omitted = supply - BigInt((markets.asset(asset) as MarketAsset).held) * grainOf(context, asset);
+  for (const [account, held] of holders) {
+    omitted -= held;
+    if (dividend.amount * held >= supply) tables.claims.put({ asset, account }, { held });
   }
+  context.emit.recorded({ asset, supply, omitted });
   if (supply > 0n) endOrders(context, asset, dividend);
   tables.records.put({ asset }, { offer: totalsOf(context).offers });
   tables.dividends.put({ asset }, dividend);
@@ -86,25 +89,46 @@ function endOrders(context: Context, asset: number, { payAsset, amount, supply }
   }
 }
 
-/** One block's turn. The notes come last, because until then they tell the pass over the holdings which ones to skip. */
-function payHoldings(context: Context, asset: number): true {
+/** One block's turn. The notes follow the holdings, because until then they tell the pass which ones to skip. */
+function payTurn(context: Context, asset: number): true {
+  const dividend = { ...(context.tables.dividends.get({ asset }) as Dividend) };
+  const isOver = [passHoldings, payNotes, payClaims].every((step) => step(context, asset, dividend));
+  if (isOver) finish(context, asset, dividend);
+  else context.tables.dividends.put({ asset }, dividend);
+  return true;
+}
+
+/** Like the next two, it updates `dividend`, and returns whether it has nothing left to pay. */
+function passHoldings(context: Context, asset: number, dividend: Payout): boolean {
   const { tables, markets, limits } = context;
-  const dividend = { ...(tables.dividends.get({ asset }) as Dividend) };
   const until = Math.min(dividend.end, dividend.cursor + limits.slotsMax);
   const { found, next } = markets.holdingsOf(asset, { from: dividend.cursor, until, limit: limits.holdingsMax });
   for (const holding of found)
     if (!tables.notes.has({ asset, slot: holding.slot })) dividend.left -= payHolding(context, dividend, holding);
   dividend.cursor = next;
-  const page =
-    next < dividend.end ? undefined : tables.notes.list({ limit: Math.min(1_000, limits.holdingsMax), from: { asset, slot: 0 } });
-  const notes = page?.entries.filter(({ key }) => key.asset === asset);
-  for (const { key, value } of notes ?? []) {
+  return next >= dividend.end;
+}
+
+function payNotes(context: Context, asset: number, dividend: Payout): boolean {
+  const { tables, limits } = context;
+  const notes = tables.notes.list({ limit: limits.holdingsMax, from: { asset, slot: 0 } }).entries.filter(({ key }) => key.asset === asset);
+  for (const { key, value } of notes) {
     dividend.left -= payHolding(context, dividend, { ...key, ...value });
     tables.notes.delete(key);
   }
-  if (notes?.length === 0) finish(context, asset, dividend);
-  else tables.dividends.put({ asset }, dividend);
-  return true;
+  return notes.length < limits.holdingsMax;
+}
+
+function payClaims(context: Context, asset: number, dividend: Payout): boolean {
+  const { tables, limits } = context;
+  const { entries } = tables.claims.list({ limit: limits.holdingsMax, from: { asset, account: NOBODY } });
+  const claims = entries.filter(({ key }) => key.asset === asset);
+  for (const { key, value } of claims) {
+    const amount = (dividend.amount * value.held) / dividend.supply;
+    dividend.left -= payAccount(context, { ...key, ...value, payAsset: dividend.payAsset, amount });
+    tables.claims.delete(key);
+  }
+  return claims.length < limits.holdingsMax;
 }
 
 /** Pays whole grains into the subaccount, or to its owner if it is closed or has no room. Returns what it has paid. */
@@ -114,23 +138,27 @@ function payHolding(context: Context, { payAsset, amount, supply }: Dividend, { 
   const [held, payGrain] = [BigInt(grains) * grainOf(context, asset), grainOf(context, payAsset)];
   const payGrains = (amount * held) / supply / payGrain;
   if (payGrains === 0n) return 0n;
-  const payment = { account: owner, asset: payAsset, amount: payGrains * payGrain };
+  const part = { asset, account: owner, payAsset, amount: payGrains * payGrain, held };
   const isGiven =
     payGrains <= Number.MAX_SAFE_INTEGER && markets.giveFree(markets.subaccountOf(owner, number), payAsset, Number(payGrains));
-  return isGiven || payAccount(context, payment) ? notePaid(context, payment, { asset, held }) : 0n;
+  if (!isGiven) return payAccount(context, part);
+  context.emit.dividendPaid(part);
+  return part.amount;
 }
 
-/** False: the account is not open, and there is no room to note the debt. */
-function payAccount(context: Context, payment: Payment): boolean {
-  if (tryPay(context, payment)) return true;
-  if (context.tables.owed.count >= context.limits.owedByDividendsMax) return false;
-  owe(context, payment, 0n);
-  return true;
-}
-
-function notePaid({ emit }: Context, payment: Payment, of: { readonly asset: number; readonly held: bigint }): bigint {
-  emit.dividendPaid({ ...of, account: payment.account, payAsset: payment.asset, amount: payment.amount });
-  return payment.amount;
+/** Returns what it has paid or noted as owed: nothing if the account is not open, and there is no room for the debt. */
+function payAccount(context: Context, part: ValuesOf<typeof settlement.events.dividendPaid>): bigint {
+  const { tables, limits, emit } = context;
+  const payment = { account: part.account, asset: part.payAsset, amount: part.amount };
+  if (!tryPay(context, payment)) {
+    if (tables.owed.count >= limits.owedByDividendsMax && !tables.owed.has({ asset: payment.asset, account: payment.account })) {
+      emit.dividendMissed(part);
+      return 0n;
+    }
+    owe(context, payment, 0n);
+  }
+  emit.dividendPaid(part);
+  return part.amount;
 }
 
 function finish(context: Context, asset: number, { payAsset, amount, left }: Dividend): void {

@@ -2,11 +2,13 @@
 
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { margin } from "../../../types/margin/margin.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
 import { settlement } from "../api.ts";
 import type { Context } from "./context.ts";
 
-export interface Holder {
+interface Holder {
   readonly account: AccountId;
   readonly amount: bigint;
 }
@@ -15,13 +17,17 @@ const RESERVED_PREFIX = toHex(asciiBytes("sealstone "));
 const MODULE_DIGITS = 7;
 const MODULE_PREFIX = moduleAccountOf(0).slice(0, -2 * MODULE_DIGITS);
 const GIVE_ASSET_WORD = settlement.tables.offers.value.offsets.giveAsset / 4;
-const NOBODY = toHex<AccountId>(new Uint8Array(32));
+export const NOBODY = toHex<AccountId>(new Uint8Array(32));
 
 /** Nobody can sign for the accounts of the kernel and of modules. */
 export const isReserved = (account: AccountId): boolean => account.startsWith(RESERVED_PREFIX);
 
-/** All that is issued of an asset, and its owners outside subaccounts, the largest first. */
-export function holdersOf(context: Context, asset: number): { readonly supply: bigint; readonly holders: readonly Holder[] } {
+/** Whether a record would now find some of the asset where it cannot tell the owners. */
+export const omitsHolders = ({ bank }: Context, asset: number): boolean =>
+  asset === bank.feeAsset || [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
+
+/** All that is issued of an asset, and what its owners have outside subaccounts. */
+export function holdersOf(context: Context, asset: number): { readonly supply: bigint; readonly holders: ReadonlyMap<AccountId, bigint> } {
   const owned = new Map<AccountId, bigint>();
   let supply = 0n;
   for (const held of context.bank.holdersOf(asset)) {
@@ -34,9 +40,7 @@ export function holdersOf(context: Context, asset: number): { readonly supply: b
       left -= amount;
     }
   }
-  const holders = Array.from(owned, ([account, amount]) => ({ account, amount }));
-  const isBefore = (a: Holder, b: Holder): boolean => (a.amount === b.amount ? a.account < b.account : a.amount > b.amount);
-  return { supply, holders: holders.sort((a, b) => (isBefore(a, b) ? -1 : 1)) };
+  return { supply, holders: owned };
 }
 
 function ownersBehind(context: Context, held: Holder, asset: number): readonly Holder[] {

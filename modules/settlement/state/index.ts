@@ -1,12 +1,12 @@
 /** The handlers of settlement: offers (X51), dividends (X53), and what waits to be collected (X116). */
 
 import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
-import { LISTED_MAX } from "../../../types/settlement/settlement.ts";
+import { LISTED_MAX, NOTICE_SECONDS_MIN } from "../../../types/settlement/settlement.ts";
 import { settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
 import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
-import { accept, decline, expireOffers, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
+import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
 
 export const state = settlementWithLimits(SETTLEMENT_LIMITS);
 
@@ -15,7 +15,9 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
   return implement(settlement, (given: Given) => {
     const context: Context = { ...given, limits };
     const { tables, bank, block, sender, parameters } = context;
-    const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer) });
+    if (parameters.noticeSeconds < NOTICE_SECONDS_MIN && !parameters.allowsShortNotice)
+      throw new TypeError(`the parameter "noticeSeconds" must be at least ${NOTICE_SECONDS_MIN}, unless a test chain sets "allowsShortNotice"`);
+    const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer), firmUntilMs: firmUntilMsOf(context, offer) });
     return {
       // A record reads whole tables, and must not fail for their size.
       work: { beginBlock: 2 ** 30 },
@@ -60,11 +62,12 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
         openDividends: ({ from }) => ({
           dividends: tables.dividends
             .list({ limit: LISTED_MAX, from: { asset: from } })
-            .entries.map(({ key, value: { payAsset, amount, recordMs, end } }) => ({
+            .entries.map(({ key, value: { payAsset, amount, recordMs, isPartial, end } }) => ({
               ...key,
               payAsset,
               amount,
               recordMs,
+              isPartial,
               isRecorded: end > 0,
             })),
         }),

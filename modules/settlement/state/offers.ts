@@ -71,6 +71,12 @@ export function isFirm({ tables, block }: Context, { offer, expiryMs, giveAsset,
   return expiryMs > block.timeMs && [giveAsset, wantAsset].every((asset) => offer > (tables.records.get({ asset })?.offer ?? 0));
 }
 
+/** X117: a record that is announced comes before the expiry, if it is earlier. */
+export function firmUntilMsOf({ tables }: Context, { expiryMs, giveAsset, wantAsset }: Offer): number {
+  const announced = [giveAsset, wantAsset].map((asset) => tables.dividends.get({ asset }));
+  return Math.min(expiryMs, ...announced.map((dividend) => (dividend?.end === 0 ? dividend.recordMs : expiryMs)));
+}
+
 function giveBack(context: Context, found: Offer, reason: "expired" | "declined" | "lapsed"): void {
   const { offer, maker, taker } = found;
   close(context, found, { account: maker, asset: found.giveAsset, amount: found.giveAmount });

@@ -1,15 +1,27 @@
 /** The rules of settlement on the real ledger, with the model behind every block. */
 
 import t from "tap";
-import { closeSubaccount, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
-import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
+import { admitAsset, closeSubaccount, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
+import { closeAccount, linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
+import { state as guards } from "../../guards/state/index.ts";
+import { protecting } from "../../guards/test/guards_world.ts";
+import { state as lending } from "../../lending/state/index.ts";
+import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/test/lending_world.ts";
+import * as margin from "../../margin/test/margin_world.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
+import { state as rent } from "../../rent/state/index.ts";
+import { settlement } from "../api.ts";
 import { recordMsOf } from "../commands/dividends.ts";
-import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openWorld, PEOPLE, USD } from "./world.ts";
+import { SETTLEMENT_LIMITS } from "../limits.ts";
+import { eventsOf, postedOf } from "../sim/follower.ts";
+import { settlementWithLimits } from "../state/index.ts";
+import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openWorld, PARAMETERS, PEOPLE, USD } from "./world.ts";
 
 const SALE = { giveAsset: ACME, giveAmount: 100n, wantAsset: USD, wantAmount: 2_500n };
 const BID = { giveAsset: USD, giveAmount: 2_500n, wantAsset: ACME, wantAmount: 100n };
@@ -95,6 +107,10 @@ t.test("X53: only the issuer announces, with notice, and one dividend at a time"
   t.match(chain.events[0], { name: "recorded", fields: { supply: 4_000n } });
 });
 
+t.test("X53: no chain has less than a day of notice unless its plan calls for that", async (t) => {
+  for (const noticeSeconds of [0, 86_399]) t.throws(() => openWorld({ parameters: { noticeSeconds } }), /must be at least 86400/);
+});
+
 t.test("X53, X115, X119, MK21: shares in accounts, orders, offers and debts are each paid once", async (t) => {
   const { chain, offer, has, holds, must, account, announce, payOut, paidTo, events } = openWorld();
   must("ann", deposit({ asset: ACME, grains: 601 }), order("sell", 50, 400));
@@ -105,7 +121,7 @@ t.test("X53, X115, X119, MK21: shares in accounts, orders, offers and debts are 
   announce(44_001n);
   chain.advance(NOTICE_MS);
   payOut();
-  t.same(PEOPLE.map(paidTo), [[4_389n, 6_610n], [22_000n], [1_100n], [9_900n]]);
+  t.same(PEOPLE.map(paidTo), [[6_610n, 4_389n], [22_000n], [1_100n], [9_900n]]);
   t.same([holds("ann", USD), has("ann", USD) - CASH], [661, 4_389n]);
   t.match(chain.tables.owed.get({ asset: USD, account: account("cat") }), { amount: 1_100n });
   t.match(events.at(-1), { name: "dividendEnded", paid: 43_999n, returned: 2n });
@@ -117,6 +133,8 @@ t.test("X117: a record ends offers on both sides, and orders only if the dividen
   must("ann", deposit({ asset: USD, grains: 10_000 }), order("buy", 50, 10));
   for (const legs of [SALE, BID, { ...BID, wantAsset: FEE }]) offer("ann", "bob", legs, 3 * NOTICE_MS);
   announce(39_999n);
+  const days = chain.queries.openOffers({ from: 0 }).offers.map(({ firmUntilMs }) => Math.round((firmUntilMs - chain.timeMs) / NOTICE_MS));
+  t.same(days, [1, 1, 3]);
   chain.advance(NOTICE_MS);
   payOut();
   const accepted = [SALE, BID, { ...BID, wantAsset: FEE }].map((legs, at) => chain.as("bob").accept({ offer: at + 1, ...legs }));
@@ -141,14 +159,14 @@ t.test("X118: moving shares around the record, or closing a subaccount, changes 
   t.same([...PEOPLE.map(paidTo), has("dan", USD) - CASH], [[10_000n], [10_000n], [10_000n], [10_000n], 10_000n]);
 });
 
-t.test("X119: a custodian's owners are paid, at most for what it has, and dust displaces nobody", async (t) => {
-  const api = defineModule({ id: 7, name: "safe", version: 1, operations: { put: { amount: field.u128 } } });
+t.test("X119: a custodian's owners are paid, at most for what it has, and all holders over several blocks", async (t) => {
+  const api = defineModule({ id: 5, name: "safe", version: 1, operations: { put: { amount: field.u128 } } });
   const owners = [];
   const state = implement(api, (context) => ({
     operations: { put: decoded(context, "put", ({ amount }) => context.bank.take({ asset: ACME, amount }) ?? "ok") },
     callbacks: { custodian: { ownersOf: () => owners } },
   }));
-  const world = openWorld({ limits: { accountsMax: 3 }, earlier: [{ state }] });
+  const world = openWorld({ limits: { holdingsMax: 1 }, earlier: [{ state }] });
   world.isModelled = false;
   world.chain.send("ann", slotsOf(api, "put", { amount: 1_000n }));
   world.must("dan", transfer({ to: world.account("cat"), asset: ACME, amount: 999n }));
@@ -156,8 +174,76 @@ t.test("X119: a custodian's owners are paid, at most for what it has, and dust d
   world.announce(4_000n);
   world.chain.advance(NOTICE_MS);
   world.payOut();
-  t.same(PEOPLE.map(world.paidTo), [[900n], [1_000n], [1_999n], []]);
-  t.match(world.events.at(-1), { name: "dividendEnded", returned: 101n });
+  t.same(PEOPLE.map(world.paidTo), [[900n], [1_000n], [1_999n], [1n]]);
+  t.match(world.events[1], { name: "recorded", omitted: 100n });
+  t.match(world.events.at(-1), { name: "dividendEnded", returned: 100n });
+});
+
+t.test("X119: a holder for whose debt there is no room is named", async (t) => {
+  const world = openWorld({ limits: { owedByDividendsMax: 1 } });
+  const { chain, account, events } = world;
+  world.isModelled = false;
+  for (const name of ["ann", "bob"]) {
+    world.must(name, closeAccount({ asset: USD, to: account("cat") }));
+    world.announce(4_000n);
+    chain.advance(NOTICE_MS);
+  }
+  t.same(PEOPLE.slice(0, 2).map(world.paidTo), [[1_000n, 1_000n], [1_000n]]);
+  t.match(events.find(({ name }) => name === "dividendMissed"), { account: account("bob"), amount: 1_000n });
+  t.match(events.at(-1), { name: "dividendEnded", returned: 1_000n });
+});
+
+t.test("X119, CS2: cold holders stop an announcement, nobody goes cold after one, and a revival earns", async (t) => {
+  const world = openWorld({ earlier: [{ state: rent, parameters: { rentPerDay: 0, dayMs: 10 } }] });
+  const { chain, account, announce, must } = world;
+  const evicting = (name) => chain.send("issuer", evict([{ account: account(name), asset: USD }]));
+  const onCash = (isPartial) => announce(4_000n, { asset: USD, payAsset: FEE, isPartial });
+  must("venue", admitAsset({ asset: FEE, grainDigits: 0, unit: 1 }));
+  chain.advance(2_000);
+  t.equal(chain.send("issuer", evict([{ account: account("ann"), asset: ACME }])), "nothingToEvict");
+  t.same([evicting("ann"), evicting("bob"), onCash(false), onCash(true), evicting("cat")], ["ok", "ok", "holdersOmitted", "ok", "nothingToEvict"]);
+  t.match(chain.queries.openDividends({ from: 0 }).dividends, [{ isPartial: true }]);
+  t.equal(chain.send("ann", revive(leavesOf(chain.ledger, account("ann"))[0])), "ok");
+  chain.advance(NOTICE_MS);
+  t.match(chain.events[0], { name: "recorded", fields: { omitted: CASH } });
+  t.same(PEOPLE.map(world.paidTo), [[1_000n], [], [1_000n], [1_000n]]);
+});
+
+t.test("X119, X38, X69: collateral earns once while it is sold or released, whatever its owner's limit; margin's cash does not", async (t) => {
+  const { COIN, USD: DOLLARS, DOLLAR, ETH, idOf } = margin;
+  const later = [
+    { state: guards, parameters: DEFAULT_GUARD_PARAMETERS },
+    { state: settlementWithLimits({ ...SETTLEMENT_LIMITS, holdingsMax: 1 }), parameters: { ...PARAMETERS, noticeSeconds: 1, allowsShortNotice: true } },
+  ];
+  const world = new margin.MarginWorld({ traders: ["lender"], later: [{ state: lending, parameters: LENDING }, ...later] });
+  const events = [];
+  const execute = world.ledger.execute;
+  world.ledger.execute = (block) => {
+    const result = execute(block);
+    events.push(...eventsOf(result.moduleEvents));
+    return result;
+  };
+  const announce = (asset, payAsset, amount) =>
+    world.send("issuer", slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: world.timeMs + 2_000, isPartial: false }));
+  const opening = { type: "subaccountOpen", subaccount: 0 };
+  world.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
+  const funds = [DOLLARS, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }));
+  world.must(["carol", opening, ...funds, protecting(1), margin.order("buy", 100, 7_700, { market: margin.SPOT })]);
+  for (const price of [9_200, 8_500, 7_800, 7_700]) world.second({ [ETH]: price });
+  const issued = -postedOf(world.ledger, idOf("issuer"), COIN);
+  t.equal(announce(COIN, DOLLARS, issued), "ok");
+  world.second();
+  world.addTwin();
+  const ownedBy = (name) => postedOf(world.ledger, idOf(name), COIN);
+  const sold = BigInt(world.ledger.service("markets").holding({ owner: idOf("carol"), number: 0, asset: COIN }).free) - 10n ** 12n;
+  world.run([["bob", release(2_000)]], 2_000);
+  for (let turn = 0; turn < 20; turn++) world.second();
+  const paidTo = (name) => events.filter((each) => each.name === "dividendPaid" && each.account === idOf(name)).map(({ amount }) => amount);
+  t.ok(sold > 0n);
+  t.same(["alice", "bob", "carol"].map(paidTo), [[10n ** 18n - sold], [10n ** 18n], [10n ** 12n + sold, ownedBy("carol")]]);
+  t.match(events.at(-1), { name: "dividendEnded", paid: issued, returned: 0n });
+  world.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
+  t.equal(announce(DOLLARS, 3, BigInt(DOLLAR)), "holdersOmitted");
 });
 
 t.test("X51, X53, X118: random offers, trades and closings agree with the model, also after every snapshot", async (t) => {

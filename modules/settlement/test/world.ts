@@ -16,13 +16,14 @@ import { settlementWithLimits } from "../state/index.ts";
 export const [FEE, ACME, USD] = [1, 2, 3];
 export const DEPOSIT = 7n;
 export const NOTICE_MS = 86_400_000;
+export const PARAMETERS = { offerDeposit: DEPOSIT, noticeSeconds: NOTICE_MS / 1_000, allowsShortNotice: false };
 export const PEOPLE = ["ann", "bob", "cat", "dan"];
 export const CASH = 10n ** 9n;
 
 /** The issuer has given each of PEOPLE 1,000 ACME and CASH. A grain of USD is 10 units, and a lot of ACME 1. */
-export function openWorld({ limits = {}, earlier = [], hasTwin = false } = {}) {
+export function openWorld({ limits = {}, earlier = [], hasTwin = false, parameters = {} } = {}) {
   const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
-  const modules = [{ state: marketsState }, ...earlier, { state, parameters: { offerDeposit: DEPOSIT, noticeSeconds: NOTICE_MS / 1_000 } }];
+  const modules = [{ state: marketsState }, ...earlier, { state, parameters: { ...PARAMETERS, ...parameters } }];
   const chain = openModuleChain(modules);
   const { ledger, account } = chain;
   const follower = createFollower({ ledger, feeAsset: FEE }, ["venue", "issuer", ...PEOPLE].map(account));
@@ -62,7 +63,7 @@ export function openWorld({ limits = {}, earlier = [], hasTwin = false } = {}) {
       chain.as(maker).offer({ ...legs, taker: account(taker), expiryMs: chain.timeMs + validMs }),
     /** `chain.advance(NOTICE_MS)` then takes the record. */
     announce: (amount, changes = {}, sender = "issuer") =>
-      chain.as(sender).dividend({ asset: ACME, payAsset: USD, amount, recordMs: chain.timeMs + 1 + NOTICE_MS, ...changes }),
+      chain.as(sender).dividend({ asset: ACME, payAsset: USD, amount, recordMs: chain.timeMs + 1 + NOTICE_MS, isPartial: false, ...changes }),
     payOut() {
       for (let left = 100; chain.tables.payouts.count > 0; left--) {
         assert.ok(left > 0, "a payout ends");

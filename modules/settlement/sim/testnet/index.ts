@@ -21,7 +21,7 @@ export const testnet: ModuleTestnet<SettlementSettings> = {
     dividends: { type: "string", value: "N", about: "dividends on the second asset, one after another, each announced 4 s ahead (0)" },
   },
   help: { example: "sealstone testnet --offers 200 --dividends 3 --duration 30  # delivery versus payment, and dividends" },
-  parameters: { offerDeposit: 1_000_000n, noticeSeconds: 1 },
+  parameters: { offerDeposit: 1_000_000n, noticeSeconds: 1, allowsShortNotice: true },
   plan(values, { application }) {
     const numberOf = (name: string, max: number): number =>
       integerOf(values[name] as string | undefined, { name: `--${name}`, min: 0, max, fallback: 0 });

@@ -26,7 +26,7 @@ type Pair = Readonly<Record<"maker" | "taker", Dealer>>;
 
 /** Neither leg is the fee asset, so fees and dividends leave these balances alone. */
 const LEGS = { giveAsset: FEE_ASSET + 1, giveAmount: 1_000_000n, wantAsset: FEE_ASSET + 2, wantAmount: 2_500_000n };
-const DIVIDEND = { asset: LEGS.giveAsset, payAsset: FEE_ASSET, amount: 10_000n * BigInt(UNIT) };
+const DIVIDEND = { asset: LEGS.giveAsset, payAsset: FEE_ASSET, amount: 10_000n * BigInt(UNIT), isPartial: true };
 const [VALID_MS, NOTICE_MS, EVERY_MS] = [10_000, 4_000, 150];
 const BATCH_MAX = 60;
 
