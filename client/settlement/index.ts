@@ -109,7 +109,13 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
       async offers({ account = client.account, from = 0, ...options } = {}) {
         if (account === undefined) throw inputError("Name an `account`, or give the client one.");
         const { value } = orThrow(await raw.offersOf({ account: idOf(account, "account"), from }, options), READ);
-        return Promise.all((value?.offers ?? []).map(async ({ isFirm, firmUntilMs, ...each }) => ({ ...(await offerViewOf(client, each)), isFirm, firmUntilMs })));
+        return Promise.all(
+          (value?.offers ?? []).map(async ({ isFirm, firmUntilMs, ...each }) => ({
+            ...(await offerViewOf(client, each)),
+            isFirm,
+            firmUntilMs,
+          })),
+        );
       },
       async dividend(given, options) {
         checkKeys(given, ["asset", "amount", "recordMs", "isPartial"], 'dividend({ asset: "ACME", amount: "50000 USD", recordMs })');

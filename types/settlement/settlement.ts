@@ -105,6 +105,7 @@ export const settlement = defineModule({
     dividendTooSmall: `Pay at least ${DIVIDEND_UNITS_MIN} units, which is about as many dollars.`,
     badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone dividends), at most ${RECORD_DAYS_MAX} days ahead.`,
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
-    holdersOmitted: "Cold accounts, margin cash and fee deposits get no dividend, and some of this asset lies there. To pay the others, add --partial.",
+    holdersOmitted:
+      "Cold accounts, margin cash and fee deposits get no dividend, and some of this asset lies there. To pay the others, add --partial.",
   },
 });

@@ -15,11 +15,13 @@ export function addDividends(program: Command): void {
     .requiredOption("--amount <amount>", 'for all holders together, such as "50000 USD"')
     .requiredOption("--record <time>", "such as 2027-03-31T16:00Z, or from now on, such as 2d")
     .option("--partial", "pay although cold accounts or margin accounts' cash hold some of the asset, and get nothing")
-    .action(async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
-      const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
-      const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs, isPartial: options.partial }));
-      printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs });
-    });
+    .action(
+      async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
+        const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
+        const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs, isPartial: options.partial }));
+        printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs });
+      },
+    );
   withTrustOptions(program.command("dividends"))
     .description("list the dividends that are not paid out yet")
     .action((options: TrustChoice & JsonChoice) => orFail(list(options)));

@@ -60,7 +60,8 @@ function findImbalance(
   const offers = entriesOf<{ readonly deposit: bigint }>(tables.offers as TableReader);
   const [open, counts] = [model.offers.size, [offers.length, tables.expiries?.count, (tables.parties?.count ?? 0) / 2]];
   if (counts.some((count) => count !== open)) return `X51: ${open} offers are open, and the tables have ${counts}`;
-  if (model.dividends.size === 0 && (tables.notes?.count !== 0 || tables.claims?.count !== 0)) return "X118: notes or claims have outlived their dividend";
+  if (model.dividends.size === 0 && (tables.notes?.count !== 0 || tables.claims?.count !== 0))
+    return "X118: notes or claims have outlived their dividend";
   const locked = model.locked();
   const deposits = [...offers, ...owed].map(({ deposit }) => ({ asset: feeAsset, amount: deposit }));
   for (const { asset, amount } of [...owed, ...deposits]) locked.set(asset, (locked.get(asset) ?? 0n) + amount);

@@ -16,7 +16,9 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
     const context: Context = { ...given, limits };
     const { tables, bank, block, sender, parameters } = context;
     if (parameters.noticeSeconds < NOTICE_SECONDS_MIN && !parameters.allowsShortNotice)
-      throw new TypeError(`the parameter "noticeSeconds" must be at least ${NOTICE_SECONDS_MIN}, unless a test chain sets "allowsShortNotice"`);
+      throw new TypeError(
+        `the parameter "noticeSeconds" must be at least ${NOTICE_SECONDS_MIN}, unless a test chain sets "allowsShortNotice"`,
+      );
     const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer), firmUntilMs: firmUntilMsOf(context, offer) });
     return {
       // A record reads whole tables, and must not fail for their size.

@@ -38,7 +38,12 @@ async function openNetwork(t) {
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
   const plan = async (venue) => {
     const markets = plannedMarketsOf({ ...DEFAULT_MARKET_FIGURES, venue, subaccountFee: 1_000n });
-    return { name: "genesis", sequence: 0, height: 0, modules: [markets, plannedModuleOf(api, { offerDeposit: 5n, noticeSeconds: 1, allowsShortNotice: true })] };
+    return {
+      name: "genesis",
+      sequence: 0,
+      height: 0,
+      modules: [markets, plannedModuleOf(api, { offerDeposit: 5n, noticeSeconds: 1, allowsShortNotice: true })],
+    };
   };
   const network = { validators: 1, builders: 0, accounts: 2, takesBids: false, application: "ledger", receipts: true, plan };
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 100 };

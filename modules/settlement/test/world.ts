@@ -63,7 +63,9 @@ export function openWorld({ limits = {}, earlier = [], hasTwin = false, paramete
       chain.as(maker).offer({ ...legs, taker: account(taker), expiryMs: chain.timeMs + validMs }),
     /** `chain.advance(NOTICE_MS)` then takes the record. */
     announce: (amount, changes = {}, sender = "issuer") =>
-      chain.as(sender).dividend({ asset: ACME, payAsset: USD, amount, recordMs: chain.timeMs + 1 + NOTICE_MS, isPartial: false, ...changes }),
+      chain
+        .as(sender)
+        .dividend({ asset: ACME, payAsset: USD, amount, recordMs: chain.timeMs + 1 + NOTICE_MS, isPartial: false, ...changes }),
     payOut() {
       for (let left = 100; chain.tables.payouts.count > 0; left--) {
         assert.ok(left > 0, "a payout ends");
