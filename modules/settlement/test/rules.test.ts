@@ -10,8 +10,8 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { state as guards } from "../../guards/state/index.ts";
 import { protecting } from "../../guards/test/guards_world.ts";
-import { state as lending } from "../../lending/state/index.ts";
 import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/sim/world.ts";
+import { state as lending } from "../../lending/state/index.ts";
 import * as margin from "../../margin/test/margin_world.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
@@ -215,49 +215,47 @@ t.test("X119, CS2: cold holders stop an announcement, nobody goes cold after one
   t.same(PEOPLE.map(world.paidTo), [[1_000n], [], [1_000n], [1_000n]]);
 });
 
-t.test(
-  "X119, X38, X69: collateral earns once while it is sold or released, whatever its owner's limit; margin's cash does not",
-  async (t) => {
-    const { COIN, USD: DOLLARS, DOLLAR, ETH, idOf } = margin;
-    const later = [
-      { state: guards, parameters: DEFAULT_GUARD_PARAMETERS },
-      {
-        state: settlementWithLimits({ ...SETTLEMENT_LIMITS, holdingsMax: 1 }),
-        parameters: { ...PARAMETERS, noticeSeconds: 1, allowsShortNotice: true },
-      },
-    ];
-    const world = new margin.MarginWorld({ traders: ["lender"], later: [{ state: lending, parameters: LENDING }, ...later] });
-    const events = [];
-    const execute = world.ledger.execute;
-    world.ledger.execute = (block) => {
-      const result = execute(block);
-      events.push(...eventsOf(result.moduleEvents));
-      return result;
-    };
-    const announce = (asset, payAsset, amount) =>
-      world.send("issuer", slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: world.timeMs + 2_000, isPartial: false }));
-    const opening = { type: "subaccountOpen", subaccount: 0 };
-    world.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
-    const funds = [DOLLARS, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }));
-    world.must(["carol", opening, ...funds, protecting(1), margin.order("buy", 100, 7_700, { market: margin.SPOT })]);
-    for (const price of [9_200, 8_500, 7_800, 7_700]) world.second({ [ETH]: price });
-    const issued = -postedOf(world.ledger, idOf("issuer"), COIN);
-    t.equal(announce(COIN, DOLLARS, issued), "ok");
-    world.second();
-    world.addTwin();
-    const ownedBy = (name) => postedOf(world.ledger, idOf(name), COIN);
-    const sold = BigInt(world.ledger.service("markets").holding({ owner: idOf("carol"), number: 0, asset: COIN }).free) - 10n ** 12n;
-    world.run([["bob", release(2_000)]], 2_000);
-    for (let turn = 0; turn < 20; turn++) world.second();
-    const paidTo = (name) =>
-      events.filter((each) => each.name === "dividendPaid" && each.account === idOf(name)).map(({ amount }) => amount);
-    t.ok(sold > 0n);
-    t.same(["alice", "bob", "carol"].map(paidTo), [[10n ** 18n - sold], [10n ** 18n], [10n ** 12n + sold, ownedBy("carol")]]);
-    t.match(events.at(-1), { name: "dividendEnded", paid: issued, returned: 0n });
-    world.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
-    t.equal(announce(DOLLARS, 3, BigInt(DOLLAR)), "holdersOmitted");
-  },
-);
+t.test("X119, X38, X69: collateral earns once, whatever its owner's limit, and margin's cash stops an announcement", async (t) => {
+  const { COIN, USD: DOLLARS, DOLLAR, ETH, idOf } = margin;
+  const later = [
+    {
+      state: settlementWithLimits({ ...SETTLEMENT_LIMITS, holdingsMax: 1 }),
+      parameters: { ...PARAMETERS, noticeSeconds: 1, allowsShortNotice: true },
+    },
+  ];
+  const world = new margin.MarginWorld({
+    traders: ["lender"],
+    later: [{ state: lending, parameters: LENDING }, ...later, { state: guards, parameters: DEFAULT_GUARD_PARAMETERS }],
+  });
+  const events = [];
+  const execute = world.ledger.execute;
+  world.ledger.execute = (block) => {
+    const result = execute(block);
+    events.push(...eventsOf(result.moduleEvents));
+    return result;
+  };
+  const announce = (asset, payAsset, amount) =>
+    world.send("issuer", slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: world.timeMs + 2_000, isPartial: false }));
+  const opening = { type: "subaccountOpen", subaccount: 0 };
+  world.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
+  const funds = [DOLLARS, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }));
+  world.must(["carol", opening, ...funds, protecting(1), margin.order("buy", 100, 7_700, { market: margin.SPOT })]);
+  for (const price of [9_200, 8_500, 7_800, 7_700]) world.second({ [ETH]: price });
+  const issued = -postedOf(world.ledger, idOf("issuer"), COIN);
+  t.equal(announce(COIN, DOLLARS, issued), "ok");
+  world.second();
+  world.addTwin();
+  const ownedBy = (name) => postedOf(world.ledger, idOf(name), COIN);
+  const sold = BigInt(world.ledger.service("markets").holding({ owner: idOf("carol"), number: 0, asset: COIN }).free) - 10n ** 12n;
+  world.run([["bob", release(2_000)]], 2_000);
+  for (let turn = 0; turn < 20; turn++) world.second();
+  const paidTo = (name) => events.filter((each) => each.name === "dividendPaid" && each.account === idOf(name)).map(({ amount }) => amount);
+  t.ok(sold > 0n);
+  t.same(["alice", "bob", "carol"].map(paidTo), [[10n ** 18n - sold], [10n ** 18n], [10n ** 12n + sold, ownedBy("carol")]]);
+  t.match(events.at(-1), { name: "dividendEnded", paid: issued, returned: 0n });
+  world.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
+  t.equal(announce(DOLLARS, 3, BigInt(DOLLAR)), "holdersOmitted");
+});
 
 t.test("X51, X53, X118: random offers, trades and closings agree with the model, also after every snapshot", async (t) => {
   const world = openWorld({ limits: { holdingsMax: 1, slotsMax: 1, expiriesMax: 1 }, hasTwin: true });
