@@ -211,8 +211,7 @@ export const options = defineModule({
     notVenueKey: "Only one of the venue's keys lists series.",
     perpetualNotFound: "Series belong to a perpetual that is not settling. Name its market, or have the venue open one on this feed.",
     badExpiry: `Give a whole second that is further ahead than the settlement window, and at most ${bounds.TENOR_DAYS_MAX} days.`,
-    badStrikes:
-      "Give a future or at least one strike. Strikes ascend from 1 tick and below 2^29, at which a lot is worth below 2^40 grains.",
+    badStrikes: `Give a future or at least one strike. Strikes ascend from 1 tick to ${bounds.STRIKE_MARKS_MAX} times the index, below 2^29 ticks and 2^40 grains a lot.`,
     seriesExists: "All of these series are listed already.",
     noRoom: `A chain has at most ${bounds.SERIES_MAX} series in ${bounds.EXPIRIES_MAX} expiries, lists as many in a day, and bounds markets and accounts. Try again later.`,
     badSurfaces: `Give 1 to ${bounds.REPORT_SURFACES_MAX} surfaces by ascending feed and expiry, with a forward above 0 and volatilities from 1% to 1,000%.`,

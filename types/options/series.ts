@@ -10,6 +10,8 @@ export const EXPIRIES_MAX = 128;
 export const LISTED_STRIKES_MAX = 64;
 export const REPORT_SURFACES_MAX = 16;
 export const LISTED_VAULTS_MAX = 100;
+/** X93: the highest strike, as a multiple of the perpetual's mark when it is listed. */
+export const STRIKE_MARKS_MAX = 10;
 /** How far ahead an expiry may lie. */
 export const TENOR_DAYS_MAX = 731;
 const HIGHER_POINTS = [0.125, 0.25, 0.375, 0.5, 0.625, 0.75, 0.875, 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 4, 6];

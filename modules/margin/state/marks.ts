@@ -88,7 +88,7 @@ function moveOf(
 ): Move | undefined {
   const { timeMs } = store.context.block;
   const hasGap = timeMs - lastMs >= GAP_MS || (mark !== undefined && timeMs - contract.validMs >= GAP_MS);
-  if (hasGap && contract.longs > 0) contract.graceUntilMs = timeMs + GRACE_MS;
+  if (hasGap && [contract, ...store.series.of(contract)].some(({ longs }) => longs > 0)) contract.graceUntilMs = timeMs + GRACE_MS;
   if (mark === undefined) return undefined;
   contract.validMs = timeMs;
   if (timeMs < contract.graceUntilMs) return undefined;

@@ -4,12 +4,14 @@
 import { WHOLE_SHARE_PPM } from "../../../types/margin/contracts.ts";
 import { SHARE_UNITS_MIN } from "../limits.ts";
 import { addCash, changePosition } from "./bookings.ts";
+import { debtNeedOf } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract, Leg } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
+  debtOf,
   discountOf,
   equityOf,
   initialOf,
@@ -116,7 +118,7 @@ function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: n
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;
-    const isCovered = equityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders");
+    const isCovered = equityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtNeedOf(debtOf(taker));
     return store.whyNoPositions(taker, opened) ?? rules.whyNotHeld(taker) ?? (isCovered ? undefined : "marginTooLow");
   }
   let initial = initialOf(taker);

@@ -61,6 +61,15 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     what: "Open orders in several series each use the same free margin.",
   },
   {
+    name: "bought-options-need-no-margin",
+    rule: "X40",
+    file: "modules/options/state/portfolio.ts",
+    find: "Math.max(bought, worstLossOf(",
+    replace: "Math.max(0, worstLossOf(",
+    what: "A bought call and put pass to the fund without equity, and a friend buys them back at its discount.",
+    test: "modules/options/test/portfolio.test.ts",
+  },
+  {
     name: "vault-sells-cheaply",
     rule: "X67",
     file: "modules/options/state/vaults.ts",

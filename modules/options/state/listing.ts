@@ -1,12 +1,12 @@
 /** X93: the venue lists series, and settles an expiry early. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { decodeWords, STRIKE_BYTES, TENOR_DAYS_MAX } from "../../../types/options/series.ts";
+import { decodeWords, STRIKE_BYTES, STRIKE_MARKS_MAX, TENOR_DAYS_MAX } from "../../../types/options/series.ts";
 import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
 import { DAY_MS } from "../limits.ts";
 import type { ExpiryKey, ExpiryRecord, Input, Outcome, Parts } from "./context.ts";
 import { putExpiry } from "./marks.ts";
-import { allSeries, expiriesOf, type Series } from "./series.ts";
+import { allSeries, type Series } from "./series.ts";
 
 const UNMARKED: ExpiryRecord = {
   status: "stale",
@@ -36,7 +36,7 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
   if (record?.status === "settling") return "badExpiry";
   const wanted = wantedOf(contract, input);
   if (wanted === undefined) return "badStrikes";
-  const listed = allSeries(parts).filter((series) => series.perpetual === contract && series.expiryMs === expiryMs);
+  const listed = seriesOf(parts, key);
   const added = wanted.filter(({ kind, strike }) => !listed.some((series) => series.kind === kind && series.strike === strike));
   if (added.length === 0) return "seriesExists";
   const day = Math.floor(block.timeMs / DAY_MS);
@@ -50,20 +50,28 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
 }
 
 export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): Outcome {
-  const { venue } = parts.context;
-  const expiry = expiriesOf(parts).find(({ key }) => key.perpetual === perpetual && key.expiryMs === expiryMs);
-  if (expiry === undefined || expiry.record.status === "settling") return "expiryNotFound";
-  if (!venue.isApproved() && !(venue.isGuardian() && expiry.series.every(({ longs }) => longs === 0))) return "notApproved";
-  for (const { market } of expiry.series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
-  putExpiry(parts, expiry, { ...expiry.record, status: "settling" });
+  const { venue, tables } = parts.context;
+  const key = { perpetual, expiryMs };
+  const record = tables.surfaces.get(key);
+  if (record === undefined || record.status === "settling") return "expiryNotFound";
+  // Anybody can send this, so a refusal must not cost a scan.
+  if (!venue.isApproved() && !venue.isGuardian()) return "notApproved";
+  const series = seriesOf(parts, key);
+  if (!venue.isApproved() && series.some(({ longs }) => longs > 0)) return "notApproved";
+  for (const { market } of series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
+  putExpiry(parts, { key, record, series }, { ...record, status: "settling" });
   return "ok";
 }
 
+const seriesOf = (parts: Parts, { perpetual, expiryMs }: ExpiryKey): Series[] =>
+  allSeries(parts).filter((series) => series.perpetual.market === perpetual && series.expiryMs === expiryMs);
+
 /** In the order of their markets. Undefined if there is none, or if a strike is out of order or range. */
-function wantedOf({ listing }: Contract, { hasFuture, kinds, strikes: bytes }: Input<"list">): Wanted[] | undefined {
+function wantedOf({ listing, price }: Contract, { hasFuture, kinds, strikes: bytes }: Input<"list">): Wanted[] | undefined {
   const strikes = decodeWords(bytes);
+  const strikeMax = price.mark === 0 ? MARK_MAX : STRIKE_MARKS_MAX * price.mark;
   const isValid = (strike: number, at: number): boolean =>
-    strike > (strikes[at - 1] ?? 0) && strike < MARK_MAX && strike * listing.tickValue < LOT_VALUE_MAX;
+    strike > (strikes[at - 1] ?? 0) && strike <= strikeMax && strike < MARK_MAX && strike * listing.tickValue < LOT_VALUE_MAX;
   if (bytes.length % STRIKE_BYTES !== 0 || !strikes.every(isValid) || (!hasFuture && strikes.length === 0)) return undefined;
   const listedOptions = strikes.flatMap((strike) => KINDS[kinds].map((kind) => ({ kind, strike })));
   return hasFuture ? [{ kind: "future", strike: 0 }, ...listedOptions] : listedOptions;

@@ -121,20 +121,28 @@ function sumLosses(positions: readonly Held[], perpetual: Contract, prices: Pric
 
 function portfolioMarginOf(positions: readonly Held[], perpetual: Contract, prices: Prices): number {
   const least = (margin.POSITION_UNITS_MIN / 2) * perpetual.pool.unit;
-  let maintenance = worstLossOf(sumLosses(positions, perpetual, prices), 1);
+  let additions = 0;
+  let bought = 0;
   for (const position of positions) {
     const { contract, size } = position;
-    if (!counts(position, perpetual) || (contract.isOption && size > 0)) continue;
-    maintenance += Math.max(least, additionOf(contract, size, priceOf(contract, prices)));
+    if (!counts(position, perpetual)) continue;
+    const price = priceOf(contract, prices);
+    if (contract.isOption && size > 0) bought += leastLossOf(contract, size, price);
+    else additions += Math.max(least, additionOf(contract, size, price));
   }
-  return maintenance;
+  return Math.max(bought, worstLossOf(sumLosses(positions, perpetual, prices), 1)) + additions;
+}
+
+/** Bought options can hedge each other in every scenario, and still lose their time value or cost the fund its discount (X99). */
+function leastLossOf(contract: Contract, size: number, price: Price): number {
+  return contract.isOption && size > 0 ? Math.min(size * price.lotValue, additionOf(contract, -size, price)) : 0;
 }
 
 const priceOf = (contract: Contract, prices: Prices): Price => (prices === "price" ? contract.price : contract.watched);
 
-/** For what the scenarios miss: 1 % of the forward of sold options, and m/4 of futures and perpetuals. */
+/** For what the scenarios miss: 1 % of the forward of sold options, and m/2 of futures and perpetuals. */
 function additionOf(contract: Contract, size: number, price: Price): number {
-  if (!contract.isOption) return margin.rateCeil(Math.abs(size) * price.lotValue, contract.maintenancePpm >>> 2);
+  if (!contract.isOption) return margin.rateCeil(Math.abs(size) * price.lotValue, contract.maintenancePpm >>> 1);
   return margin.rateCeil(Math.max(0, -size) * (price as SeriesPrice).forward * contract.listing.tickValue, SOLD_PPM);
 }
 
@@ -147,7 +155,9 @@ function surchargeOf(contract: Contract, lots: number, longs: number): number {
 /** The initial margin of one lot without any hedge. */
 function lotMarginOf(contract: Contract, isSell: boolean): number {
   const sign = isSell ? -1 : 1;
-  const maintenance = worstLossOf(lotLossesOf(contract, contract.price), sign) + additionOf(contract, sign, contract.price);
+  const { price } = contract;
+  const loss = Math.max(leastLossOf(contract, sign, price), worstLossOf(lotLossesOf(contract, price), sign));
+  const maintenance = loss + additionOf(contract, sign, price);
   return Math.max(1, initialFor(maintenance) + surchargeOf(contract, 1, contract.longs));
 }
 

@@ -3,7 +3,7 @@
 import t from "tap";
 import { state } from "../../lending/state/index.ts";
 import { PARAMETERS, post, supply, withdraw } from "../../lending/test/lending_world.ts";
-import { BTC, DOLLAR, order } from "../../margin/test/margin_world.ts";
+import { BTC, DOLLAR, op, order } from "../../margin/test/margin_world.ts";
 import { OptionsWorld, optionsOp } from "./options_world.ts";
 
 function lent(dollars) {
@@ -31,4 +31,18 @@ t.test("X40, X109: an order in an option leaves the margin of a debt", async (t)
   // 1,400 dollars are free, and 1,000 sold calls need about 205.
   const codes = [7_000, 6_500].map((size) => world.send("alice", order("sell", size, 1_192, { market })));
   t.same(codes, ["freeTooLow", "ok"]);
+});
+
+t.test("X44, X109: whoever takes series over keeps the margin of its debt", async (t) => {
+  const world = lent(100_000).open("dave", 2_100);
+  const [, market] = world.list();
+  world.must(["alice", withdraw(6_000)], ["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
+  world.tradeIn(market, ["bob", "dave"], 10_000);
+  const calm = world.surface;
+  world.surface = { ...calm, volatilities: calm.volatilities.map(() => 2_000_000) };
+  world.second();
+  world.surface = calm;
+  world.second();
+  const codes = [8_000, 6_500].map((size) => world.send("alice", op("takeFromFund", { market, size })));
+  t.same(codes, ["marginTooLow", "ok"]);
 });

@@ -41,9 +41,9 @@ t.test("X40: margin is the worst scenario, a hedge lowers it, and other underlyi
   t.equal(world.portfolio("bob").maintenance / DOLLAR, 1_192 - callAt(8_500, 0.45), "a buyer can lose no more than the premium");
   world.tradeIn(PUT, ["alice", "bob"], 10_000);
   world.tradeIn(FUTURE, ["alice", "bob"], 10_000);
-  t.same(margins(), [225, 281.25], "a conversion has no risk, and needs only the additions");
+  t.same(margins(), [450, 562.5], "a conversion has no risk, and needs 1 % for each option and m/2 for the future");
   world.trade("alice", "bob", 1_000, { market: ETH });
-  t.same(margins(), [275, 381.25]);
+  t.same(margins(), [500, 662.5]);
   t.same(violationsOf(world), []);
 });
 
@@ -190,6 +190,31 @@ t.test(
   },
 );
 
+t.test("X40, X99: a portfolio without risk still needs more margin than the fund would give away to sell it", async (t) => {
+  const world = listed(100_000).open("dave", 100_000);
+  const [call, , , put] = world.list({ hasFuture: false, strikes: [1_000, 30_000] });
+  for (const market of [call, put]) world.tradeIn(market, ["alice", "bob"], 10_000);
+  t.ok(world.portfolio("alice").maintenance >= 2 * 25 * DOLLAR, "two options that are deep in the money");
+  world.tradeIn(CALL, ["dave", "bob"], 100);
+  world.tradeIn(FUTURE, ["dave", "bob"], 10_000);
+  world.trade("bob", "dave", 10_000);
+  t.ok(world.portfolio("dave").maintenance >= 2 * 250 * DOLLAR, "a future against the perpetual");
+});
+
+t.test("X40: the fund does not pay for the time value that a straddle loses before its expiry", async (t) => {
+  const world = listed(1_000);
+  world.surface = flat(10_000_000);
+  const expiryMs = NEAR_MS + 20_000;
+  const legs = world.list({ expiryMs, hasFuture: false });
+  world.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
+  for (const market of legs) world.must(["bob", order("sell", 400_000, world.series(market).mark, { market })]);
+  const buy = (market) => ["alice", order("buy", 5_000, world.series(market).mark, { market, mode: "immediateOrCancel" })] as const;
+  for (let round = 0; round < 50; round++) world.run(legs.map(buy));
+  t.ok(legs.every((market) => world.sizeOf("alice", market) >= 50_000));
+  world.until(expiryMs);
+  t.same([world.contract().fund.equity, violationsOf(world)], [10_000 * DOLLAR, []]);
+});
+
 t.test("X103: a future that the mean index has nearly fixed hardly hedges a perpetual", async (t) => {
   const world = listed(10_000);
   const [future] = world.list({ expiryMs: NEAR_MS, strikes: [] });
@@ -201,7 +226,7 @@ t.test("X103: a future that the mean index has nearly fixed hardly hedges a perp
     world.second();
     return Math.round(world.portfolio("alice").maintenance / DOLLAR / 50) * 50;
   });
-  t.same(margins, [250, 500, 750, 1_000, 1_250, 1_500]);
+  t.same(margins, [500, 750, 1_000, 1_250, 1_500, 1_750]);
 });
 
 t.test("UP6: a plan adds options beside open perpetuals, and later plans, applied or dropped, keep every portfolio", async (t) => {

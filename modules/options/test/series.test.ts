@@ -50,6 +50,7 @@ t.test("X93: list refuses what is wrong, and adds only the series that are missi
     ["venue", listOp({ hasFuture: false, strikes: [] }), "badStrikes"],
     ["venue", listOp({ strikes: [0] }), "badStrikes"],
     ["venue", listOp({ strikes: [2 ** 29] }), "badStrikes"],
+    ["venue", listOp({ strikes: [100_001] }), "badStrikes"],
     ["venue", raw(encodeWords([2, 1])), "badStrikes"],
     ["venue", raw(Uint8Array.of(1, 0, 0, 0, 1)), "badStrikes"],
     ["venue", listOp(), "ok"],
@@ -103,6 +104,15 @@ t.test("X94: without a surface the forward follows the index, orders only reduce
   world.surface = { basis: 10_501, volatilities: flat(600_000) };
   world.second();
   t.equal(expiryOf(world).status, "stale", "a forward above twice the index does not count");
+});
+
+t.test("X42, X94: series have the grace after a gap, also where their perpetual has no open interest", async (t) => {
+  const world = funded();
+  const [future] = world.list({ strikes: [] });
+  world.tradeIn(future, ["alice", "bob"], 100);
+  world.run([], 31_000);
+  world.second({ [BTC]: 9_100 });
+  t.same([expiryOf(world).status, world.series(future).mark], ["grace", 10_000]);
 });
 
 t.test("X95: without an index at the expiry, sampling goes on afterwards", async (t) => {

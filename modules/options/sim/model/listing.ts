@@ -85,10 +85,10 @@ const UNMARKED: Omit<Expiry, "perpetual" | "expiryMs"> = {
 };
 
 /** Empty if a strike is wrong. */
-function wantedOf({ tickValue }: Contract, input: Input<"list">): readonly Pick<Series, "kind" | "strike">[] {
+function wantedOf({ tickValue, mark }: Contract, input: Input<"list">): readonly Pick<Series, "kind" | "strike">[] {
   const strikes = decodeWords(input.strikes).map(BigInt);
   const isWrong = (strike: bigint, at: number): boolean =>
-    strike <= (strikes[at - 1] ?? 0n) || strike >= 2n ** 29n || strike * tickValue >= 2n ** 40n;
+    strike <= (strikes[at - 1] ?? 0n) || (mark > 0n && strike > 10n * mark) || strike >= 2n ** 29n || strike * tickValue >= 2n ** 40n;
   if (input.strikes.length % 4 !== 0 || strikes.some(isWrong)) return [];
   const kinds = (["call", "put"] as const).filter((kind) => input.kinds === "both" || input.kinds === `${kind}s`);
   const future = input.hasFuture ? [{ kind: "future", strike: 0n } as const] : [];

@@ -2,7 +2,7 @@
 
 import { ln, priceAt, sqrt } from "../../../../types/options/black.ts";
 import * as amounts from "../../../margin/sim/model/amounts.ts";
-import { abs, divideUp, forwardOf, isOption, MILLION, max, sum } from "../../../margin/sim/model/amounts.ts";
+import { abs, divideUp, forwardOf, isOption, MILLION, max, min, sum } from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, Position, Prices, PricesOf } from "../../../margin/sim/model/store.ts";
 import { type Model, termsOf } from "./store.ts";
 
@@ -86,13 +86,24 @@ function portfolioMarginOf(model: Model, positions: readonly Held[], pricesOf: P
   if (counted.indexOf(worst) >= 10) model.reach("X40 an extreme scenario is the worst");
   if (positions.some(({ contract }) => contract.terms.initialPpm > 150_000)) model.reach("X40 a move above 15 %");
   const charged = positions.filter(({ contract, size }) => !isOption(contract) || size < 0n);
-  return worst + sum(charged, (each) => max(5n * each.contract.pool.unit, additionOf(each, pricesOf(each.contract))));
+  return (
+    max(worst, leastLossOf(positions, pricesOf)) +
+    sum(charged, (each) => max(5n * each.contract.pool.unit, additionOf(each, pricesOf(each.contract))))
+  );
+}
+
+function leastLossOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
+  const bought = positions.filter(({ contract, size }) => isOption(contract) && size > 0n);
+  return sum(bought, ({ contract, size }) => {
+    const [prices, tickValue] = [pricesOf(contract), size * contract.tickValue];
+    return min(prices.mark * tickValue, divideUp(forwardOf(prices) * tickValue, 100n));
+  });
 }
 
 function additionOf({ contract, size }: Held, prices: Prices): bigint {
   const value = abs(size) * forwardOf(prices) * contract.tickValue;
   if (isOption(contract)) return size < 0n ? divideUp(value, 100n) : 0n;
-  return divideUp(value * (amounts.maintenanceRateOf(contract) / 4n), MILLION);
+  return divideUp(value * (amounts.maintenanceRateOf(contract) / 2n), MILLION);
 }
 
 /** X37. */
@@ -112,7 +123,8 @@ function orderMarginOf(position: Position, direction: bigint): bigint {
   const lots = addingOf(position, direction);
   if (lots === 0n) return 0n;
   const lot = { contract, size: direction };
-  const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, 0n) + additionOf(lot, contract);
+  const least = leastLossOf([lot], (each) => each);
+  const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, least) + additionOf(lot, contract);
   return lots * max(1n, divideUp(5n * maintenance, 4n) + riseOf(contract, 1n, contract.longs));
 }
 
