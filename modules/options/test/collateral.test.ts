@@ -1,8 +1,8 @@
 /** Series and vaults beside the lending module. Alice's collateral counts for 8,000 dollars, and she has no cash. */
 
 import t from "tap";
+import { PARAMETERS, post, supply, withdraw } from "../../lending/sim/world.ts";
 import { state } from "../../lending/state/index.ts";
-import { PARAMETERS, post, supply, withdraw } from "../../lending/test/lending_world.ts";
 import { BTC, DOLLAR, op, order } from "../../margin/test/margin_world.ts";
 import { OptionsWorld, optionsOp } from "./options_world.ts";
 
