@@ -19,7 +19,7 @@ export const model = implement(guards, (context: rules.Context) => {
     const slot = rules.controlled(context, input);
     if (typeof slot === "string") return slot;
     if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
-    if (tables.ending.has({ slot })) return "stillEnding";
+    if (tables.ending.delete({ slot }) && markets.openOrderCount(slot) !== 0) return "stillEnding";
     markets.guarding.setPause(slot, 0);
     for (const key of talliesOf(slot)) withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n }));
     emit.resumed(input);

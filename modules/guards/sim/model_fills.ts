@@ -153,7 +153,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> 
     if (!adds || loss <= least) return undefined;
     const account = margin.store.accounts[slot];
     const worth = BigInt(fill.isContract && account ? equityOf(account) : markets.guarding.spotWorthOf(slot, fill.asset));
-    const lost = this.#row(slot, (row) => max(0n, min(row.lost - row.gained, row.gross)));
+    const lost = this.#row(slot, (row) => min(row.lost - row.gained, row.gross));
     const seen = this.#seen.get(slot) as Seen;
     seen.limit ??= clamp(own || max(least, (worth + lost) / 10n));
     return loss > seen.limit ? loss : undefined;

@@ -44,7 +44,7 @@ export function resume(context: GuardsContext, { owner, subaccount }: Input<"res
   if (refusal !== undefined) return refusal;
   if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
   // An order from before the pause must not come back to life.
-  if (context.tables.ending.has({ slot })) return "stillEnding";
+  if (context.tables.ending.has({ slot }) && markets.openOrderCount(slot) > 0) return "stillEnding";
   removePause(context, slot);
   markets.guarding.setPause(slot, 0);
   for (const asset of talliedAssetsOf(context, slot)) {

@@ -121,7 +121,8 @@ export class Tally {
     margin.store.sync();
     const account = margin.store.accounts[this.slot];
     const worth = account?.pool.asset === this.asset ? equityOf(account) : markets.guarding.spotWorthOf(this.slot, this.asset);
-    const share = Math.floor((worth + this.loss) / 10);
+    // Without its gains too, or a thief would lend it money to raise the limit.
+    const share = Math.floor((worth + Math.min(this.net, this.gross)) / 10);
     this.limit = bounded(Math.max(this.#leastUnits * unit, this.#hasOwnLimit ? 0 : share));
     return this.limit;
   }

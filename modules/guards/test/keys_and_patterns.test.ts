@@ -62,6 +62,24 @@ t.test("X126: a takeover is counted and never refused, and a paused subaccount t
   t.equal(leftOf(world), 0);
 });
 
+t.test("X126: leaving a vault counts, or a thief would spread the shares over new subaccounts", async (t) => {
+  const world = protectedWorld({ later: [{ state: optionsState, parameters: { windowSeconds: 4, restSeconds: 3 } }] });
+  const opening = slotsOf(options, "openVault", { subaccount: 5, from: 0, perpetual: BTC, tenorDays: 7, grains: 20_000 * DOLLAR });
+  world.must(["dave", about("lift", "alice", { asset: USD, grains: 21_000 * DOLLAR })]);
+  world.open("alice", 1, 2).must(["alice", { type: "subaccountOpen", subaccount: 5 }, opening]);
+  const leaving = ["alice", slotsOf(options, "leaveVault", { subaccount: 2, vault: 1, shares: 1_000 * DOLLAR })];
+  t.strictSame(world.run([leaving, leaving]).codes, ["ok", "withdrawalLimit"]);
+});
+
+t.test("X44, X68: a paused backstop keeps no other from its place in line", async (t) => {
+  const world = new GuardsWorld({ limits: { backstopsMax: 1 } }).open("alice", 50_000).open("bob", 1_000_000).open("carol", 2_000_000);
+  world.trade("alice", "bob", 490_000);
+  const offering = (dollars) => op("setBackstop", { grains: dollars * DOLLAR });
+  world.must(["bob", offering(500_000)], ["carol", offering(2_000_000), about("pause", "carol")]);
+  const takeovers = world.second({ [BTC]: 9_200 }).events.filter(({ name }) => name === "takenOver");
+  t.match(takeovers, [{ taker: idOf("bob") }]);
+});
+
 t.test("X69: the thief loosens nothing, and the second key stops it and saves the money", async (t) => {
   const world = protectedWorld();
   const ending = protecting(0, { secondKey: NOBODY, safeAccount: NOBODY, daily: new Uint8Array() });

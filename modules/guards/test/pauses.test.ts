@@ -101,6 +101,28 @@ t.test("X68: a thief gains nothing by quotes, triggers, many fills in a block, o
   t.ok([quoting, triggering, splitting].every((world) => world.isPaused("alice") && !world.isPaused("bob")));
 });
 
+t.test("X68: a thief that first makes the subaccount gain does not raise its limit", async (t) => {
+  const world = perps();
+  const trade = (side, size, price) =>
+    filled(world.must(["bob", makes(side === "buy" ? "sell" : "buy", size, price)], ["carol", takes(side, size, price)]));
+  t.strictSame([trade("buy", 100_000, 9_100), trade("sell", 100_000, 10_900)], [100_000, 100_000]);
+  t.equal(world.health("alice").equity, 38_000 * DOLLAR);
+  t.equal(trade("buy", 210_000, 10_000), 210_000);
+  t.equal(trade("sell", 210_000, 9_000), 0, "it would leave 17,000 of the 20,000 dollars");
+});
+
+t.test("X123: those who pause their own subaccounts in every block keep nobody from resuming", async (t) => {
+  const world = new GuardsWorld();
+  const each = (make) => Array.from({ length: 1_000 }, (_, subaccount) => ["bob", make(subaccount)]);
+  world.must(...each((subaccount) => ({ type: "subaccountOpen", subaccount })));
+  world.open("alice", 20_000);
+  const flood = each((subaccount) => about("pause", "bob", { subaccount }));
+  world.must(...flood, ["alice", makes("buy", 100, 9_900), about("pause", "alice")]);
+  const resuming = ["alice", about("resume", "alice")];
+  const cancelling = ["alice", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }];
+  t.strictSame(world.run([resuming, cancelling, resuming]).codes, ["stillEnding", "ok", "ok"]);
+});
+
 t.test("X120: a fillOrKill order is refused whole, for either side, and an auction's fill stands", async (t) => {
   const asks = () => Array.from({ length: 3 }, () => makes("sell", 10_000, 10_900, spot));
   const world = spots(100_000);

@@ -4,7 +4,7 @@ import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract, Pool } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
+import { isPaused, lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
 import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf } from "./valuation.ts";
 
 export interface Offer {
@@ -13,9 +13,9 @@ export interface Offer {
   readonly strength: number;
 }
 
-/** An account without room for a position could keep its place in line and never take anything. */
+/** An account that is paused (X68), or has no room for a position, could keep its place in line and never take anything. */
 export const strengthOf = (store: Store, account: Account, grains: number): number =>
-  store.freePositionsOf(account) === 0 ? 0 : Math.min(grains, freeMarginOf(account));
+  store.freePositionsOf(account) === 0 || isPaused(store, account) ? 0 : Math.min(grains, freeMarginOf(account));
 
 /** All offers, the strongest first. `measure` says how strong one is. */
 export function offersOf(store: Store, measure: (offer: Offer) => number): Offer[] {

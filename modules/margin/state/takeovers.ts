@@ -111,10 +111,12 @@ export function sellFromFund(store: Store, sale: FundSale): void {
   emitTaken(store, sale);
 }
 
+/** X68 */
+export const isPaused = ({ context }: Store, { slot }: Account): boolean => context.markets.pausedTillMsOf(slot) > context.block.timeMs;
+
 /** `gain` is the equity that comes with the legs. */
 function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
-  // X68
-  if (store.context.markets.pausedTillMsOf(taker.slot) > store.context.block.timeMs) return "noRight";
+  if (isPaused(store, taker)) return "noRight";
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;

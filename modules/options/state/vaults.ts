@@ -169,7 +169,7 @@ function changeShares(
   const { tables, sender } = context;
   const key = { owner: sender.id, vault };
   const held = (tables.shares.get(key)?.shares ?? 0) + shares;
-  if (grains > 0) context.markets.countOutflow(own.slot, own.pool.asset, grains);
+  context.markets.countOutflow(own.slot, own.pool.asset, Math.abs(grains));
   takeOut(store, own, grains);
   addCash(store, account, grains);
   tables.vaultTerms.put({ vault }, { ...terms, shares: terms.shares + shares });
