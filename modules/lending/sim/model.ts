@@ -106,6 +106,8 @@ export function supplied(books: Books, { asset, offered, timeMs }: { asset: numb
   if (books.equityOf(pool) < 0n || (total > 0n && books.equityOf(pool) === 0n)) return "poolInsolvent";
   const seized = books.holdingsOf(pool).map(({ market, lots }) => ({ ...books.listing(market), lots }));
   if (seized.some(({ isLive }) => !isLive)) return "indexNotValid";
+  const stale = books.listings.flatMap(({ isLive, spot, lots, lotValue }) => (isLive || spot.quote !== asset ? [] : [lots * lotValue]));
+  if (100n * min(sum(stale), books.debtsIn(asset)) > books.equityOf(pool)) return "indexNotValid";
   if (total === 0n) return { name: "supplied", grains: offered, shares: offered - unit };
   const accrued = interestOf(books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs));
   const value = pool.cash + accrued + sum(seized.map(({ lots, indexValue }) => BigInt(lots) * BigInt(indexValue)));

@@ -109,6 +109,14 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     what: "A lender who joins just before a charge shares in it.",
   },
   {
+    name: "joiner-gets-hidden-seizure",
+    rule: "X113",
+    file: "lending/shares",
+    find: " || isSeizureHidden(parts, pool)",
+    replace: "",
+    what: "A lender who knows the next index joins just before a seizure and takes its gain.",
+  },
+  {
     name: "redemption-without-notice",
     rule: "X113",
     file: "lending/shares",
@@ -128,8 +136,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "shortfall-stays",
     rule: "X114",
     file: "lending/pools",
-    find: "Math.min(pool.unit - equity, pool.fees)",
-    replace: "Math.min(-equity, pool.fees)",
+    find: "Math.max(0, account.pool.unit - equity)",
+    replace: "Math.max(0, -equity)",
     what: "An insolvent pool is filled only to 0, so its shares never have a price again.",
   },
 ];

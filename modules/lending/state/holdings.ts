@@ -98,8 +98,7 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const { pool } = account;
   const paidIn = removeLots(parts, account, listing, lots);
   const { collateral } = account;
-  const live = margin.equityOf(account) - (collateral === undefined ? 0 : margin.staleValueOf(collateral));
-  if (live < margin.keptOf(account) + margin.debtNeedOf(margin.debtOf(account))) return "marginTooLow";
+  if (margin.liveEquityOf(account) < margin.keptOf(account) + margin.debtNeedOf(margin.debtOf(account))) return "marginTooLow";
   if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < COLLATERAL_UNITS_MIN * pool.unit)
     return "collateralTooSmall";
   const own = Math.min(paidIn, account.paidIn);

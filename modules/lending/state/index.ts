@@ -8,7 +8,17 @@ import { LENDING_LIMITS, type LendingLimits } from "../limits.ts";
 import type { Input, LendingContext, Outcome, Parts } from "./context.ts";
 import { amountOf, holdersOf, holdingsOf, post, readCollateral, release } from "./holdings.ts";
 import { listPlanned, loadListings, lowerCap, setCollateral } from "./listings.ts";
-import { chargeBorrowing, chargeInterest, coverShortfall, creditOf, type LendingPool, poolOf, poolsOf, seize } from "./pools.ts";
+import {
+  chargeBorrowing,
+  chargeInterest,
+  coverShortfall,
+  creditOf,
+  type LendingPool,
+  poolOf,
+  poolsOf,
+  seize,
+  shortfallOf,
+} from "./pools.ts";
 import { commitMoves, endSecond, planMoves } from "./prices.ts";
 import { createQueries } from "./queries.ts";
 import { bookSales, endSales, type Sales, sendSales } from "./sales.ts";
@@ -102,6 +112,10 @@ function register(parts: Parts): void {
     endSecond: () => endSecond(parts),
     seize: (slot, grains) => seize(parts, accountAt(slot), grains),
     creditOf: (asset) => creditOf(parts, poolOf(parts, asset) as LendingPool),
+    shortfallOf(asset) {
+      const pool = poolOf(parts, asset);
+      return pool === undefined ? 0 : shortfallOf(pool);
+    },
     noteBorrowed: (slot, grains) => chargeBorrowing(parts, accountAt(slot), grains),
   };
   store.sync();

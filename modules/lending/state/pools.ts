@@ -107,11 +107,16 @@ export function seize(parts: Parts, account: Account, grains: number): void {
 }
 
 /** X114: up to one unit, so that shares have a price again. */
-export function coverShortfall({ context, store }: Parts, { asset, account, reserve }: LendingPool): void {
-  const { pool } = account;
+export function shortfallOf({ account, reserve }: LendingPool): number {
   const equity = equityOf(account);
-  const grains = equity < 0 || reserve.shares > 0n ? Math.min(pool.unit - equity, pool.fees) : 0;
-  if (grains <= 0) return;
+  return equity < 0 || reserve.shares > 0n ? Math.max(0, account.pool.unit - equity) : 0;
+}
+
+export function coverShortfall({ context, store }: Parts, lent: LendingPool): void {
+  const { asset, account } = lent;
+  const { pool } = account;
+  const grains = Math.min(shortfallOf(lent), pool.fees);
+  if (grains === 0) return;
   store.editPool(pool);
   pool.fees -= grains;
   addCash(store, account, grains);

@@ -79,13 +79,15 @@ function takeUnsold({ context: { markets } }: Parts, { record, spot }: Listing):
   return grains / spot.lot;
 }
 
-/** Once a second, and in a market with auctions only when one is due. */
+/** Once a second while its market has a bid within the limit, and in a market with auctions only when one is due. */
 function isDue(parts: Parts, listing: Listing): boolean {
   const { markets, block } = parts.context;
   const { record, spot } = listing;
   if (!listing.isLive || record.lots === 0 || record.soldSecond === secondOf(parts)) return false;
   if (markets.stateOf(spot.market) !== MARKET_STATES.open || markets.auctionAtMsOf(spot.market) > block.timeMs) return false;
-  return limitOf(parts, listing) < margin.PRICE_MAX && (parts.store.pools.get(spot.quote) as margin.Pool).held < margin.HELD_MAX;
+  return (
+    markets.best(spot.market, false) >= limitOf(parts, listing) && (parts.store.pools.get(spot.quote) as margin.Pool).held < margin.HELD_MAX
+  );
 }
 
 /** A quarter of the haircut below the index. After the highest fee, a lot still brings more than it counted for. */

@@ -27,7 +27,7 @@ export function supply(parts: Parts, { asset, grains: offered }: Input<"supply">
   if (offered < LENT_UNITS_MIN * unit || !margin.isDepositValid(account.pool, offered)) return "badAmount";
   const isFirst = reserve.shares === 0n;
   if (margin.equityOf(account) < (isFirst ? 0 : 1)) return "poolInsolvent";
-  if (holdingsOf(account).some(({ price }) => !price.isLive)) return "indexNotValid";
+  if (holdingsOf(account).some(({ price }) => !price.isLive) || isSeizureHidden(parts, pool)) return "indexNotValid";
   const value = entryValueOf(parts, pool);
   // What the pool had before its first lender, and the first unit, belong to nobody. So a pool is never empty.
   const total = isFirst ? value : reserve.shares;
@@ -122,6 +122,14 @@ function isLossHidden(parts: Parts, { asset, account: own }: LendingPool): boole
     unknown += Math.max(0, margin.staleValueOf(account.collateral as margin.Collateral) - margin.equityOf(account));
   }
   return 100 * unknown > margin.equityOf(own);
+}
+
+/** Could more than a hundredth of the pool be lent against collateral without a valid index? Anybody can ask, so it scans no accounts. */
+function isSeizureHidden(parts: Parts, { asset, account }: LendingPool): boolean {
+  let stale = 0;
+  for (const { isLive, spot, record } of parts.listings.values())
+    if (!isLive && spot.quote === asset) stale += record.lots * record.lotValue;
+  return 100 * Math.min(stale, debtsOf(parts, asset)) > margin.equityOf(account);
 }
 
 /** What a new lender buys into: with the interest that has accrued, and seized collateral at its index. */

@@ -1,7 +1,9 @@
 /** The rules of collateral, debts and pools on a real ledger, as traders with an edge would try them. */
 
 import t from "tap";
+import { linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/sim/world.ts";
+import { Debts } from "../../margin/state/collateral.ts";
 import { eventsOf, LendingWorld, op, post, release, supply, withdraw } from "../sim/world.ts";
 
 const dollars = (grains) => Math.round(grains / DOLLAR);
@@ -88,6 +90,15 @@ t.test("X39: interest follows utilisation, and repaying just before the charge a
   }
 });
 
+t.test("X39, X41: operations that fail do not make the next loan value all debtors again", async (t) => {
+  const world = lent(100_000).borrow("alice", { lots: 10_000 }).borrow("bob", { lots: 10_000 }).borrow("carol", { lots: 10_000 });
+  const failing = linked([...marginOp("giveToFund", { market: BTC, grains: 1 }), ...post(0)]);
+  const valuations = t.capture(Debts.prototype, "set", Debts.prototype.set);
+  world.run([["alice", failing, withdraw(1), failing, withdraw(1)]]);
+  t.equal(dollars(world.account("alice").debt), 2);
+  t.equal(new Set(valuations().map(({ args: [slot] }) => slot)).size, 1);
+});
+
 t.test("X108: a gain that repays a loan does not free the collateral past the allowance, and a deposit does", async (t) => {
   const world = lent(100_000).open("bob", 100_000).borrow("alice", { lots: 10_000, dollars: 2_000 });
   world.trade("alice", "bob", 30_000);
@@ -108,6 +119,28 @@ t.test("X109: without credit a debtor cannot lose money to a friend, and can sti
   };
   t.strictSame([fills("buy", 10_900), fills("buy", 10_000), fills("sell", 9_100), fills("sell", 9_800)], [false, true, false, true]);
   t.equal(world.account("alice").debt, 20 * DOLLAR);
+});
+
+t.test("X109: the liquidation price counts the margin of the debt that the loss would bring", async (t) => {
+  const world = lent(100_000).open("bob", 100_000).borrow("alice", { lots: 10_000 });
+  world.trade("alice", "bob", 70_000);
+  const [{ liquidationPrice }] = world.health("alice").positions;
+  const isUnsafeAt = (price) => {
+    world.second({ [BTC]: price });
+    return world.health("alice").equity < world.health("alice").maintenance;
+  };
+  t.strictSame([liquidationPrice + 1, liquidationPrice].map(isUnsafeAt), [false, true]);
+});
+
+t.test("X110: collateral without a valid index backs no takeover and no offer of one", async (t) => {
+  const world = lent(100_000).open("bob", 100_000).open("carol", 1_000).borrow("alice", { lots: 10_000 });
+  world.trade("carol", "bob", 10_000);
+  world.seconds(7, { [BTC]: 9_200, [ETH]: 0 });
+  const takeOver = marginOp("takeOver", { owner: idOf("carol"), target: 0, sharePpm: 1_000_000 });
+  t.equal(world.send("alice", marginOp("setBackstop", { grains: 5_000 * DOLLAR })), "marginTooLow");
+  t.equal(world.send("alice", takeOver), "marginTooLow");
+  world.second({ [ETH]: 10_000 });
+  t.equal(world.send("alice", takeOver), "ok");
 });
 
 t.test("X110: a pump raises the value by 1% a minute, and a stale index backs no loan", async (t) => {
@@ -133,7 +166,7 @@ t.test("X111: below h = 1 a fifth is sold each second, never below the limit, an
   t.strictSame(named(world.seconds(2, { [ETH]: 9_400 }), "collateralSold"), []);
   t.equal(world.listing.lotValue, 752_000);
   world.bid("bob", 50_000, 9_300);
-  const sold = named(world.seconds(3), "collateralSold");
+  const sold = named([...eventsOf(world.run()), ...world.seconds(3)], "collateralSold");
   t.strictSame(
     sold.map(({ lots, grains }) => [lots, dollars(grains)]),
     [[2_200, 2_045]],
@@ -141,6 +174,27 @@ t.test("X111: below h = 1 a fifth is sold each second, never below the limit, an
   const { equity, maintenance, holdings } = world.account("alice");
   t.ok(equity > maintenance);
   t.equal(holdings[0].lots, 8_800);
+});
+
+t.test("X111: a larger holding that nobody bids for does not shield the others", async (t) => {
+  const world = lent(100_000).fundSpot("bob").borrow("alice", { lots: 5_000 });
+  const [asset, market, to] = [3, ETH + 1, idOf("alice")];
+  world.must([
+    "venue",
+    [registerAsset({ asset, decimals: 6 }), openAccount({ account: to, asset }), transfer({ to, asset, amount: 10n ** 9n })],
+  ]);
+  world.must([
+    "venue",
+    { type: "assetAdmit", asset, grainDigits: 0, unit: 0 },
+    { type: "marketOpen", market, base: asset, quote: USD, lot: 10_000, tickValue: 100 },
+    op("setCollateral", { market, feed: 1, haircutPpm: 200_000, capUnits: 100_000 }),
+  ]);
+  world.second();
+  world.must(["alice", op("post", { subaccount: 0, market, lots: 6_000 }), withdraw(8_000)]);
+  world.addTwin();
+  world.bid("bob", 50_000, 9_400);
+  const [sold] = named(world.seconds(1, { [BTC]: 9_400, [ETH]: 9_400 }), "collateralSold");
+  t.equal(sold?.market, SPOT);
 });
 
 t.test("X111: above a utilisation of 1 the largest debtor is sold, also in a market with auctions", async (t) => {
@@ -185,6 +239,15 @@ t.test("X113: a lender who sees a crash first cannot leave before it, and one wh
   t.equal(dollars(paid.grains), 50_000 - (40_000 - 22_000) / 2);
 });
 
+t.test("X113: nobody joins while a stale index hides a seizure, whose gain belongs to those who could not leave", async (t) => {
+  const world = lent(10_000).borrow("alice", { lots: 11_000, dollars: 8_000 });
+  world.run([], 31_000);
+  world.seconds(59, { [ETH]: 9_050 });
+  t.equal(world.send("dave", supply(1_000_000)), "indexNotValid");
+  t.equal(named(world.seconds(3), "collateralSeized").length, 1);
+  t.equal(world.send("dave", supply(1_000_000)), "ok");
+});
+
 t.test("X113: redemptions stop at a utilisation of 0.9 and wait for a stale index, and the first unit stays", async (t) => {
   const world = lent(10_000).borrow("alice", { lots: 11_000, dollars: 4_500 });
   world.seconds(7, { [ETH]: 0 });
@@ -197,7 +260,7 @@ t.test("X113: redemptions stop at a utilisation of 0.9 and wait for a stale inde
   t.strictSame([world.pool.shares, dollars(world.pool.cash), world.lender("erin").redemptions], [BigInt(DOLLAR), 1, []]);
 });
 
-t.test("X114: the venue's fees cover a loss beyond the pool, which then takes money again at a fair price", async (t) => {
+t.test("X114: nobody collects the fees that cover a loss beyond the pool, which then takes money at a fair price", async (t) => {
   const world = lent(100, { fees: { takerPpm: 10_000 } })
     .fundSpot("bob")
     .open("carol", 10 ** 6)
@@ -207,7 +270,10 @@ t.test("X114: the venue's fees cover a loss beyond the pool, which then takes mo
   world.seconds(8, { [ETH]: 1_000 });
   t.ok(world.pool.value < 0);
   t.equal(world.send("dave", supply(1_000)), "poolInsolvent");
+  const collect = marginOp("collectFees", { asset: USD });
+  t.equal(world.send("dave", collect), "badAmount");
   world.trade("carol", "dave", 100_000);
+  t.equal(world.send("dave", collect), "ok");
   t.equal(named(world.seconds(5), "shortfallCovered").length, 1);
   t.equal(world.pool.value, DOLLAR);
   world.bid("bob", 50_000, 1_000);

@@ -33,6 +33,8 @@ export interface CollateralRules {
 
   /** X39: by how much the debts in an asset may still grow. */
   creditOf(asset: number): number;
+  /** X114: what the lenders' pool in an asset still needs of the venue's fees. */
+  shortfallOf(asset: number): number;
   /** An account has borrowed money that it took out. */
   noteBorrowed(slot: number, grains: number): void;
 }

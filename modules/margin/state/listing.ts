@@ -105,16 +105,16 @@ export function giveToFund(store: Store, contract: Contract, grains: number): Ou
   return "ok";
 }
 
-/** X91. */
+/** X91, X114. */
 export function collectFees(store: Store, asset: number): Outcome {
   const { bank, emit, markets } = store.context;
   const pool = store.pools.get(asset);
   if (pool === undefined) return "wrongAsset";
-  const grains = pool.fees;
-  if (grains === 0 || grains > pool.held) return "badAmount";
+  const grains = pool.fees - (store.collateral?.shortfallOf(asset) ?? 0);
+  if (grains <= 0 || grains > pool.held) return "badAmount";
   bank.pay({ to: markets.parameters.venue, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
-  pool.fees = 0;
+  pool.fees -= grains;
   emit.feesCollected({ asset, grains });
   return "ok";
 }

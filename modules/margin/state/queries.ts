@@ -9,6 +9,7 @@ import { MARK_MAX } from "../limits.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { allowanceOf } from "./bookings.ts";
+import { collateralValueOf, debtKeepOf } from "./collateral.ts";
 import { fundingSumOf } from "./funding.ts";
 import { lowestOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
@@ -130,11 +131,15 @@ function positionView(position: Position): Output<"health">["positions"][number]
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. */
 function liquidationPriceOf({ account, contract, size }: Position): number {
   if (size === 0 || account.mode === MODE.fund || account.rules !== undefined) return 0;
-  const others = valuation.maintenanceOf(account) - valuation.keepOf(contract, size);
-  const rest = valuation.equityOf(account) - size * contract.price.lotValue - others;
+  const others = valuation.positionsMaintenanceOf(account) - valuation.keepOf(contract, size);
+  const rest = valuation.equityOf(account) - size * contract.price.lotValue;
+  const posted = account.collateral && collateralValueOf(account.collateral, "lotValue");
   const isUnsafeAt = (mark: number): boolean => {
     const lotValue = mark * contract.listing.tickValue;
-    return rest + size * lotValue < valuation.keepOf(contract, size, lotValue);
+    const equity = rest + size * lotValue;
+    // X109: the loss becomes a debt, which needs margin too.
+    const debt = posted === undefined ? 0 : Math.max(0, posted - equity);
+    return equity < others + valuation.keepOf(contract, size, lotValue) + debtKeepOf(debt);
   };
   let [unsafe, safe] = size > 0 ? [1, MARK_MAX] : [MARK_MAX - 1, 0];
   if (!isUnsafeAt(unsafe)) return 0;

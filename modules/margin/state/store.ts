@@ -173,6 +173,7 @@ export class Store implements Undoable {
       entries.set(Account.slotIn(this.#value), entry);
     }
     for (const slot of Uint32Array.from(entries.keys()).sort()) this.#loadAccount(entries.get(slot) as number);
+    this.watch.notePrices();
     this.watch.refresh();
   }
 
@@ -193,6 +194,7 @@ export class Store implements Undoable {
     tables.listings.put({ market }, listing);
     tables.marks.insert(Uint32Array.of(market), 0);
     this.#loadContract(market);
+    this.watch.notePrices();
     return this.contract(market) as Contract;
   }
 
@@ -203,6 +205,7 @@ export class Store implements Undoable {
     tables.listings.delete({ market });
     tables.marks.delete({ market });
     this.#loadContract(market);
+    this.watch.notePrices();
   }
 
   addAccount({ owner, subaccount }: AccountKey, { slot, pool, mode }: Pick<Account, "slot" | "pool" | "mode">): Account {
@@ -344,7 +347,6 @@ export class Store implements Undoable {
       this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));
     }
     if (this.#byMarket.size !== count) this.contracts = [...this.#byMarket.values()].sort((left, right) => left.market - right.market);
-    this.watch.notePrices();
   }
 
   #read(table: WordTable, row: Pool | Contract | Account | Position, entry: number): void {

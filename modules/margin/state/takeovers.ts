@@ -17,6 +17,7 @@ import {
   initialOf,
   isOpenToTakeover,
   keepOf,
+  liveEquityOf,
   maintenanceOf,
   needOf,
   positionsMaintenanceOf,
@@ -120,7 +121,7 @@ function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: n
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;
-    const isCovered = equityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtNeedOf(debtOf(taker));
+    const isCovered = liveEquityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtNeedOf(debtOf(taker));
     return store.whyNoPositions(taker, opened) ?? rules.whyNotHeld(taker) ?? (isCovered ? undefined : "marginTooLow");
   }
   let initial = initialOf(taker);
@@ -131,7 +132,7 @@ function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: n
     else initial -= needOf(contract, worstOf(position));
     initial += needOf(contract, position === undefined ? Math.abs(lots) : worstOf(position, lots));
   }
-  return store.whyNoPositions(taker, opened) ?? (equityOf(taker) + gain < initial ? "marginTooLow" : undefined);
+  return store.whyNoPositions(taker, opened) ?? (liveEquityOf(taker) + gain < initial ? "marginTooLow" : undefined);
 }
 
 function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {

@@ -1,7 +1,7 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
-import { collateralValueOf, debtKeepOf, debtNeedOf } from "./collateral.ts";
+import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -101,7 +101,11 @@ export function positionsMaintenanceOf(account: Account): number {
   return maintenance;
 }
 
-export const freeMarginOf = (account: Account): number => Math.max(0, equityOf(account) - initialOf(account));
+/** X110: without collateral that lacks a valid index. */
+export const liveEquityOf = (account: Account): number =>
+  equityOf(account) - (account.collateral === undefined ? 0 : staleValueOf(account.collateral));
+
+export const freeMarginOf = (account: Account): number => Math.max(0, liveEquityOf(account) - initialOf(account));
 
 /** How many lots of a position of this size an order can close. */
 export const reducibleOf = (size: number, isSell: boolean): number => Math.max(0, isSell ? size : -size);

@@ -8,8 +8,10 @@
  *  A crash values tens of thousands of accounts in every second. So the list keeps flat copies of the numbers that this needs, which are read
  *  in the order of memory. */
 
+import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
 import { collateralValueOf, Debts, debtKeepOf } from "./collateral.ts";
+import type { MarginContext } from "./context.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
@@ -30,11 +32,12 @@ const CONTRACT_ENTRIES = 512;
 const ROUNDING_GRAINS = 4;
 
 interface Watched {
+  readonly context: Pick<MarginContext, "undo">;
   readonly accounts: readonly (Account | undefined)[];
   readonly contracts: readonly Contract[];
 }
 
-export class WatchList {
+export class WatchList implements Undoable {
   /** The accounts with equity below 0, and below maintenance margin. Funds are in no set. */
   readonly negative = new SlotSet();
   readonly unsafe = new SlotSet();
@@ -97,8 +100,14 @@ export class WatchList {
     this.#enqueue(slot, FLAG.isChanged);
   }
 
-  /** Call when a contract is new, or its `watched` price or its rate may have changed. */
+  /** Call when a contract is new, or its `watched` price or its rate may have changed. A rollback notes it again. Other rollbacks must
+   *  not, or each failed operation could cost a valuation of all scanned accounts. */
   notePrices(): void {
+    this.#store.context.undo.saveAction(this, 0, 0);
+    this.#isPriceNoted = true;
+  }
+
+  undo(): void {
     this.#isPriceNoted = true;
   }
 
