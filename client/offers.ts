@@ -10,7 +10,7 @@ type Via = Pick<Rpc, "submit" | "transaction">;
 
 export interface Offers {
   readonly transaction: PreparedTransaction;
-  /** Versions that a node may have taken before. */
+  /** Versions that were submitted before. */
   readonly earlier?: readonly PreparedTransaction[] | undefined;
   /** The way to the nodes for one version. */
   viaOf(transaction: PreparedTransaction): Via;
@@ -22,37 +22,46 @@ export interface FollowedOffers {
   readonly result: FollowResult;
   /** The version that was executed, or else the last one. */
   readonly transaction: PreparedTransaction;
-  /** The other versions that may still run. */
+  /** The other versions. */
   readonly earlier: readonly PreparedTransaction[];
 }
 
 const RAISES_MAX = 5;
 const TOO_LOW = "feeTooLow";
+const NONCE_TAKEN: readonly unknown[] = ["nonceConflict", "nonceReplayed", "nonceTooOld"];
 
 export async function followOffers(offers: Offers, options: FollowOptions): Promise<FollowedOffers> {
   const endMs = performance.now() + options.deadlineMs;
   const earlier = [...(offers.earlier ?? [])];
   let { transaction } = offers;
+  let isInDoubt = options.wasSent === true || earlier.length > 0;
   for (let raises = 0; ; raises++) {
     const watched = watch(
       offers.viaOf(transaction),
       earlier.map((each) => ({ transaction: each, via: offers.viaOf(each) })),
     );
     const deadlineMs = raises === 0 ? options.deadlineMs : endMs - performance.now();
-    const wasSent = options.wasSent === true || earlier.length > 0;
-    const result = await submitAndFollow(watched.via, transaction, { ...options, deadlineMs, wasSent });
-    if (result.type === "executed") return { result, transaction: watched.executed() ?? transaction, earlier: [] };
+    const result = await submitAndFollow(watched.via, transaction, { ...options, deadlineMs, wasSent: isInDoubt });
+    if (result.type === "executed") {
+      const ran = watched.executed() ?? transaction;
+      return { result, transaction: ran, earlier: [...earlier, transaction].filter((each) => each !== ran) };
+    }
     const code =
       result.type === "dropped" ? result.refusal.code : "failure" in result && result.failure?.type === "refused" && result.failure.code;
-    const isTaken = result.mayHappenUntil !== "never";
+    // A gateway refuses what only a few of its nodes took, so a refused version may be what has the nonce.
+    if (!isInDoubt && earlier.length > 0 && NONCE_TAKEN.includes(code)) {
+      isInDoubt = true;
+      continue;
+    }
+    isInDoubt ||= result.mayHappenUntil !== "never";
     const mayRaise = code === TOO_LOW && raises < RAISES_MAX && performance.now() < endMs;
-    const next = mayRaise ? await offers.raise?.({ isInDoubt: isTaken || earlier.length > 0 }) : undefined;
+    const next = mayRaise ? await offers.raise?.({ isInDoubt }) : undefined;
     if (next === undefined) {
       // An earlier version may be what has used the nonce.
-      const isOpen = earlier.length > 0 && code !== "expired";
+      const isOpen = isInDoubt && earlier.length > 0 && code !== "expired";
       return { result: isOpen ? { ...result, mayHappenUntil: envelopeOf(transaction.bytes)?.expiryHeight } : result, transaction, earlier };
     }
-    if (isTaken) earlier.push(transaction);
+    earlier.push(transaction);
     transaction = next;
   }
 }

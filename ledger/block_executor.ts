@@ -85,7 +85,7 @@ export class BlockExecutor {
     assert(block.bundle === undefined || built !== undefined, "L21: only a built block has a bundle");
     upgrades.requireModules(block.height);
     runtime.beginBlock(block);
-    executor.meter.beginBlock();
+    executor.meter.beginBlock({ isBuilt: built !== undefined });
     this.#activate(block.height);
     upgrades.beginBlock(block);
     const { hooks, fees } = this.dispatch;

@@ -80,7 +80,7 @@ export function createTransactions(session: Session): Transactions {
     // A replaced sealing key may be the reason.
     for (const sender of senders.values()) sender.forgetKey();
     if (result.mayHappenUntil === "never") drafted.draft.release();
-    return isAboveCap ? { ...result, advice: fail("feeAboveCap").advice } : result;
+    return isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 
   function noteFollowed(how: Sent, { onFollowed }: Pick<TransactionOptions, "onFollowed">): Following["onFollowed"] {
@@ -221,7 +221,10 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
   if (followed.type !== "executed") {
     // CL17: only a final rejection counts. A gateway also reports that it is busy if too few of its nodes accepted the transaction.
     const isRejected = followed.mayHappenUntil === "never" && (followed.type === "failed" || followed.type === "dropped");
-    return { ...unfinished, ...whyUnfinished(followed), mayHappenUntil: isRejected ? "never" : expiryHeight };
+    const { reason, advice } = whyUnfinished(followed);
+    if (isRejected || earlier.length === 0) return { ...unfinished, reason, advice, mayHappenUntil: isRejected ? "never" : expiryHeight };
+    const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
+    return { ...unfinished, reason, advice: `${advice} ${others}` };
   }
   const outcome: Outcome | Failure = prove
     ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)

@@ -41,6 +41,7 @@ export class FeeMeter {
   #tariff: Tariff | undefined;
   #weightList: readonly OperationWeight[] = [];
   #stepWeights: ReadonlyMap<number, number> = new Map();
+  #isBuilt = false;
   #counts = noUse();
   #lastUse = useOf(noUse());
 
@@ -73,7 +74,8 @@ export class FeeMeter {
   }
 
   /** Forgets what dry runs have counted. */
-  beginBlock(): void {
+  beginBlock({ isBuilt }: { readonly isBuilt: boolean }): void {
+    this.#isBuilt = isBuilt;
     this.#counts = noUse();
   }
 
@@ -117,9 +119,9 @@ export class FeeMeter {
     return offer >= (needsOnlyFloors ? this.floorCost : this.#lowestCost()) || this.#coversEarlierFloors(offer);
   }
 
-  /** FE2: counts the open transaction that was quoted last. */
+  /** FE2: counts the open transaction that was quoted last. FE5: what a builder may get back does not count as paid. */
   countOpen(paid: number): void {
-    this.#count(paid);
+    this.#count(paid, this.#isBuilt ? Math.min(paid, this.floorCost) : 0);
     if (!this.#isUrgentKind()) return;
     this.#counts.urgentTransaction += USE_SCALE;
     this.#counts.urgentGas += USE_SCALE * this.gas;
@@ -143,8 +145,8 @@ export class FeeMeter {
   }
 
   /** Returns the part of the cost that was paid, in thousandths. */
-  #count(paid: number): number {
-    const part = paid >= this.cost ? USE_SCALE : Number((BigInt(paid) * BigInt(USE_SCALE)) / BigInt(this.cost));
+  #count(paid: number, returned = 0): number {
+    const part = paid >= this.cost ? USE_SCALE : Number((BigInt(paid - returned) * BigInt(USE_SCALE)) / BigInt(this.cost - returned));
     this.#counts.transaction += part;
     this.#counts.gas += part * this.gas;
     return part;

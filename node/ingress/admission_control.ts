@@ -9,6 +9,7 @@
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type HashColumn, type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
+import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createClientQueue, type Submission } from "./client_queue.ts";
 import { createFloodWatch } from "./flood_watch.ts";
@@ -210,7 +211,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       const isIdle = waitMsNow() < IDLE_PART * waitMsMax && (lane === "open" ? !isReserving : nowMs() >= overloadEndsMs);
       return {
         enter(submission) {
-          const refusal = isIdle ? undefined : validate(submission);
+          const refusal = submission.isPricedOut === true ? BELOW_PRICES : isIdle ? undefined : validate(submission);
           if (refusal === undefined) entering += submission.work;
           else overloadEndsMs = nowMs() + limits.rateWindowMs;
           flood.note(refusal === undefined ? "admitted" : "refused", submission.work);

@@ -13,6 +13,8 @@ export interface Submission {
   /** The offered fee as a multiple of the required fee, capped by the sender's balance. */
   readonly offer: number;
   readonly isSealed?: boolean;
+  /** FE18: it offers the floors, but not the present prices. */
+  readonly isPricedOut?: boolean;
 }
 
 export interface ClientQueue {

@@ -8,6 +8,7 @@ import { isUrgentBatch } from "../../engine/replica/urgent_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import { fees } from "../../types/fees/fees.ts";
+import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
@@ -224,12 +225,16 @@ function submissionOf(machine: Pick<Machine, "application">, transaction: Parsed
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined)
     return { client: sender, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const { fee, offered, atFloors = fee } = application.query("fees", transaction);
-  const isOutbidding = atFloors > 0n && offered >= 2n * atFloors && application.check(transaction, offered - fee).ok;
+  const terms = application.query("fees", transaction);
+  const { fee, offered, atFloors = fee } = terms;
+  const mayOutbid = atFloors > 0n && offered >= 2n * atFloors;
+  const mayBePricedOut = terms.atFloors !== undefined && offered >= atFloors;
+  const checked = mayOutbid || mayBePricedOut ? application.check(transaction, offered - fee) : undefined;
   return {
     client: sender === "" ? connection : sender,
     work: workOf(openLimitsOf(machine), size),
-    offer: isOutbidding ? Number(offered / atFloors) : 1,
+    offer: mayOutbid && checked?.ok === true ? Number(offered / atFloors) : 1,
+    isPricedOut: checked?.ok === false && checked.refusal === BELOW_PRICES,
   };
 }
 

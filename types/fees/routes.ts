@@ -3,6 +3,7 @@
 import { defineRoute, type ResponseOf } from "../rpc/route.ts";
 import { height } from "../rpc/values.ts";
 import { t } from "../schema/index.ts";
+import { fixedPrices, perDimension } from "./prices.ts";
 
 /** FE10: how far the advice looks ahead. An open transaction pays only what is due, and a sealed one all that it offers. */
 export const ADVICE_AHEAD_MS = { open: 4_000, sealed: 500 } as const;
@@ -37,3 +38,10 @@ export const feesRoute = defineRoute({
 });
 
 export type FeeQuote = ResponseOf<typeof feesRoute>;
+
+/** L2 as a quote. */
+export function fixedQuoteOf(parameters: Parameters<typeof fixedPrices>[0], height: FeeQuote["height"]): FeeQuote {
+  const [fixed, zeros] = [fixedPrices(parameters), perDimension(() => 0)];
+  const prices = { floors: fixed, prices: fixed, lowest: fixed, advised: fixed, advisedSealed: fixed };
+  return { height, isDynamic: false, ...prices, targets: zeros, excess: zeros, use: zeros, weights: [] };
+}

@@ -7,7 +7,7 @@ import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { costAt, FEE_DIMENSIONS, type PerDimension } from "../../../types/fees/prices.ts";
-import type { FeeQuote } from "../../../types/fees/routes.ts";
+import { type FeeQuote, fixedQuoteOf } from "../../../types/fees/routes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 
@@ -19,7 +19,13 @@ export function addPrices(program: Command): void {
     .action(async (options: NodeChoice & JsonChoice) => {
       const rpc = rpcOf(options);
       const [chain, prices] = await Promise.all([rpc.genesis(), rpc.fees()]);
-      const [{ genesis }, quote] = [answered(chain, options), answered(prices, options)];
+      const { genesis } = answered(chain, options);
+      // A node of an earlier release has no such route, and only fixed fees.
+      const isEarlier =
+        !prices.ok && prices.failure.type === "refused" && prices.failure.httpStatus === 404 && genesis.application === "ledger";
+      const quote = isEarlier
+        ? fixedQuoteOf(genesis.parameters, answered(await rpc.status(), options).executedHeight)
+        : answered(prices, options);
       printResult(quote, { json: options.json, text: textOf(quote, genesis), pipe: "text" });
     });
 }

@@ -3,14 +3,13 @@
 import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
 import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { serve } from "../../../node/rpc/http/serve.ts";
-import { FEE_DIMENSIONS, fixedPrices, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
-import { feesRoute } from "../../../types/fees/routes.ts";
+import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
+import { feesRoute, fixedQuoteOf } from "../../../types/fees/routes.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { serveForecast } from "./forecast_route.ts";
 import { type FeesService, startFees } from "./service.ts";
 
 const NO_FEES = notFound("this chain's application has no fees", "ask a chain that runs the ledger");
-const ZEROS = perDimension(() => 0);
 
 export const node: NodeModule<FeesService> = {
   start: startFees,
@@ -41,11 +40,7 @@ export const node: NodeModule<FeesService> = {
 function responseOf({ core, service }: ModuleView<FeesService>): ResponseOf<typeof feesRoute> {
   const height = core.replica.executedHeight;
   const tariff = service?.tariff;
-  if (service === undefined || tariff === undefined) {
-    const fixed = fixedPrices(core.genesis.parameters);
-    const prices = { floors: fixed, prices: fixed, lowest: fixed, advised: fixed, advisedSealed: fixed };
-    return { height, isDynamic: false, ...prices, targets: ZEROS, excess: ZEROS, use: ZEROS, weights: [] };
-  }
+  if (service === undefined || tariff === undefined) return fixedQuoteOf(core.genesis.parameters, height);
   const { floors, targets, prices, lowest, excess, weights } = tariff;
   const use = perDimension((dimension) => Math.round(service.recentUse[dimension]));
   const [advised, advisedSealed] = [service.advise(tariff, "open"), service.advise(tariff, "sealed")];

@@ -56,7 +56,8 @@ export function createFollower({ ledger }: Pick<FollowerContext, "ledger">): Fol
         return findDebitError(charges, { isExact: false });
       }
       const error = findRefusalError(charges, model) ?? findDebitError(charges, { isExact: true });
-      model.addBlock(useOf(charges, tariff.use.hookGas), elapsedMs);
+      const hookGas = Math.min(tariff.use.hookGas, Math.floor((model.targets.gas * elapsedMs) / 2));
+      model.addBlock(useOf(charges, { hookGas, returned: block.built && model.floors }), elapsedMs);
       return error ?? findPriceError(model, tariff);
     },
   };
@@ -77,10 +78,15 @@ function chargesOf(
   });
 }
 
-function useOf(charges: readonly Charge[], hookGas: number): PerDimension {
+/** FE5: `returned` are the floors in a built block. */
+function useOf(
+  charges: readonly Charge[],
+  { hookGas, returned }: { readonly hookGas: number; readonly returned: PerDimension | undefined },
+): PerDimension {
   const use = { ...perDimension(() => 0), gas: hookGas };
   for (const { transaction, cost, paid } of charges) {
-    const part = Math.min(1_000, Math.floor((1_000 * paid) / cost));
+    const free = returned === undefined || transaction.sealed !== undefined ? 0 : costOf(returned, transaction);
+    const part = paid >= cost ? 1_000 : paid <= free ? 0 : Math.floor((1_000 * (paid - free)) / (cost - free));
     use.transaction += part;
     use.gas += part * transaction.operationCount;
     if (transaction.sealed !== undefined) use.sealed += part;

@@ -27,7 +27,9 @@ export const state = implement(fees, ({ tables, parameters, block }) => {
         const target = parameters[`${dimension}Target`];
         if (target === 0) continue;
         const row = rowOf(dimension);
-        const excess = nextExcess({ excess: row.excess, use: paid[dimension] + (dimension === "gas" ? hookGas : 0), target, elapsedMs });
+        // FE14: at most half of what drains, so that unpaid use alone raises no price.
+        const unpaid = dimension === "gas" ? Math.min(hookGas, Math.floor((target * elapsedMs) / 2)) : 0;
+        const excess = nextExcess({ excess: row.excess, use: paid[dimension] + unpaid, target, elapsedMs });
         const steps = new Uint8Array(Math.min(row.steps.length + 1, LOWEST_BLOCKS));
         steps.set(row.steps.subarray(row.steps.length + 1 - steps.length));
         steps[steps.length - 1] = stepOf({ excess, target });

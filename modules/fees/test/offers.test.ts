@@ -67,3 +67,21 @@ t.test("FE17: a transaction is signed again after feeTooLow, and an earlier vers
   const followed = await followOffers(offers, { deadlineMs: 60_000, pauseMsMin: 1, pauseMsMax: 1 });
   t.same([followed.result.type, followed.transaction.hash, raises], ["executed", versions[0].hash, 1]);
 });
+
+t.test("FE17: a version that a gateway refused, and that one of its nodes ran, is not reported as never happening", async (t) => {
+  const world = new FeeWorld();
+  const versions = [world.open(13), world.open(26)];
+  const executed = { type: "executed", height: 5, code: 0, operationCodes: [0] };
+  for (const taken of ["nonceConflict", "nonceReplayed"]) {
+    const via = {
+      submit: async (bytes) => {
+        const code = bytes === versions[0].bytes ? "feeTooLow" : taken;
+        return { ok: false, failure: { type: "refused", httpStatus: 400, code, canRetry: false } };
+      },
+      transaction: async (hash) => ({ ok: true, value: hash === versions[0].hash ? executed : { type: "unknown", executedHeight: 5 } }),
+    };
+    const offers = { transaction: versions[0], viaOf: () => via, raise: async () => versions[1] };
+    const { result, transaction, earlier } = await followOffers(offers, { deadlineMs: 60_000, pauseMsMin: 1, pauseMsMax: 1 });
+    t.same([result.type, transaction.hash, earlier.map(({ hash }) => hash)], ["executed", versions[0].hash, [versions[1].hash]]);
+  }
+});

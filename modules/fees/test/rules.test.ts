@@ -127,13 +127,29 @@ t.test("FE5: a builder gets the fees at the floors, and the surcharge goes to th
   t.equal(world.tariff.excess.transaction, 103_000, "a group that was rolled back paid nothing, and adds nothing");
 });
 
-t.test("FE14: each step of a hook adds its weight to the use of gas", async (t) => {
+t.test("FE5: a builder cannot raise prices with the floors that it pays to itself", async (t) => {
+  const world = congested({}, { markets: { venue: ALICE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES } });
+  world.execute([world.open(100, [operation("builderRegister", { account: BOB, amount: 5_000n })], BOB)], { afterMs: 0 });
+  const built = { builder: BOB, value: 0n, proposer: VALIDATOR_ACCOUNT, failed: false };
+  const excessAfter = (offer) => {
+    world.execute([world.open(offer, [encodeMarketOperation({ type: "cancelAll", market: 0 })], BOB)], { afterMs: 0, built });
+    return world.tariff.excess.transaction;
+  };
+  t.same([13, 28].map(excessAfter), [101_000, 101_500]);
+});
+
+t.test("FE14: each step of a hook adds its weight to the use of gas, but hooks alone raise no price", async (t) => {
   const api = defineModule({ id: 7, name: "sweeper", version: 1 });
   const sweeper = implement(api, ({ attempt }) => ({ endBlock: () => void [1, 2].map(() => attempt(() => true)) }));
-  const plan = genesisPlanOf(plannedModuleOf(api), planned({ gasTarget: 10, weights: "sweeper.hookStep=20" }));
+  const plan = genesisPlanOf(plannedModuleOf(api), planned({ gasTarget: 100, weights: "sweeper.hookStep=20" }));
   const world = new ModuleWorld({ states: [sweeper], genesis: { plan } });
-  world.execute([], { timeMs: GENESIS_TIME_MS });
-  t.equal(world.ledger.query("tariff").excess.gas, 40_000);
+  for (let block = 1; block <= 20; block++) world.execute([], { timeMs: GENESIS_TIME_MS + 10 * block });
+  t.match(world.ledger.query("tariff"), { use: { hookGas: 40_000 }, excess: { gas: 0 } });
+  const excessAfter = (timeMs) => {
+    world.execute([world.transaction(Array(120).fill(PAY[0]))], { timeMs: GENESIS_TIME_MS + timeMs });
+    return world.ledger.query("tariff").excess.gas / 1_000;
+  };
+  t.same([1_200, 1_400].map(excessAfter), [120 + 40 - 100, 60 + 120 + 10 - 20]);
 });
 
 t.test("FE15: a plan activates the module, and the fixed fees count for 128 more blocks", async (t) => {

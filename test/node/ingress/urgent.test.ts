@@ -130,7 +130,7 @@ t.test("W7: in a large set each validator gets fewer checks on the main thread, 
 
 t.test("W8: the backlog bound falls only while a flood and urgent work come together", async (t) => {
   const full = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;
-  function isAdmitted({ refusals, hasUrgent, pauseMs = 0 }) {
+  function isAdmitted({ refusals, hasUrgent, pauseMs = 0, isPricedOut = false }) {
     const state = { count: 0, nowMs: 0, urgent: 0 };
     const control = createAdmissionControl({
       lane: "open",
@@ -145,12 +145,14 @@ t.test("W8: the backlog bound falls only while a flood and urgent work come toge
     const submission = { client: "a", work: 1, offer: 1 };
     const enter = () => control.admissionRequest().enter(submission) ?? control.leave(submission, undefined);
     for (let count = 0; count < 300; count++) enter();
-    Object.assign(state, { count: full, urgent: Number(hasUrgent) });
-    for (let count = 0; count < refusals; count++) enter();
+    Object.assign(state, { count: isPricedOut ? 0 : full, urgent: Number(hasUrgent) });
+    const codes = Array.from({ length: refusals }, () => control.admissionRequest().enter({ ...submission, isPricedOut })?.code);
+    t.same([...new Set(codes)], [isPricedOut ? "feeTooLow" : "busy"]);
     Object.assign(state, { count: full / 3, nowMs: pauseMs });
     return enter() === undefined;
   }
   t.notOk(isAdmitted({ refusals: 3_000, hasUrgent: true }));
+  t.notOk(isAdmitted({ refusals: 3_000, hasUrgent: true, isPricedOut: true }), "FE18: a flood that prices keep out is a flood");
   t.ok(isAdmitted({ refusals: 3_000, hasUrgent: false }));
   t.ok(isAdmitted({ refusals: 600, hasUrgent: true }), "a high load is no flood");
   t.ok(isAdmitted({ refusals: 3_000, hasUrgent: true, pauseMs: 4_000 }), "the flood is over");
