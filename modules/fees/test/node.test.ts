@@ -40,7 +40,7 @@ t.test("TN31: the flood of a chain with a target counts the transfers that were 
   );
 });
 
-t.test("FE3, FE4, FE17: a payment that prices have outrun is signed again, and runs once", async (t) => {
+t.test("FE3, FE4, FE17, FE18: a payment that prices have outrun is signed again, and runs once", async (t) => {
   for (const [index, sealed] of [false, true].entries()) {
     const account = accounts[3 + index];
     const before = await balanceOf(account);

@@ -18,6 +18,8 @@ import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
 import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { state as builders } from "../../builders/state/index.ts";
+import { state as fees } from "../../fees/state/index.ts";
+import { planned } from "../../fees/test/fee_world.ts";
 import { rent } from "../api.ts";
 import { startReleasing } from "../node.ts";
 import { FEE_ASSET, ISSUER, idOf, TOKEN, VALIDATOR } from "../sim/chain.ts";
@@ -198,6 +200,18 @@ t.test("CS5: an empty account that a stranger opened, or a lack of rent, locks n
   t.same([chain.balanceOf(ANN), chain.balanceOf(CAT), lapseOf(chain, feeKey(CAT))], [FUNDS - FEE, 15n, 180]);
   t.equal(chain.send(dan, revive(leafOf(chain, feeKey(dan)))), "unknownSender");
   t.equal(chain.send(BOB, revive(leafOf(chain, feeKey(dan)))), "ok");
+});
+
+t.test("CS5, FE3: a revival pays risen prices from the revived amount, and counts once", async (t) => {
+  const chain = coldWorld([feeKey(ANN)], { others: [fees] });
+  chain.onBlock = undefined;
+  chain.upgrade(BOB, [planned({ gasFloor: 0, transactionTarget: 1 })]);
+  for (let count = 0; count < 10; count++) chain.send(BOB, [pay(KEEPER, 1n)]);
+  const [own, before] = [chain.sign(ANN, revive(leafOf(chain, feeKey(ANN)))), chain.ledger.query("tariff")];
+  t.equal(refusalOf(chain, own), undefined);
+  chain.execute([own]);
+  t.same([before.prices.transaction, chain.balanceOf(ANN)], [40, FUNDS - 40n - RENT]);
+  t.equal(chain.ledger.query("tariff").excess.transaction - before.excess.transaction, 1_000);
 });
 
 t.test("CS6, CS9, CS10, MK24: pages leave memory once stored, the table shrinks, and spent pages are cleared", async (t) => {
