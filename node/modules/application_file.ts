@@ -58,15 +58,26 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
   throw fail(`it exports no application (it exports ${found}); write: export const application = defineApplication({ … })`);
 }
 
-/** The list with every version of the application in `file` appended; the list itself if there is no file. */
-export async function withApplication<Entry extends { readonly api: { readonly name: string; readonly id?: number } }>(
+/** The ids up to this one belong to modules that the commands and the SDK rely on. They were there before any application. */
+const FIXED_ID_MAX = 4;
+
+interface ListedApi {
+  readonly name: string;
+  readonly id?: number;
+  readonly needs?: readonly ListedApi[];
+}
+
+/** The list with every version of the application in `file` appended; the list itself if there is no file. The application replaces a
+ *  module of its name or id, and those that need that one, so that its chain goes on when a release adds such a module. */
+export async function withApplication<Entry extends { readonly api: ListedApi }>(
   modules: readonly Entry[],
   file: string | undefined,
 ): Promise<readonly (Entry | ApplicationEntry)[]> {
   if (file === undefined) return modules;
   const { api, versions } = await loadApplication(file);
-  const clash = modules.find((entry) => entry.api.name === api.name || entry.api.id === api.id)?.api;
-  if (clash === undefined) return [...modules, ...versions];
+  const isReplaced = ({ name, id, needs = [] }: ListedApi): boolean => name === api.name || id === api.id || needs.some(isReplaced);
+  const clash = modules.find((entry) => (entry.api.id ?? 0) <= FIXED_ID_MAX && isReplaced(entry.api))?.api;
+  if (clash === undefined) return [...modules.filter((entry) => !isReplaced(entry.api)), ...versions];
   const what = clash.name === api.name ? "name" : "id";
   throw new CommandFailure(
     "usage",

@@ -42,6 +42,17 @@ t.test("withApplication: appends every version, and refuses the name or id of a 
   await t.rejects(withApplication(MODULES, write("name.mjs", source('name: "members"'))), /"members" has the same name/);
 });
 
+t.test("withApplication: an application replaces a later module of its name or id, and those that need it", async (t) => {
+  const { write } = createFolder(t);
+  const replacedBy = async (file: string, keys: string) => {
+    const listed = await withApplication(MODULES, write(file, source(keys)));
+    return MODULES.filter((entry) => !listed.includes(entry)).map(({ api }) => api.name);
+  };
+  t.same(await replacedBy("name.mjs", 'name: "fees"'), ["fees"]);
+  t.same(await replacedBy("both.mjs", 'name: "rent", id: 9'), ["lending", "rent"]);
+  t.same(await replacedBy("needed.mjs", 'name: "margin"'), ["margin", "options", "lending", "guards"]);
+});
+
 t.test("loadApplication: a wrong file is a usage error that says what is wrong and where", async (t) => {
   const { path, write } = createFolder(t);
   const cases: readonly (readonly [string, RegExp])[] = [
