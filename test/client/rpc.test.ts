@@ -86,7 +86,7 @@ t.test("createRpc: account, status and genesis are read, unknown fields ignored"
     ok: true,
     value: { available: 10_000n, nonces: { base: 0, used: { length: 0 } } },
   });
-  const unsaid = { isCatchingUp: undefined, isValidator: undefined, peers: undefined };
+  const unsaid = { isCatchingUp: undefined, hasDynamicFees: undefined, isValidator: undefined, peers: undefined };
   const heights = { chainId, finalHeight: 0, executedHeight: 0 };
   t.strictSame(await rpc.status(), { ok: true, value: { ...heights, ...unsaid } });
   const peers = [
@@ -97,7 +97,7 @@ t.test("createRpc: account, status and genesis are read, unknown fields ignored"
   node.override(() => json({ ...heights, isCatchingUp: true, validator: null, peers }));
   t.strictSame(await rpc.status(), {
     ok: true,
-    value: { ...heights, isCatchingUp: true, isValidator: false, peers: { count: 2, finalHeightMax: 7 } },
+    value: { ...heights, ...unsaid, isCatchingUp: true, isValidator: false, peers: { count: 2, finalHeightMax: 7 } },
   });
   node.override(() => json({ ...heights, validator: 0, peers: [] }));
   t.match(await rpc.status(), { ok: true, value: { isValidator: true, peers: { count: 0, finalHeightMax: 0 } } });

@@ -329,5 +329,5 @@ t.test("L5: TRANSACTION_CODES: every code is produced by a row and described", a
   const produced = new Set(["senderClosed", "reportVoid", ...[...TRANSACTION_ROWS, ...SEALED_ROWS].map((row) => row.code)]);
   t.strictSame([...produced].sort(), Object.keys(TRANSACTION_CODES).sort());
   t.strictSame(Object.keys(TRANSACTION_CODE_DESCRIPTIONS), Object.keys(TRANSACTION_CODES));
-  t.equal(describeCode(99), "unknown code 99");
+  t.equal(describeCode(127), "unknown code 127");
 });

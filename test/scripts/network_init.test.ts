@@ -150,7 +150,10 @@ t.test("PX1: validators 0 and 2 list only validator 1, --check warns, and the ch
   t.match(paid, { code: 0, text: /^Paid 5 USD.*sealed/s });
   t.match(await sealstone("why", ...node), { code: 0, text: /^Blocks are becoming final\./ });
   t.match(await sealstone("why", "--json", ...node), { code: 0, text: /^\{\n {2}"isFinal": true/ });
-  t.match(await sealstone("why", "--height", "2", ...node), { code: 0, text: /^Height 2 became final in \d+ ms\.\n {2}\S/ });
+  // A node that gets an early block by catching up has not seen its proposal.
+  const { height } = await jsonOf<{ height: number }>(first, "status");
+  const explained = new RegExp(`^Height ${height} became final in \\d+ ms\\.\\n {2}\\S`);
+  t.match(await sealstone("why", "--height", String(height), ...node), { code: 0, text: explained });
   t.match(await sealstone("query", "status", ...node), { code: 0, text: /\nPeers +[23] of the other 3 validators, 0 full nodes\n/ });
   t.match(await sealstone("module", "list", ...node), { code: 0, text: /^Module +Version.*\nsymbols +1 /s });
   t.match(await sealstone("upgrade", "show", ...node), { code: 0, text: /needs sequence \d.*No plan is pending\.\n$/s });

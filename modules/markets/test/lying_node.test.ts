@@ -52,9 +52,9 @@ function worldOf({ node = reported(), send = async () => RECEIPT, resume = async
       const result = await request(rpc);
       return orThrow(result.ok ? result : unanswered(result.failure), { what: "The request failed" }).value;
     },
-    async send(operations, { onSigned }) {
+    async send(operations, { onFollowed }) {
       signed.push(operations);
-      await onSigned?.({ bytes: new Uint8Array() });
+      onFollowed?.({ bytes: new Uint8Array() });
       return send();
     },
     resume,

@@ -68,7 +68,8 @@ t.test("MK12: a block takes nothing more from a sender whose operation may hand 
     amount === "refund" ? bank.pay({ to: sender, amount: 1n }) : bank.take({ amount: BigInt(amount) }),
   );
   function verdictsBehind(slots) {
-    const context = { application: world.ledger, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
+    const urgent = { isProtected: () => false };
+    const context = { application: world.ledger, urgent, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
     const solvency = createSolvency(context, { parentHash: ZERO_HASH, lane: [] });
     const paying = [transfer(BOB, 1n)];
     const transactions = [world.transaction(slots), world.transaction(paying), world.transaction([transfer(ALICE, 1n)], BOB)];

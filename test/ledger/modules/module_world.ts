@@ -112,8 +112,11 @@ export interface WorldOptions {
   readonly ledger?: Partial<Parameters<typeof createLedger>[0]>;
 }
 
-/** The notes of these tests take the id of a module of the release. */
-const BUILT_IN = STATES.filter(({ api }) => api.id !== notesState.api.id);
+/** The modules of these tests replace those of the release that have their ids, as an application does. */
+function builtInBeside(states: readonly ModuleState[]): readonly ModuleState[] {
+  const taken = new Set([notesState, ...states].map(({ api }) => api.id));
+  return STATES.filter(({ api }) => !taken.has(api.id));
+}
 
 export class ModuleWorld {
   readonly genesis: Genesis;
@@ -128,7 +131,7 @@ export class ModuleWorld {
     this.genesis = { ...testGenesis({ rules: 2 }), validators: validatorsOf([0, 1, 2, 3]), ...genesis };
     this.chainId = chainIdOf(this.genesis);
     this.states = states;
-    this.ledger = createLedger({ genesis: this.genesis, chainId: this.chainId, modules: [...BUILT_IN, ...states], ...ledger });
+    this.ledger = createLedger({ genesis: this.genesis, chainId: this.chainId, modules: [...builtInBeside(states), ...states], ...ledger });
   }
 
   /** A chain whose genesis activates `notes`. */
@@ -220,7 +223,7 @@ export class ModuleWorld {
   /** Another ledger of this chain at genesis, with another seed for its indices. */
   fresh(states: readonly ModuleState[] = this.states): Ledger {
     const { genesis, chainId } = this;
-    return createLedger({ genesis, chainId, modules: [...BUILT_IN, ...states], indexSeed: sha256(Uint8Array.of(1)) });
+    return createLedger({ genesis, chainId, modules: [...builtInBeside(states), ...states], indexSeed: sha256(Uint8Array.of(1)) });
   }
 
   /** Another ledger of this chain, restored from a snapshot of this one. */
