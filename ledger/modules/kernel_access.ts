@@ -36,12 +36,11 @@ export function kernelAccessOf(
     hasher: state.hasher,
     archive,
     pinnedIds() {
-      const { validators, markets } = state.upgradedGenesis;
+      const { validators } = state.upgradedGenesis;
       const members = dispatch.queries.candidates?.().all ?? [];
       return [
         ...[...validators, ...members.map(({ keys }) => keys)].map(({ ed25519PublicKey }) => ed25519PublicKey as string as AccountId),
         ...members.flatMap(({ id, owner }) => [id, owner]),
-        ...(markets === undefined ? [] : [markets.venue]),
         ...state.tree.modules.map(({ api }) => moduleAccountOf(api.id)),
         ...dispatch.hooks.flatMap((hooks) => hooks.pinnedIds?.() ?? []),
       ];

@@ -141,6 +141,7 @@ function start(
     serviceFor: (id) =>
       new ModuleService(id, { ledger, state: markets, reader: service, declared, executeAsVenue, forget: () => executor.forget() }),
     reservedAccount: MARKETS_ACCOUNT,
+    pinnedIds: () => [markets.parameters.venue],
     operations: executor,
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);

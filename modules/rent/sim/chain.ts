@@ -3,7 +3,7 @@
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
+import { createLedger, type Ledger, type LedgerOptions } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
@@ -36,6 +36,7 @@ export interface ChainOptions {
   /** Modules beside rent that the ledger knows. */
   readonly others?: readonly ModuleState[];
   readonly hasher?: PairHasher | undefined;
+  readonly switches?: LedgerOptions["switches"];
 }
 
 export class RentChain {
@@ -55,8 +56,8 @@ export class RentChain {
   /** Another ledger of this chain, at genesis. */
   openLedger(): Ledger {
     const { genesis } = this;
-    const { others = [], hasher } = this.#options;
-    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...others, state], hasher });
+    const { others = [], hasher, switches } = this.#options;
+    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...others, state], hasher, switches });
   }
 
   /** Takes the sender's next nonce unless one is given. */

@@ -6,7 +6,7 @@ import { ACCOUNT, idText, idWords } from "../../../ledger/tables/record_layout.t
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { DAY_MS_MIN, type ProvenLeaf } from "../../../types/rent/leaf.ts";
+import { DAY_MS_MIN, type ProvenLeaf, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import { LAPSED_LISTED_MAX, LEAVES_READ_MAX } from "../../../types/rent/rent.ts";
 import { rent } from "../api.ts";
 import { compact, createEvictable, evict } from "./eviction.ts";
@@ -15,6 +15,8 @@ import { revive } from "./revival.ts";
 import { clearEmptiedPages, type RentContext, unspentLeafAt } from "./segments.ts";
 
 const SLOTS_SCANNED_MAX = 65_536;
+/** CS2: the callbacks `pins` spend the eviction's work, and each account may be in another asset. */
+const PINS_WORK_MAX = 16;
 /** CS8: the time of genesis may lie long before the first block, so day 0 begins with that block. */
 const NOT_STARTED = Number.MAX_SAFE_INTEGER;
 
@@ -27,6 +29,7 @@ function create(context: RentContext): Handlers<typeof rent> {
   const leases = new Leases(kernel, block, parameters.rentPerDay);
   return {
     tenancy: leases,
+    work: { operation: PINS_WORK_MAX * SEGMENT_LEAVES_MAX },
     activate() {
       const clock = tables.clock.get({});
       if (clock?.dayMs === dayMs) return;

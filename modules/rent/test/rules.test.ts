@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { closeAccount, closeAsset, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
+import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { verifyAccountProof } from "../../../ledger/proofs/account_proof.ts";
@@ -20,6 +21,10 @@ import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../.
 import { state as builders } from "../../builders/state/index.ts";
 import { state as fees } from "../../fees/state/index.ts";
 import { planned } from "../../fees/test/fee_world.ts";
+import { state as markets } from "../../markets/state/index.ts";
+import { PARAMETERS } from "../../markets/test/market_world.ts";
+import { settlement } from "../../settlement/api.ts";
+import { state as settlementState } from "../../settlement/state/index.ts";
 import { rent } from "../api.ts";
 import { startReleasing } from "../node.ts";
 import { FEE_ASSET, ISSUER, idOf, TOKEN, VALIDATOR } from "../sim/chain.ts";
@@ -116,6 +121,33 @@ t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's o
   const lapsed = ask(chain.ledger, "lapsed", { from: 0 }).accounts.map(({ account, asset }) => ({ account, asset }));
   t.same(lapsed, [tokenKey(KEEPER), feeKey(ANN), feeKey(BOB)]);
   t.equal(chain.send(KEEPER, slotsOf(rent.operations.evict, { accounts: new Uint8Array(35) })), "badAccounts");
+});
+
+const MARKETS = { ...PARAMETERS, venue: BOB };
+
+function worldWithMarkets() {
+  const switches = { markets: { fromHeight: 1, parameters: MARKETS } };
+  const chain = openWorld({ others: [markets, settlementState], switches });
+  chain.onBlock = undefined;
+  return chain;
+}
+
+t.test("CS2: the venue stays also where the configuration has activated the markets", async (t) => {
+  const chain = worldWithMarkets();
+  chain.passDays(180);
+  t.equal(chain.send(KEEPER, evict([feeKey(BOB)])), "nothingToEvict");
+});
+
+t.test("CS2: an eviction has the work to ask about 512 assets", async (t) => {
+  const chain = worldWithMarkets();
+  const terms = { offerDeposit: 1n, noticeSeconds: 1, allowsShortNotice: true };
+  chain.upgrade(ANN, [plannedMarketsOf(MARKETS), plannedModuleOf(settlement, terms)]);
+  const keys = Array.from({ length: 512 }, (_, index) => ({ account: CAT, asset: 100 + index }));
+  const opening = ({ account, asset }) => chain.sign(ISSUER, [registerAsset({ asset, decimals: 0 }), openAccount({ account, asset })]);
+  chain.execute(keys.map(opening));
+  chain.passDays(180);
+  t.equal(chain.send(KEEPER, evict(keys)), "ok");
+  t.equal(ask(chain.ledger, "status", {}).evicted, 512);
 });
 
 t.test("CS2: an asset with a cold account cannot be closed", async (t) => {
