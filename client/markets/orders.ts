@@ -10,8 +10,8 @@ import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import { ownOpening } from "../modules/own_opening.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { openAccount } from "../operations.ts";
 import { parsePercent } from "../units.ts";
 import {
   decimalOf,
@@ -182,7 +182,7 @@ export async function move(context: MarketsContext, direction: "deposit" | "with
   if (direction === "deposit") return context.send(await fundingOf(context, { asset, grains, held, subaccount: own.number }), how);
   const free = holdingIn(held, asset)?.free ?? 0;
   if (free < grains) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, free)} ${asset.symbol} free.`);
-  const opening = (await availableIn(context, asset)) === undefined ? [openAccount({ account: own.owner, asset: asset.asset })] : [];
+  const opening = await ownOpening(context.client, { asset: asset.asset, signal: how.signal });
   return context.send([...opening, withdraw({ subaccount: own.number, asset: asset.asset, grains })], how);
 }
 
@@ -227,7 +227,7 @@ async function fundingOf(
 ): Promise<readonly Operation[]> {
   const { asset, grains, held, subaccount } = given;
   const needed = BigInt(grains) * 10n ** BigInt(asset.grainDigits);
-  const available = (await availableIn(context, asset)) ?? 0n;
+  const available = await fundsIn(context, asset, needed);
   // L7: an issuer may overdraw its account.
   if (available < needed && asset.issuer !== context.account)
     throw notSent(
@@ -256,9 +256,11 @@ export async function outcomeOf(
 
 const holdingIn = (held: SubaccountAnswer | undefined, { asset }: TradedAsset) => held?.holdings.find((each) => each.asset === asset);
 
-/** Undefined if the account is not open in the asset. */
-async function availableIn({ client, account }: MarketsContext, { asset }: TradedAsset): Promise<bigint | undefined> {
-  return (await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }))).available;
+/** CS14: cold money counts if it is needed, since sending the deposit revives it. */
+async function fundsIn({ client, account }: MarketsContext, { asset }: TradedAsset, needed: bigint): Promise<bigint> {
+  const { available = 0n, lease } = await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }));
+  if (available >= needed || available < 0n || lease === undefined) return available;
+  return (await client.cold({ asset })).amounts.reduce((sum, { units }) => sum + units, available);
 }
 
 /** With the name of the result code that the ledger would have returned. */

@@ -7,7 +7,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { envelopeOf } from "../follow.ts";
 import { followOffers, type Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { createWake, type SendAsIs, type Wake } from "../rent/waking.ts";
+import { createWake, type SendAsIs, type Wake, withRevivalAdvice } from "../rent/waking.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
@@ -76,7 +76,7 @@ export function createTransactions(session: Session): Transactions {
       raise,
       onFollowed: noteFollowed(how, options),
     });
-    if (result.type !== "unfinished") return result;
+    if (result.type !== "unfinished") return withRevivalAdvice(result, drafted.draft);
     // A replaced sealing key may be the reason.
     for (const sender of senders.values()) sender.forgetKey();
     if (result.mayHappenUntil === "never") drafted.draft.release();

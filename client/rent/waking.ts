@@ -1,6 +1,7 @@
 /** CS14: before a transaction is signed, revives the cold accounts that it would pay from, and renews a lapsed sender that seals. */
 
 import type { AccountId } from "../../types/ids.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import type { ProvenLeaf } from "../../types/rent/leaf.ts";
 import { rent } from "../../types/rent/rent.ts";
 import { OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
@@ -22,9 +23,15 @@ export type Wake = (slots: readonly Operation[], draft: Draft | undefined, optio
 
 /** Strangers can leave an id with many small leaves, and each revival costs a fee. */
 const LEAVES_PER_ASSET_MAX = 4;
-/** Having no cold leaf is believed for this long. */
+/** Having no cold money in an asset is believed for this long. */
 const NOTHING_COLD_MS = 2_000;
 const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
+const NOT_OPEN: readonly string[] = ["payerNotFound", "payeeNotFound", "accountNotOpen"];
+const REVIVAL_ADVICE =
+  "If the account is in cold storage, `sealstone revive` brings back yours, and `sealstone revive ACCOUNT` another's. In the SDK: `client.revive`.";
+
+/** The amount of a deposit into the markets is in grains, whose size the slot does not show. */
+const isDeposit = ({ kind }: Operation): boolean => kind === MARKET_OPERATION_KINDS.deposit;
 
 export const revivalOf = (leaf: ProvenLeaf): ModuleOperation => ({ api: rent, name: "revive", input: leaf });
 
@@ -32,20 +39,26 @@ export const revivalOf = (leaf: ProvenLeaf): ModuleOperation => ({ api: rent, na
 export const isRevived = (result: OperationResult): boolean =>
   result.type === "executed" && result.results.length > 0 && result.results.every((name) => name === "ok" || name === "alreadyRevived");
 
+/** Only a module knows which accounts its operation needs, so those are not revived beforehand. */
+export const withRevivalAdvice = (result: OperationResult, { own }: Draft): OperationResult =>
+  !result.ok && own.lease !== undefined && NOT_OPEN.includes(result.reason)
+    ? { ...result, advice: `${result.advice} ${REVIVAL_ADVICE}` }
+    : result;
+
 export function createWake(session: Session, send: SendAsIs): Wake {
   let turn: Promise<unknown> = Promise.resolve();
-  let nothingUntilMs = 0;
+  let known = { coldAssets: [] as readonly number[], untilMs: 0 };
+  let renewing: Promise<unknown> | undefined;
 
   async function revive(account: AccountId, assets: ReadonlySet<number>, draft: Draft | undefined, options: TransactionOptions) {
-    if (draft !== undefined && performance.now() < nothingUntilMs) return false;
+    if (draft !== undefined && performance.now() < known.untilMs && !known.coldAssets.some((asset) => assets.has(asset))) return false;
     const found = await findCold(session, account, { signal: options.signal });
     // The transaction then fails, or succeeds, as it would have without rent.
     if (!found.ok) return false;
-    nothingUntilMs = found.leaves.length === 0 ? performance.now() + NOTHING_COLD_MS : 0;
+    const funded = found.leaves.filter(({ amount }) => amount > 0n);
+    known = { coldAssets: funded.map(({ asset }) => asset), untilMs: performance.now() + NOTHING_COLD_MS };
     const { feeAsset } = (await chainOf(session)).genesis.parameters;
-    const wanted = [...assets].flatMap((asset) =>
-      found.leaves.filter((leaf) => leaf.asset === asset && leaf.amount > 0n).slice(0, LEAVES_PER_ASSET_MAX),
-    );
+    const wanted = [...assets].flatMap((asset) => funded.filter((leaf) => leaf.asset === asset).slice(0, LEAVES_PER_ASSET_MAX));
     const own = wanted.find(({ asset }) => asset === feeAsset);
     // Another call, or anybody else, may have revived it just now.
     if (own === undefined && draft === undefined) return true;
@@ -65,7 +78,7 @@ export function createWake(session: Session, send: SendAsIs): Wake {
     if (account === undefined || (draft !== undefined && (draft.own.lease === undefined || urgent === true))) return false;
     const { feeAsset } = (await chainOf(session)).genesis.parameters;
     const options = { signal, feeCap, sealed: false, atomic: false, prove: false };
-    const assets = new Set(slots.filter(({ kind }) => DEBITS.includes(kind)).map(({ asset }) => asset));
+    const assets = new Set(slots.filter((slot) => DEBITS.includes(slot.kind) || isDeposit(slot)).map(({ asset }) => asset));
     if (draft !== undefined && canPay(draft, slots, feeAsset)) assets.delete(feeAsset);
     else assets.add(feeAsset);
     // Calls that overlap take turns, so that the second finds the account revived.
@@ -73,8 +86,12 @@ export function createWake(session: Session, send: SendAsIs): Wake {
     if (assets.size > 0) turn = reviving.catch(() => undefined);
     const hasChanged = await reviving;
     // If it were evicted before it is ordered, a sealed transaction would be opened without running.
-    if (hasChanged === false && draft?.isSealed === true && draft.own.lease === "lapsed")
-      await send([{ api: rent, name: "renew", input: { account, asset: feeAsset } }], options);
+    if (hasChanged === false && draft?.isSealed === true && draft.own.lease === "lapsed") {
+      renewing ??= send([{ api: rent, name: "renew", input: { account, asset: feeAsset } }], options).finally(() => {
+        renewing = undefined;
+      });
+      await renewing;
+    }
     return hasChanged;
   };
 }
@@ -82,5 +99,7 @@ export function createWake(session: Session, send: SendAsIs): Wake {
 /** Whether the open fee account surely covers the fee and the transfers. Deposits and rent are not counted, so an opening never is. */
 function canPay({ own, offer }: Draft, slots: readonly Operation[], feeAsset: number): boolean {
   const spent = slots.reduce((sum, { kind, asset, amount }) => sum + (DEBITS.includes(kind) && asset === feeAsset ? amount : 0n), offer);
-  return (own.available ?? 0n) >= spent && !slots.some(({ kind }) => kind === OPERATION_KINDS.openAccount);
+  const isUncounted = (slot: Operation): boolean =>
+    slot.kind === OPERATION_KINDS.openAccount || (isDeposit(slot) && slot.asset === feeAsset);
+  return (own.available ?? 0n) >= spent && !slots.some(isUncounted);
 }

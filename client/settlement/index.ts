@@ -6,8 +6,8 @@ import { settlement as api } from "../../types/settlement/settlement.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleClient, ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
+import { ownOpening } from "../modules/own_opening.ts";
 import { idOf } from "../modules/session.ts";
-import { openAccount } from "../operations.ts";
 import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "./amounts.ts";
 
 export interface NewOffer {
@@ -163,10 +163,7 @@ async function dividends(client: Client, raw: Raw, options?: ReadOptions) {
 
 /** Opens the sender's account in the asset first, unless it is open. */
 async function sendOpening(client: Client, asset: number, operation: ModuleOperation, options?: OperationOptions): Promise<Receipt> {
-  const { account } = client;
-  const read = { nonces: 0, signal: options?.signal };
-  const isOpening = account !== undefined && (await client.read((rpc) => rpc.account({ account, asset }, read))).available === undefined;
-  return client.send([...(isOpening ? [openAccount({ account, asset })] : []), operation], options);
+  return client.send([...(await ownOpening(client, { asset, signal: options?.signal })), operation], options);
 }
 
 async function offerViewOf(client: Client, stored: StoredOffer): Promise<OfferView> {

@@ -5,12 +5,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
-import { createClient, openAccount, registerAsset, rent, transfer } from "../../../client/index.ts";
+import { createClient, markets, openAccount, registerAsset, rent, transfer } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
-import { proofsText, readProofs, writeProofs } from "../commands/files.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { proofsText, readMemory, readProofs, writeProofs } from "../commands/files.ts";
 import { FIRST_MEMORY, runRound } from "../commands/keeper/keeper.ts";
 
-const testnet = await startTestnet({ validators: 1, module: "rent", parameters: { dayMs: 10, rentPerDay: 1 } });
+t.setTimeout(240_000);
+
+const testnet = await startTestnet({
+  validators: 1,
+  markets: 1,
+  makers: 0,
+  takers: 0,
+  module: "rent",
+  parameters: { dayMs: 10, rentPerDay: 1 },
+});
 const directory = mkdtempSync(join(tmpdir(), "sealstone-rent-"));
 t.teardown(async () => {
   await testnet.stop();
@@ -25,6 +35,8 @@ const { chainId, genesis } = await keeper.chain();
 const { feeAsset, feePerTransaction, feePerOperation } = genesis.parameters;
 const keys = [ann, bob, cat].flatMap(({ account }) => [feeAsset, TOKEN].map((asset) => ({ account, asset })));
 const opening = keys.flatMap((key) => [openAccount(key), transfer({ to: key.account, asset: key.asset, amount: FUNDS })]);
+const trader = createClient({ url, account: testnet.accounts[1] }).use(markets);
+await trader.markets.deposit({ amount: "5", asset: "USD", ...QUICK });
 await keeper.send([registerAsset({ asset: TOKEN, decimals: 2 }), ...opening], QUICK);
 while ((await keeper.rent.lease(keys[0])).daysLeft > 0) await setTimeout(100);
 
@@ -98,4 +110,56 @@ t.test("CS6: saved proofs revive where the node has lost the leaves, also from a
   t.match(await keeper.revive({ account: cat.account, asset: TOKEN }), { length: 1, 0: { account: cat.account, units: FUNDS } });
   await t.rejects(keeper.rent.renew({ account: cat.account }), { reason: "accountNotOpen" });
   t.match(await (await fetch(`${url}/metrics`)).text(), /^sealstone_cold_accounts 1$/m);
+});
+
+const run = (...args) => runSealstone(...args, "--node", url, "--json");
+
+t.test("CS1, CS7: the commands renew, keep and show", async (t) => {
+  const memory = join(directory, "keeper.json");
+  const before = await keeper.rent.status();
+  const tried = await run("cold", "keep", "--dry-run");
+  t.match([tried, await keeper.rent.status()], [{ code: 0, json: { transactions: 0 } }, { evicted: before.evicted }]);
+  const kept = await run("cold", "keep", "--from", "0", "--once", "--memory", memory);
+  t.ok(kept.json.chosen > 4 && kept.json.transactions > 0, kept.stdout + kept.stderr);
+  t.ok((await readMemory(memory)).sample.length > 0);
+  t.match((await run("cold", "show")).json, { evicted: before.evicted + kept.json.chosen });
+  const shown = (await run("cold", "show", "2")).json;
+  t.same([shown.lease, shown.cold.some(({ symbol }) => symbol === "USD")], [null, true]);
+  t.match(await run("renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone revive/ });
+  const { today } = await keeper.rent.status();
+  const renewed = await run("renew", "--from", "0", "--asset", "ETH");
+  t.ok(renewed.json.lapseDay >= today + 180, renewed.stdout + renewed.stderr);
+});
+
+t.test("CS14: a payment to a cold account says what to do, and both ways work", async (t) => {
+  const pay = (to, ...more) => run("pay", "1", "--from", "0", "--to", to, ...more);
+  t.match(await pay("2"), { code: 1, stderr: /payeeNotFound.*sealstone revive ACCOUNT.*--open/s });
+  t.match(await run("revive", "2", "--from", "0", "--asset", "USD"), { code: 0, json: { revived: { length: 1 } } });
+  t.match([await pay("2"), await pay("3", "--open")], [{ code: 0 }, { code: 0 }]);
+});
+
+t.test("CS14: cold owners deposit into the markets and withdraw from them", async (t) => {
+  const [other, reopened] = [4, 3].map((index) => createClient({ url, account: testnet.accounts[index] }).use(markets));
+  t.equal(await keeper.rent.lease({ account: trader.account }), undefined);
+  await t.resolves(trader.markets.withdraw({ amount: "5", asset: "USD", ...QUICK }));
+  await t.resolves(other.markets.deposit({ amount: "1", asset: "ETH", ...QUICK }));
+  await t.resolves(reopened.markets.deposit({ amount: "2", asset: "USD", ...QUICK }));
+  await t.rejects(bob.use(markets).markets.deposit({ amount: "1", asset: "ETH" }), { reason: "fundsTooLow" });
+});
+
+t.test("CS14: payments at once do not each look for cold money in another asset, or each renew", async (t) => {
+  let searches = 0;
+  function counting(address, init) {
+    if (/queries\/cold/.test(String(address))) searches++;
+    return fetch(address, init);
+  }
+  const account = testnet.accounts[5];
+  await keeper.revive({ account: account.id, asset: feeAsset });
+  await keeper.pay({ to: account.id, amount: 8n, asset: TOKEN, ...QUICK });
+  while ((await keeper.rent.lease({ account: account.id })).daysLeft > 0) await setTimeout(100);
+  const client = createClient({ url, account, fetch: counting });
+  await Promise.all(Array.from({ length: 8 }, () => client.pay({ to: keeper.account, amount: 1n, asset: TOKEN, prove: false })));
+  t.ok(searches < 8, `${searches} searches`);
+  const { used } = (await keeper.read((rpc) => rpc.account({ account: account.id, asset: feeAsset }, { nonces: 0 }))).nonces;
+  t.ok(used.length < 16, `${used.length} transactions`);
 });
