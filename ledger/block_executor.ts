@@ -102,6 +102,7 @@ export class BlockExecutor {
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
+    runtime.runHooks("afterBlock");
     executor.meter.endBlock();
     const declared = runtime.finishBlock();
     const receipts = receiptsOfBlock(block.transactions, outcomes);

@@ -245,6 +245,7 @@ export class LedgerState implements KernelState {
   /** Hashes what changed and returns the state root. */
   root(): Uint8Array {
     this.#fields = this.#hashFields();
+    this.accounts.formerIds.clear();
     return rootOfFields(this.#fields, this.hashPair);
   }
 

@@ -40,6 +40,8 @@ export class AccountStore implements Undoable {
   closings = 0;
   /** CS1: while it is set, it gets the slot of each account that is debited. */
   debited: NodeList | undefined;
+  /** MK21: by slot, the id of the first account that was closed there since the last root. The table's `before` has no ids. */
+  readonly formerIds = new Map<number, Uint32Array>();
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
     this.table = new RecordTable({ depth: TABLE_DEPTHS.accounts, batch: options.batch, keepsBefore: true });
@@ -94,7 +96,9 @@ export class AccountStore implements Undoable {
   close(slot: number): void {
     const { table } = this;
     const at = recordOffset(slot);
-    const before = this.#order.predecessor(table.words(slot).slice(at, at + ACCOUNT.keyWords));
+    const key = table.words(slot).slice(at, at + ACCOUNT.keyWords);
+    const before = this.#order.predecessor(key);
+    if (!this.formerIds.has(slot)) this.formerIds.set(slot, key);
     this.#undo.saveRecord(table, before);
     table.prepare(before)[recordOffset(before) + ACCOUNT.next] = this.#next(slot);
     this.#remove(slot);

@@ -87,11 +87,24 @@ export interface ObjectBank {
   balanceOf(query: { readonly account: AccountId; readonly asset?: number }): bigint;
 }
 
-/** MK21: who has an asset. The asset must exist. */
+export interface Holder {
+  readonly account: AccountId;
+  readonly amount: bigint;
+}
+
+/** MK21: who has an asset, by posted balances. The asset must exist. Its issuer has none of it. */
 export interface HolderBank {
   issuerOf(asset: number): AccountId;
-  /** The accounts with a posted balance above 0, in the order of their slots. It reads the whole table of accounts. */
-  holdersOf(asset: number): readonly { readonly account: AccountId; readonly amount: bigint }[];
+  /** All that is issued. */
+  supplyOf(asset: number): bigint;
+  /** The holders from an id on, in the order of ids. A page ends before the id `next`, once it has `limit` holders or has read
+   *  `accountsMax` accounts of any asset. Both are at least 1. */
+  holdersOf(
+    asset: number,
+    page: { readonly from: AccountId; readonly limit: number; readonly accountsMax: number },
+  ): { readonly holders: readonly Holder[]; readonly next: AccountId | undefined };
+  /** What holders have gained, or below 0 lost, since the last block, by asset and id. It is complete in `afterBlock`. */
+  changesOf(assets: readonly number[]): readonly (Holder & { readonly asset: number })[];
 }
 
 /** An amount is four words, and an account id eight. */

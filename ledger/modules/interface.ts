@@ -57,6 +57,8 @@ export interface Hooks {
   rebuild?(): void;
   beginBlock?(block: BlockInfo): void;
   endBlock?(block: BlockInfo): void;
+  /** Runs after every module's `endBlock`, with that hook's bound of work. It must move no money, so that all balances are final (MK21). */
+  afterBlock?(block: BlockInfo): void;
   /** Returns false to fail the operation with `vetoed`. Read-only. It is never asked about an upgrade plan. */
   admit?(operation: PendingOperation): boolean;
   /** The fee of a transaction of so many slots, given what the chain's parameters and earlier modules ask. Read-only. */

@@ -6,13 +6,13 @@ import { createLayout } from "../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { t } from "../../types/schema/index.ts";
 import { OPERATION_CODES as CODES, describeCode } from "../../types/transactions/result_codes.ts";
-import { copyWords, isAmountZero, readAmount } from "../bank/amounts.ts";
+import { copyWords, isAmountZero } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { decodeAccountRecord } from "../proofs/account_proof.ts";
-import { ACCOUNT, ID_WORDS, idText, idWords } from "../tables/record_layout.ts";
-import { recordOffset } from "../tables/record_table.ts";
+import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
 import type { BankCodeName, HolderBank, ObjectBank, WordBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
+import { createHolderBank } from "./holder_bank.ts";
 import { LayoutWords } from "./layout_words.ts";
 
 export const BANK_CODES: Readonly<Record<BankCodeName, number>> = {
@@ -121,29 +121,6 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
       frame.spend(BANK_WORK);
       const slot = find(words, 0, asset);
       return slot === 0 ? 0n : decodeAccountRecord(accounts.table.record(slot)).available;
-    },
-  };
-}
-
-function createHolderBank({ accounts: { table }, assets }: LedgerState, frame: Frame): HolderBank {
-  return {
-    issuerOf(asset) {
-      frame.spend(BANK_WORK);
-      if (!assets.has(asset)) frame.abort(CODES.assetNotFound);
-      return assets.describe(asset).issuer;
-    },
-    holdersOf(asset) {
-      frame.spend(BANK_WORK + (table.count >> 6));
-      const holders = [];
-      for (let slot = 1; slot < table.count; slot++) {
-        const words = table.words(slot);
-        const at = recordOffset(slot);
-        if (words[at + ACCOUNT.asset] !== asset) continue;
-        frame.spend(1);
-        const amount = readAmount(words, at + ACCOUNT.creditsPosted) - readAmount(words, at + ACCOUNT.debitsPosted);
-        if (amount > 0n) holders.push({ account: idText<AccountId>(words, at + ACCOUNT.id), amount });
-      }
-      return holders;
     },
   };
 }

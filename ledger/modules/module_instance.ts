@@ -45,6 +45,7 @@ export interface ModuleInstance {
   readonly rebuild: Callable<undefined, undefined> | undefined;
   readonly beginBlock: Callable<BlockInfo, undefined> | undefined;
   readonly endBlock: Callable<BlockInfo, undefined> | undefined;
+  readonly afterBlock: Callable<BlockInfo, undefined> | undefined;
   readonly admit: Callable<PendingOperation, undefined> | undefined;
   readonly price: Callable<number, number> | undefined;
 }
@@ -99,6 +100,7 @@ export function instantiate(
     rebuild: hookOf("rebuild", "read"),
     beginBlock: hookOf("beginBlock", "write"),
     endBlock: hookOf("endBlock", "write"),
+    afterBlock: handlers.afterBlock && callableOf(handlers, "afterBlock", "write", work.endBlock),
     admit: hookOf("admit", "read"),
     price: hookOf("price", "read"),
   };

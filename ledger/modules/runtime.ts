@@ -221,7 +221,7 @@ export class ModuleRuntime implements DeclaredModules {
     return fee;
   }
 
-  runHooks(name: "beginBlock" | "endBlock"): void {
+  runHooks(name: "beginBlock" | "endBlock" | "afterBlock"): void {
     for (const instance of this.#instances) this.runHook(instance[name], this.environment.block);
   }
 

@@ -13,6 +13,8 @@ export const SETTLEMENT_LIMITS = {
   /** What one payout does in a block: the holdings, notes or claims that it pays, and the slots that it looks at. */
   holdingsMax: 1_000,
   slotsMax: 2 ** 18,
+  /** X119: the ledger accounts of any asset that one payout reads in a block, while it counts up to `holdingsMax` holders. */
+  accountsMax: 2 ** 15,
 };
 
 export type SettlementLimits = Readonly<typeof SETTLEMENT_LIMITS>;

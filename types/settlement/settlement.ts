@@ -39,18 +39,23 @@ export const settlement = defineModule({
     parties: { key: { account: t.account, offer: t.u64 }, value: {}, depth: 20, ordered: true },
     /** X116: what could not be paid, because its owner had no account in the asset. An offer's deposit waits with it. */
     owed: { key: { asset: t.u32, account: t.account }, value: { amount: t.u128, deposit: t.u128 }, depth: 22, ordered: true },
-    /** From the announcement to the end of the payout. `supply` is 0 until the record. The payout is at the holding in slot `cursor`. */
+    /** X119: the sum of an owner's locked legs and debts. */
+    escrow: { key: { asset: t.u32, account: t.account }, value: { amount: t.u128 }, depth: 23, ordered: true },
+    /** From the announcement to the end of the payout. `supply` is 0 until the record. The payout is at the holding in slot `cursor`.
+     *  `omitted` is the part of the supply that is neither in a subaccount nor in a claim that has been paid. */
     dividends: {
       key: { asset: t.u32 },
-      value: { ...dividend, supply: t.u128, left: t.u128, cursor: t.u32, end: t.u32 },
+      value: { ...dividend, supply: t.u128, omitted: t.u128, left: t.u128, cursor: t.u32, end: t.u32 },
       depth: 11,
       ordered: true,
     },
     schedule: { key: { recordMs: t.u64, asset: t.u32 }, value: {}, depth: 11, ordered: true },
-    payouts: { key: { asset: t.u32 }, value: {}, depth: 9, ordered: true },
+    /** X119: the count of holders has reached the id `next`. */
+    payouts: { key: { asset: t.u32 }, value: { next: t.account, isCounted: t.bool }, depth: 9, ordered: true },
     /** X118: what a holding had at the record, if it has changed before its turn in the payout. */
     notes: { key: { asset: t.u32, slot: t.u32 }, value: { owner: t.account, number: t.u16, grains: t.u64 }, depth: 28, ordered: true },
-    /** X119: what an owner had outside subaccounts at the record, until it is paid. */
+    /** X119: what an owner had outside subaccounts at the record, until it is paid. Until the count reaches the owner, it is that less what
+     *  the owner has now in its account and in escrow, modulo 2^128. */
     claims: { key: { asset: t.u32, account: t.account }, value: { held: t.u128 }, depth: 28, ordered: true },
     /** X117: the last offer that was made before an asset's latest record. */
     records: { key: { asset: t.u32 }, value: { offer: t.u64 }, depth: 11, ordered: true },
@@ -68,10 +73,10 @@ export const settlement = defineModule({
     swapped: { ...parties, ...legs },
     offerEnded: { ...parties, reason: t.enum("expired", "declined", "lapsed") },
     dividendAnnounced: { asset, ...dividend },
-    recorded: { asset, supply: t.u128, omitted: t.u128 },
+    recorded: { asset, supply: t.u128 },
     dividendPaid: part,
     dividendMissed: part,
-    dividendEnded: { asset, payAsset: t.u32, paid: t.u128, returned: t.u128 },
+    dividendEnded: { asset, payAsset: t.u32, paid: t.u128, returned: t.u128, omitted: t.u128 },
     owing: { account: t.indexed(t.account), asset: t.u32, amount: t.u128 },
   },
   queries: {

@@ -62,6 +62,11 @@ function findImbalance(
   if (counts.some((count) => count !== open)) return `X51: ${open} offers are open, and the tables have ${counts}`;
   if (model.dividends.size === 0 && (tables.notes?.count !== 0 || tables.claims?.count !== 0))
     return "X118: notes or claims have outlived their dividend";
+  const kept = new Map<string, bigint>();
+  for (const { asset, account: owner, amount } of escrowOf(model, owed)) kept.set(owner + asset, (kept.get(owner + asset) ?? 0n) + amount);
+  const escrow = entriesOf<Owed>(tables.escrow as TableReader);
+  if (escrow.length !== kept.size || escrow.some((each) => kept.get(each.account + each.asset) !== each.amount))
+    return "X119: the escrow differs from the offers and debts";
   const locked = model.locked();
   const deposits = [...offers, ...owed].map(({ deposit }) => ({ asset: feeAsset, amount: deposit }));
   for (const { asset, amount } of [...owed, ...deposits]) locked.set(asset, (locked.get(asset) ?? 0n) + amount);
@@ -71,6 +76,11 @@ function findImbalance(
   }
   return undefined;
 }
+
+const escrowOf = ({ offers }: SettlementModel, owed: readonly Owed[]): readonly Omit<Owed, "deposit">[] => [
+  ...Array.from(offers.values(), (each) => ({ account: each.maker, asset: each.giveAsset, amount: each.giveAmount })),
+  ...owed,
+];
 
 function registerOf(
   ledger: Ledger,
@@ -91,10 +101,7 @@ function registerOf(
   const issuer = described?.issuer as AccountId;
   const owners = new Set([...from.accounts, ...holdings.map(({ owner }) => owner), ...from.owed.map(({ account }) => account)]);
   const accounts = new Map(Array.from(owners, (account) => [account, account === issuer ? 0n : postedOf(ledger, account, asset)]));
-  const escrow = [
-    ...Array.from(from.model.offers.values(), (each) => ({ account: each.maker, asset: each.giveAsset, amount: each.giveAmount })),
-    ...from.owed,
-  ];
+  const escrow = escrowOf(from.model, from.owed);
   for (const each of escrow) if (each.asset === asset) accounts.set(each.account, (accounts.get(each.account) ?? 0n) + each.amount);
   return { supply: -postedOf(ledger, issuer, asset), accounts, holdings, payGrain: grainOf(payAsset) };
 }

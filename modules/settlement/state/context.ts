@@ -1,4 +1,4 @@
-/** What all parts of the module use. X116 a payment that its payee cannot take waits for that payee, and fails nothing. */
+/** What all parts of the module use. */
 
 import type { ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -24,18 +24,4 @@ export function count(context: Context, name: keyof ReturnType<typeof totalsOf>)
   const totals = totalsOf(context);
   context.tables.totals.put({}, { ...totals, [name]: totals[name] + 1 });
   return totals[name] + 1;
-}
-
-export function payOrOwe(context: Context, payment: Payment): void {
-  if (!tryPay(context, payment)) owe(context, payment, 0n);
-}
-
-export const tryPay = ({ bank }: Context, { account, asset, amount }: Payment): boolean =>
-  bank.tryPay({ to: account, asset, amount }) === "ok";
-
-export function owe({ tables, emit }: Context, payment: Payment, deposit: bigint): void {
-  const key = { asset: payment.asset, account: payment.account };
-  const before = tables.owed.get(key) ?? { amount: 0n, deposit: 0n };
-  tables.owed.put(key, { amount: before.amount + payment.amount, deposit: before.deposit + deposit });
-  emit.owing(payment);
 }

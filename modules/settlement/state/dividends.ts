@@ -1,5 +1,5 @@
 /** X53 dividends: announcement, record and payout. X117 the record ends orders and offers. X118 a holding is paid for what it had at the
- *  record. X119 all other holders get a claim at the record itself. */
+ *  record. X119 all other holders get a claim, and are paid once all are counted. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
@@ -7,8 +7,9 @@ import type { MarketAsset } from "../../../types/markets/markets.ts";
 import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../../../types/settlement/settlement.ts";
 import type { HeldGrains, HoldingListener } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
-import { type Context, count, DAY_MS, owe, payOrOwe, totalsOf, tryPay } from "./context.ts";
-import { holdersOf, isReserved, NOBODY, omitsHolders } from "./holders.ts";
+import { type Context, count, DAY_MS, totalsOf } from "./context.ts";
+import { beginCount, isReserved, NOBODY, omitsHolders } from "./holders.ts";
+import { owe, payOrOwe, tryPay } from "./payments.ts";
 
 type Dividend = ValuesOf<typeof settlement.tables.dividends.value>;
 type Payout = { -readonly [K in keyof Dividend]: Dividend[K] };
@@ -25,7 +26,7 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   if (tables.dividends.has({ asset })) return "dividendPending";
   if (!isPartial && omitsHolders(context, asset)) return "holdersOmitted";
   bank.take({ asset: payAsset, amount });
-  tables.dividends.put({ asset }, { payAsset, amount, recordMs, isPartial, supply: 0n, left: amount, cursor: 0, end: 0 });
+  tables.dividends.put({ asset }, { payAsset, amount, recordMs, isPartial, supply: 0n, omitted: 0n, left: amount, cursor: 0, end: 0 });
   tables.schedule.put({ recordMs, asset }, {});
   context.emit.dividendAnnounced(input);
   return "ok";
@@ -63,19 +64,15 @@ const dueAt = ({ tables, limits }: Context, timeMs: number) =>
 function record(context: Context, due: { readonly recordMs: number; readonly asset: number }): true {
   const { tables, markets } = context;
   const { asset } = due;
-  const { supply, holders } = holdersOf(context, asset);
-  const dividend = { ...(tables.dividends.get({ asset }) as Dividend), supply, cursor: 1, end: markets.holdingsEnd() };
-  let omitted = supply - BigInt((markets.asset(asset) as MarketAsset).held) * grainOf(context, asset);
-  for (const [account, held] of holders) {
-    omitted -= held;
-    if (dividend.amount * held >= supply) tables.claims.put({ asset, account }, { held });
-  }
-  context.emit.recorded({ asset, supply, omitted });
+  const supply = context.bank.supplyOf(asset);
+  const omitted = supply - BigInt((markets.asset(asset) as MarketAsset).held) * grainOf(context, asset);
+  const dividend = { ...(tables.dividends.get({ asset }) as Dividend), supply, omitted, cursor: 1, end: markets.holdingsEnd() };
+  context.emit.recorded({ asset, supply });
   if (supply > 0n) endOrders(context, asset, dividend);
   tables.records.put({ asset }, { offer: totalsOf(context).offers });
   tables.dividends.put({ asset }, dividend);
   tables.schedule.delete(due);
-  tables.payouts.put({ asset }, {});
+  beginCount(context, asset);
   return true;
 }
 
@@ -121,11 +118,13 @@ function payNotes(context: Context, asset: number, dividend: Payout): boolean {
 
 function payClaims(context: Context, asset: number, dividend: Payout): boolean {
   const { tables, limits } = context;
+  if (tables.payouts.get({ asset })?.isCounted !== true) return false;
   const { entries } = tables.claims.list({ limit: limits.holdingsMax, from: { asset, account: NOBODY } });
   const claims = entries.filter(({ key }) => key.asset === asset);
   for (const { key, value } of claims) {
     const amount = (dividend.amount * value.held) / dividend.supply;
-    dividend.left -= payAccount(context, { ...key, ...value, payAsset: dividend.payAsset, amount });
+    dividend.omitted -= value.held;
+    if (amount > 0n) dividend.left -= payAccount(context, { ...key, ...value, payAsset: dividend.payAsset, amount });
     tables.claims.delete(key);
   }
   return claims.length < limits.holdingsMax;
@@ -161,13 +160,13 @@ function payAccount(context: Context, part: ValuesOf<typeof settlement.events.di
   return part.amount;
 }
 
-function finish(context: Context, asset: number, { payAsset, amount, left }: Dividend): void {
+function finish(context: Context, asset: number, { payAsset, amount, left, omitted }: Dividend): void {
   const { tables, bank, emit } = context;
   payOrOwe(context, { account: bank.issuerOf(asset), asset: payAsset, amount: left });
   tables.dividends.delete({ asset });
   tables.payouts.delete({ asset });
   count(context, "dividends");
-  emit.dividendEnded({ asset, payAsset, paid: amount - left, returned: left });
+  emit.dividendEnded({ asset, payAsset, paid: amount - left, returned: left, omitted });
 }
 
 /** The smallest units in a grain, and the grains in a unit, of an admitted asset. */

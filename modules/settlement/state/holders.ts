@@ -1,22 +1,16 @@
-/** X119: who owns the part of an asset that lies outside subaccounts. */
+/** X119: who owned the part of an asset that lay outside subaccounts at its record. The count takes several blocks. Meanwhile each change
+ *  of a holding that it has not reached is subtracted from the owner's claim, so adding what the count finds gives the recorded amount. */
 
-import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import type { Holder } from "../../../ledger/modules/interface.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../../../types/margin/margin.ts";
+import { MODULE_ID_MAX } from "../../../types/modules/limits.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
-import { settlement } from "../api.ts";
-import type { Context } from "./context.ts";
-
-interface Holder {
-  readonly account: AccountId;
-  readonly amount: bigint;
-}
+import type { Context, Payment } from "./context.ts";
 
 const RESERVED_PREFIX = toHex(asciiBytes("sealstone "));
-const MODULE_DIGITS = 7;
-const MODULE_PREFIX = moduleAccountOf(0).slice(0, -2 * MODULE_DIGITS);
-const GIVE_ASSET_WORD = settlement.tables.offers.value.offsets.giveAsset / 4;
 export const NOBODY = toHex<AccountId>(new Uint8Array(32));
 
 /** Nobody can sign for the accounts of the kernel and of modules. */
@@ -26,45 +20,63 @@ export const isReserved = (account: AccountId): boolean => account.startsWith(RE
 export const omitsHolders = ({ bank }: Context, asset: number): boolean =>
   asset === bank.feeAsset || [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
 
-/** All that is issued of an asset, and what its owners have outside subaccounts. */
-export function holdersOf(context: Context, asset: number): { readonly supply: bigint; readonly holders: ReadonlyMap<AccountId, bigint> } {
-  const owned = new Map<AccountId, bigint>();
-  let supply = 0n;
-  for (const held of context.bank.holdersOf(asset)) {
-    supply += held.amount;
-    let left = held.amount;
-    for (const { account, amount } of ownersBehind(context, held, asset)) {
+/** Call at the record. */
+export function beginCount(context: Context, asset: number): void {
+  const { tables, bank, markets } = context;
+  tables.payouts.put({ asset }, { next: NOBODY, isCounted: false });
+  for (let module = 1; module <= MODULE_ID_MAX; module++) {
+    let left = bank.balanceOf({ account: moduleAccountOf(module), asset });
+    for (const { account, amount } of left === 0n ? [] : markets.ownersIn(module, asset)) {
       // A custodian cannot claim more than it has.
-      if (amount <= 0n || amount > left || isReserved(account)) continue;
-      owned.set(account, (owned.get(account) ?? 0n) + amount);
+      if (amount <= 0n || amount > left) continue;
+      addToClaim(context, { asset, account, amount });
       left -= amount;
     }
   }
-  return { supply, holders: owned };
 }
 
-function ownersBehind(context: Context, held: Holder, asset: number): readonly Holder[] {
-  if (held.account === context.bank.account) return [...lockedInOffers(context, asset), ...owedIn(context, asset)];
-  if (!held.account.startsWith(MODULE_PREFIX)) return [held];
-  return context.markets.ownersIn(Number(String.fromCharCode(...fromHex(held.account).subarray(-MODULE_DIGITS))), asset);
+/** Call when the block's balances are final. */
+export function countHolders(context: Context): void {
+  const { tables, bank, limits, attempt } = context;
+  if (tables.payouts.count === 0) return;
+  const counts = tables.payouts.list({ limit: limits.payoutsMax }).entries.filter(({ value }) => !value.isCounted);
+  if (counts.length === 0) return;
+  for (const change of bank.changesOf(counts.map(({ key }) => key.asset))) noteChange(context, change);
+  for (const { key, value } of counts.slice(0, limits.turnsMax)) attempt(() => countPage(context, key.asset, value.next));
 }
 
-function* lockedInOffers({ tables: { offers } }: Context, asset: number): Iterable<Holder> {
-  const key = new Uint32Array(2);
-  for (let slot = offers.next(0); slot !== 0; slot = offers.next(slot)) {
-    if (offers.word(slot, GIVE_ASSET_WORD) !== asset) continue;
-    offers.readKey(slot, key, 0);
-    const offer = offers.get({ offer: (key[0] as number) + (key[1] as number) * 2 ** 32 });
-    if (offer !== undefined) yield { account: offer.maker, amount: offer.giveAmount };
-  }
+/** The module keeps so much more, or below 0 less, for an owner. */
+export function addToEscrow(context: Context, change: Payment): void {
+  const { escrow } = context.tables;
+  const key = { asset: change.asset, account: change.account };
+  const amount = (escrow.get(key)?.amount ?? 0n) + change.amount;
+  if (amount === 0n) escrow.delete(key);
+  else escrow.put(key, { amount });
+  noteChange(context, change);
 }
 
-function* owedIn({ tables: { owed } }: Context, asset: number): Iterable<Holder> {
-  for (let page = owed.list({ limit: 256, from: { asset, account: NOBODY } }); ; page = owed.list({ limit: 256, cursor: page.cursor })) {
-    for (const { key, value } of page.entries) {
-      if (key.asset !== asset) return;
-      yield { account: key.account, amount: value.amount };
-    }
-    if (page.cursor === undefined) return;
-  }
+function noteChange(context: Context, { asset, account, amount }: Payment): void {
+  const payout = context.tables.payouts.get({ asset });
+  if (payout?.isCounted === false && account >= payout.next) addToClaim(context, { asset, account, amount: -amount });
+}
+
+/** The accounts and the escrow advance together, as far as the shorter of their pages goes. */
+function countPage(context: Context, asset: number, from: AccountId): true {
+  const { tables, bank, limits } = context;
+  const { holders, next: nextAccount } = bank.holdersOf(asset, { from, limit: limits.holdingsMax, accountsMax: limits.accountsMax });
+  const { entries, cursor } = tables.escrow.list({ from: { asset, account: from }, limit: limits.holdingsMax });
+  const kept: Holder[] = entries.flatMap(({ key, value }) => (key.asset === asset ? [{ ...key, ...value }] : []));
+  const [following] = cursor === undefined ? [] : tables.escrow.list({ cursor, limit: 1 }).entries;
+  // Undefined sorts last.
+  const [next] = [nextAccount, following?.key.asset === asset ? following.key.account : undefined].sort();
+  for (const holder of [...holders, ...kept]) if (next === undefined || holder.account < next) addToClaim(context, { ...holder, asset });
+  tables.payouts.put({ asset }, { next: next ?? NOBODY, isCounted: next === undefined });
+  return true;
+}
+
+function addToClaim({ tables: { claims } }: Context, { asset, account, amount }: Payment): void {
+  if (isReserved(account)) return;
+  const held = BigInt.asUintN(128, (claims.get({ asset, account })?.held ?? 0n) + amount);
+  if (held === 0n) claims.delete({ asset, account });
+  else claims.put({ asset, account }, { held });
 }

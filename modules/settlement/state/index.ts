@@ -6,6 +6,7 @@ import { settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
 import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { addToEscrow, countHolders } from "./holders.ts";
 import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
 
 export const state = settlementWithLimits(SETTLEMENT_LIMITS);
@@ -21,13 +22,14 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
       );
     const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer), firmUntilMs: firmUntilMsOf(context, offer) });
     return {
-      // A record reads whole tables, and must not fail for their size.
-      work: { beginBlock: 2 ** 30 },
+      // The limits of the module and of a block bound this work, and a dividend must not fail for it.
+      work: { beginBlock: 2 ** 30, endBlock: 2 ** 30 },
       callbacks: { holdings: listenerOf(context), pins: { isAssetPinned: (asset: number) => mayPayDividends(context, asset) } },
       beginBlock() {
         runDividends(context);
         expireOffers(context);
       },
+      afterBlock: () => countHolders(context),
       operations: {
         offer: decoded(context, "offer", (input) => makeOffer(context, input)),
         accept: decoded(context, "accept", (input) => accept(context, input)),
@@ -37,6 +39,7 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
           const owed = tables.owed.get(key);
           if (owed === undefined) return "nothingOwed";
           tables.owed.delete(key);
+          addToEscrow(context, { ...key, amount: -owed.amount });
           bank.pay({ to: sender.id, asset, amount: owed.amount });
           bank.pay({ to: sender.id, amount: owed.deposit });
           return "ok";

@@ -3,7 +3,9 @@
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { OFFER_DAYS_MAX } from "../../../types/settlement/settlement.ts";
 import type { settlement } from "../api.ts";
-import { type Context, count, DAY_MS, owe, type Payment, payOrOwe, tryPay } from "./context.ts";
+import { type Context, count, DAY_MS, type Payment } from "./context.ts";
+import { addToEscrow } from "./holders.ts";
+import { owe, payOrOwe, tryPay } from "./payments.ts";
 
 type Operations = typeof settlement.operations;
 export type Offer = ValuesOf<typeof settlement.tables.offers.value> & { readonly offer: number };
@@ -21,6 +23,7 @@ export function makeOffer(context: Context, input: ValuesOf<Operations["offer"]>
   bank.take({ amount: parameters.offerDeposit });
   const [offer, maker] = [count(context, "offers"), sender.id];
   tables.offers.put({ offer }, { ...input, maker, deposit: parameters.offerDeposit });
+  addToEscrow(context, { account: maker, asset: giveAsset, amount: giveAmount });
   tables.expiries.put({ expiryMs, offer }, {});
   for (const account of [maker, taker]) tables.parties.put({ account, offer }, {});
   context.emit.offered({ offer, maker, ...input });
@@ -84,10 +87,11 @@ function giveBack(context: Context, found: Offer, reason: "expired" | "declined"
 }
 
 /** The deposit stays locked for as long as the offer leaves an entry in any table. */
-function close(context: Context, { offer, maker, taker, expiryMs, deposit }: Offer, toMaker: Payment): void {
+function close(context: Context, { offer, maker, taker, giveAsset, giveAmount, expiryMs, deposit }: Offer, toMaker: Payment): void {
   const { tables, bank } = context;
   if (tryPay(context, toMaker)) payOrOwe(context, { account: maker, asset: bank.feeAsset, amount: deposit });
   else owe(context, toMaker, deposit);
+  addToEscrow(context, { account: maker, asset: giveAsset, amount: -giveAmount });
   tables.offers.delete({ offer });
   tables.expiries.delete({ expiryMs, offer });
   for (const account of [maker, taker]) tables.parties.delete({ account, offer });

@@ -175,8 +175,33 @@ t.test("X119: a custodian's owners are paid, at most for what it has, and all ho
   world.chain.advance(NOTICE_MS);
   world.payOut();
   t.same(PEOPLE.map(world.paidTo), [[900n], [1_000n], [1_999n], [1n]]);
-  t.match(world.events[1], { name: "recorded", omitted: 100n });
-  t.match(world.events.at(-1), { name: "dividendEnded", returned: 100n });
+  t.match(world.events.at(-1), { name: "dividendEnded", returned: 100n, omitted: 100n });
+});
+
+t.test("X119, MK21, CS9: a block counts few holders, and transfers, offers and moved slots meanwhile change no part", async (t) => {
+  const earlier = [{ state: rent, parameters: { rentPerDay: 0, dayMs: NOTICE_MS } }];
+  const world = openWorld({ limits: { holdingsMax: 2, accountsMax: 3 }, earlier });
+  const { chain, account, must, offer, events } = world;
+  const strangers = Array.from({ length: 12 }, (_, at) => (0x10 + 20 * at).toString(16).repeat(32));
+  const [first, second, third, last] = PEOPLE.toSorted((left, right) => (account(left) < account(right) ? -1 : 1));
+  for (const to of strangers) must("issuer", openAccount({ account: to, asset: ACME }), transfer({ to, asset: ACME, amount: 500n }));
+  for (const name of PEOPLE) offer(name, "issuer", SALE, 2 * NOTICE_MS);
+  world.announce(10_000n);
+  chain.advance(NOTICE_MS);
+  t.ok(chain.tables.claims.count <= 2);
+  // Each closing frees a slot, into which the next block moves the newest account.
+  must(last, closeAccount({ asset: ACME, to: account(first) }));
+  must(third, closeAccount({ asset: ACME, to: strangers[11] }));
+  t.equal(chain.as(last).decline({ offer: PEOPLE.indexOf(last) + 1 }), "ok");
+  t.equal(chain.tables.payouts.get({ asset: ACME }).next < account(last), true);
+  while (!chain.tables.payouts.get({ asset: ACME }).isCounted) must(first, transfer({ to: account(second), asset: ACME, amount: 7n }));
+  world.payOut();
+  t.same(PEOPLE.map(world.paidTo), [[1_000n], [1_000n], [1_000n], [1_000n]]);
+  t.same(
+    events.filter((each) => each.name === "dividendPaid" && strangers.includes(each.account)).map(({ amount }) => amount),
+    strangers.map(() => 500n),
+  );
+  t.match(events.at(-1), { name: "dividendEnded", returned: 0n, omitted: 0n });
 });
 
 t.test("X119: a holder for whose debt there is no room is named", async (t) => {
@@ -187,6 +212,7 @@ t.test("X119: a holder for whose debt there is no room is named", async (t) => {
     world.must(name, closeAccount({ asset: USD, to: account("cat") }));
     world.announce(4_000n);
     chain.advance(NOTICE_MS);
+    world.payOut();
   }
   t.same(PEOPLE.slice(0, 2).map(world.paidTo), [[1_000n, 1_000n], [1_000n]]);
   t.match(
@@ -211,7 +237,8 @@ t.test("X119, CS2: cold holders stop an announcement, nobody goes cold after one
   t.match(chain.queries.openDividends({ from: 0 }).dividends, [{ isPartial: true }]);
   t.equal(chain.send("ann", revive(leavesOf(chain.ledger, account("ann"))[0])), "ok");
   chain.advance(NOTICE_MS);
-  t.match(chain.events[0], { name: "recorded", fields: { omitted: CASH } });
+  world.payOut();
+  t.match(world.events.at(-1), { name: "dividendEnded", omitted: CASH });
   t.same(PEOPLE.map(world.paidTo), [[1_000n], [], [1_000n], [1_000n]]);
 });
 
@@ -268,13 +295,14 @@ t.test("X51, X53, X118: random offers, trades and closings agree with the model,
     const { offer = 0, giveAsset = 0, giveAmount = 0n, wantAsset = 0, wantAmount = 0n } = open ?? {};
     const taker = PEOPLE.find((each) => account(each) === open?.taker) ?? name;
     const money = { asset: ACME, grains: stream.between(1, 60) };
-    if (step % 32 === 16 && world.announce(BigInt(stream.between(1_000, 99_999))) === "ok") chain.advance(NOTICE_MS - stream.between(1, 3));
+    if (step % 4 === 1 && world.announce(BigInt(stream.between(1_000, 99_999))) === "ok") chain.advance(NOTICE_MS - stream.between(1, 3));
     if (step % 2 === 0 && open?.isFirm === true) chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount });
     stream.pick([
       () => world.offer(name, other, stream.pick([SALE, BID]), stream.pick([5, 2 * NOTICE_MS])),
       () => chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount }),
       () => chain.send(name, [stream.pick([deposit, withdraw])(money)]),
       () => chain.send(name, linked([withdraw(money), withdraw({ ...money, grains: 1e6 })])),
+      () => chain.send(name, [transfer({ to: account(other), asset: ACME, amount: BigInt(money.grains) })]),
       () => chain.send(name, [order("buy", 50, stream.between(1, 20), step)]),
       () => chain.send(name, [order("sell", 50, stream.between(1, 20), step)]),
       () => chain.send(name, [openAccount({ account: account(name), asset: ACME }), ...world.slots("collect", { asset: ACME })]),
