@@ -13,6 +13,9 @@ export interface LendingLimits {
   /** The accounts whose collateral a block sells (X111), and the redemptions that a pool pays in a period (X113). */
   readonly salesMax: number;
   readonly paidMax: number;
+  /** X110: the seconds for which collateral keeps its value without an index, and those in which that then falls to 0. */
+  readonly staleSecondsMax: number;
+  readonly writeOffSeconds: number;
 }
 
 export const LENDING_LIMITS: LendingLimits = {
@@ -21,6 +24,8 @@ export const LENDING_LIMITS: LendingLimits = {
   redemptionsMax: 2 ** 16,
   salesMax: 1_024,
   paidMax: 1_024,
+  staleSecondsMax: 7 * 86_400,
+  writeOffSeconds: 86_400,
 };
 
 export const SHARES_MAX = 2n ** 127n;

@@ -32,10 +32,19 @@ export const lending = defineModule({
   parameters: { collateral: t.text(COLLATERAL_LIST_BYTES_MAX), periodSeconds: t.u32 },
   tables: {
     /** `seller` is the slot of the module's subaccount that sells it. `movedSecond` and `soldSecond` are those of the last new price and
-     *  the last sale. */
+     *  the last sale. `staleSeconds` counts the seconds with a block since it was last live. */
     listings: {
       key: { market: t.u32 },
-      value: { ...terms, ...priced, seller: t.u32, movedSecond: t.u64, soldSecond: t.u64, validMs: t.u64, graceUntilMs: t.u64 },
+      value: {
+        ...terms,
+        ...priced,
+        seller: t.u32,
+        movedSecond: t.u64,
+        soldSecond: t.u64,
+        validMs: t.u64,
+        graceUntilMs: t.u64,
+        staleSeconds: t.u32,
+      },
       depth: 9,
       ordered: true,
     },
@@ -134,7 +143,8 @@ export const lending = defineModule({
     collateralNotFound: "The asset of this spot market is no collateral. See the list of collateral.",
     poolNotFound: "This asset has no pool. A pool opens with the first collateral that is sold for it.",
     badAmount: "Give an amount above 0 that you have. A lender supplies or redeems at least 10 units, or redeems all.",
-    collateralTooSmall: "An account's collateral must count for at least 1,000 units. Post more, or release all of it.",
+    collateralTooSmall:
+      "An account's collateral must count for at least 1,000 units. Post more, or release all of it, the smallest holding first.",
     tooManyAssets: `An account has at most ${HOLDINGS_MAX} kinds of collateral. Release one.`,
     capReached: "The chain holds as much of this collateral as its cap allows. Post less, or another asset.",
     indexNotValid: "This collateral, or a contract of the account, has no valid index or is in its grace period. Try again later.",

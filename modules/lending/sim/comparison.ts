@@ -18,7 +18,7 @@ const DEBTORS = ["alice", "carol", "dave"];
 const LENDERS = ["erin", "dave"];
 const SUBACCOUNTS = [0, 1];
 const PERIOD_SECONDS = 3;
-const LIMITS = { ...LENDING_LIMITS, salesMax: 3, paidMax: 2 };
+const LIMITS = { ...LENDING_LIMITS, accountsMax: 6, salesMax: 3, paidMax: 2, staleSecondsMax: 1, writeOffSeconds: 7 };
 
 export const STEPS_OF_SEED = 300;
 
@@ -99,7 +99,7 @@ function exhaustPool(world: FollowedWorld): void {
 function passTime(world: FollowedWorld, stream: Stream): void {
   const moved = (price: number): number =>
     Math.min(15_000, Math.max(2_000, Math.round(price * stream.pick([1, 1, 1, 1.01, 0.99, 0.97, 0.95, 1.06, 0.91, 0.75, 1.3]))));
-  const index = moved(Math.round(world.listing.indexValue / 100));
+  const index = moved(Math.round(world.listing.indexValue / 100) || margin.START_PRICE);
   const bid = { bid: Math.round(index * stream.pick([0.999, 0.999, 0.98, 0.94])), bidSize: stream.pick([0, 700, 100_000, 100_000]) };
   world.run([["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, ask: 0, askSize: 0, tillMs: 0, number: 0 }]]);
   const isSilent = stream.chance(0.06);

@@ -73,9 +73,11 @@ export class LendingFollower {
   #compareSecond({ before, after, timeMs, result, events }: Step): string | undefined {
     const { ledger, limits } = this.#chain;
     const periodSeconds = moduleNamed(ledger, lending.name)?.parameters.periodSeconds as number;
-    const listings = before.listings.map((each) => model.listingAfter(before, each, { indexValue: indexValueOf(ledger, each), timeMs }));
+    const listings = before.listings.map((each) =>
+      model.listingAfter(before, each, { indexValue: indexValueOf(ledger, each), timeMs, limits }),
+    );
     for (const [at, wanted] of listings.entries()) {
-      const field = (["lotValue", "indexValue", "isLive", "graceUntilMs"] as const).find(
+      const field = (["lotValue", "indexValue", "isLive", "graceUntilMs", "staleSeconds"] as const).find(
         (name) => after.listings[at]?.[name] !== wanted[name],
       );
       if (field !== undefined) return `X110: ${field} of ${show(after.listings[at])} is ${wanted[field]} in the model`;
@@ -121,7 +123,7 @@ export class LendingFollower {
       const paid = sum(sold.flatMap(({ market, grains }) => (after.listing(market).spot.quote === asset ? [grains] : [])));
       books.addCash(books.poolIn(asset), paid - BigInt(total - before.reserve(asset).sold));
     }
-    const offered = model.offers(books, due, { feePpm, salesMax: limits.salesMax });
+    const offered = model.offers(books, due, { feePpm, limits });
     const wanted: model.Expected[] = [];
     for (const { market } of due) {
       const fills = ofMarkets.flatMap((event) =>

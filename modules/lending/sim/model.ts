@@ -13,16 +13,29 @@ const YEAR_MS = 31_536_000_000n;
 export type Expected = { readonly name: string } & Readonly<Record<string, unknown>>;
 
 /** X38, X110, X42: a listing after the first block of a second. `indexValue` is 0 without a valid index. */
-export function listingAfter(books: Books, listing: Listing, { indexValue, timeMs }: { indexValue: bigint; timeMs: number }): Listing {
-  if (indexValue === 0n || indexValue >= 2n ** 40n) return { ...listing, isLive: false };
+export function listingAfter(
+  books: Books,
+  listing: Listing,
+  given: { indexValue: bigint; timeMs: number; limits: LendingLimits },
+): Listing {
+  const { indexValue, timeMs, limits } = given;
+  if (indexValue === 0n || indexValue >= 2n ** 40n) return staleAfter(listing, limits);
   const graceUntilMs = listing.lots > 0 && timeMs - listing.validMs >= 30_000 ? timeMs + 60_000 : listing.graceUntilMs;
-  if (timeMs < graceUntilMs) return { ...listing, isLive: false, validMs: timeMs, graceUntilMs };
+  if (timeMs < graceUntilMs) return { ...staleAfter(listing, limits), validMs: timeMs, graceUntilMs };
   const [before, movedSecond] = [BigInt(listing.lotValue), Math.floor(timeMs / 1_000)];
   let value = (indexValue * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
   if (before > 0n) value = min(value, before + ceilDiv(before * 167n * BigInt(Math.min(30, movedSecond - listing.movedSecond)), MILLION));
   if (listing.lots > 0 && value > before)
     value = max(before, min(value, (BigInt(listing.capUnits) * books.unit(listing.spot.quote)) / BigInt(listing.lots)));
-  return { ...listing, isLive: true, validMs: timeMs, movedSecond, indexValue: Number(indexValue), lotValue: Number(value) };
+  const live = { isLive: true, staleSeconds: 0, validMs: timeMs, movedSecond };
+  return { ...listing, ...live, indexValue: Number(indexValue), lotValue: Number(value) };
+}
+
+function staleAfter(listing: Listing, { staleSecondsMax, writeOffSeconds }: LendingLimits): Listing {
+  const [span, over] = [BigInt(writeOffSeconds), BigInt(listing.staleSeconds - staleSecondsMax)];
+  const whole = (BigInt(listing.indexValue) * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
+  const lotValue = over <= 0n ? listing.lotValue : Number(min(BigInt(listing.lotValue), (whole * max(0n, span - over)) / span));
+  return { ...listing, isLive: false, staleSeconds: listing.staleSeconds + 1, lotValue, indexValue: over < span ? listing.indexValue : 0 };
 }
 
 /** X112: `moved` has the same accounts as `old`, at the new prices. */
@@ -105,7 +118,7 @@ export function supplied(books: Books, { asset, offered, timeMs }: { asset: numb
   if (offered < 10n * unit) return "badAmount";
   if (books.equityOf(pool) < 0n || (total > 0n && books.equityOf(pool) === 0n)) return "poolInsolvent";
   const seized = books.holdingsOf(pool).map(({ market, lots }) => ({ ...books.listing(market), lots }));
-  if (seized.some(({ isLive }) => !isLive)) return "indexNotValid";
+  if (seized.some(({ isLive, indexValue, graceUntilMs }) => !isLive && (indexValue > 0 || timeMs < graceUntilMs))) return "indexNotValid";
   const stale = books.listings.flatMap(({ isLive, spot, lots, lotValue }) => (isLive || spot.quote !== asset ? [] : [lots * lotValue]));
   if (100n * min(sum(stale), books.debtsIn(asset)) > books.equityOf(pool)) return "indexNotValid";
   if (total === 0n) return { name: "supplied", grains: offered, shares: offered - unit };
@@ -151,7 +164,7 @@ export interface Offered {
 }
 
 /** X111: what is offered in these listings, in the order of the fills. */
-export function offers(books: Books, due: readonly Listing[], { feePpm, salesMax }: { feePpm: number; salesMax: number }): Offered[] {
+export function offers(books: Books, due: readonly Listing[], { feePpm, limits }: { feePpm: number; limits: LendingLimits }): Offered[] {
   const priceOf = (market: number): bigint => limitOf(books.listing(market), feePpm) * BigInt(books.listing(market).spot.tickValue);
   const dueOf = (holder: Holder) => books.holdingsOf(holder).filter(({ market }) => due.some((each) => each.market === market));
   const stepOf = ({ asset }: Holder, { market, lots }: { readonly market: number; readonly lots: number }): bigint =>
@@ -162,7 +175,7 @@ export function offers(books: Books, due: readonly Listing[], { feePpm, salesMax
   const offer = (holder: Holder, wanted: bigint): void => {
     const worth = ({ market, lots }: { readonly market: number; readonly lots: number }) => lots * books.listing(market).lotValue;
     const [holding] = dueOf(holder).sort((left, right) => worth(right) - worth(left));
-    if (holding === undefined || chosen.length === salesMax || chosen.some((each) => each.holder === holder)) return;
+    if (holding === undefined || chosen.length === limits.salesMax || chosen.some((each) => each.holder === holder)) return;
     const lots = min(stepOf(holder, holding), ceilDiv(wanted, priceOf(holding.market)));
     chosen.push({ holder, market: holding.market, lots, covers: min(wanted, lots * priceOf(holding.market)) });
   };
@@ -178,5 +191,8 @@ export function offers(books: Books, due: readonly Listing[], { feePpm, salesMax
       if (excess > 0n) offer(holder, min(excess, books.debtOf(holder)));
     }
   }
+  const holders = pools.flatMap(({ asset }) => books.borrowersIn(asset)).sort((left, right) => left.slot - right.slot);
+  for (const holder of holders.length > (7 * limits.accountsMax) / 8 ? holders : [])
+    if (books.collateralOf(holder) < 500n * books.unit(holder.asset)) offer(holder, 2n ** 80n);
   return [...seized, ...chosen];
 }

@@ -37,6 +37,23 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     what: "A pumped index raises the value of collateral at once.",
   },
   {
+    name: "dead-feed-keeps-its-value",
+    rule: "X110",
+    file: "lending/prices",
+    find: "if (left >= limits.writeOffSeconds) return undefined;",
+    replace: "if (left <= limits.writeOffSeconds + limits.staleSecondsMax) return undefined;",
+    what: "Collateral without an index is never written off, so lenders wait for ever.",
+  },
+  {
+    name: "small-collateral-keeps-its-place",
+    rule: "X111",
+    file: "lending/sales",
+    find: "<= 7 * parts.limits.accountsMax",
+    replace: "<= 8 * parts.limits.accountsMax",
+    what: "Accounts with hardly any collateral shut new debtors out.",
+    test: "modules/lending/test/lending.test.ts",
+  },
+  {
     name: "stale-collateral-lends",
     rule: "X110",
     file: "margin/accounts",

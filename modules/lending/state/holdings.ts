@@ -99,8 +99,9 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const paidIn = removeLots(parts, account, listing, lots);
   const { collateral } = account;
   if (margin.liveEquityOf(account) < margin.keptOf(account) + margin.debtNeedOf(margin.debtOf(account))) return "marginTooLow";
-  if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < COLLATERAL_UNITS_MIN * pool.unit)
-    return "collateralTooSmall";
+  // Otherwise two holdings below the least value would keep each other locked.
+  const least = Math.min(COLLATERAL_UNITS_MIN * pool.unit, lotsOf(account, listing) === 0 ? lots * listing.lotValue : Infinity);
+  if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < least) return "collateralTooSmall";
   const own = Math.min(paidIn, account.paidIn);
   if (paidIn - own > margin.allowanceOf(pool, context.block.timeMs)) return "allowanceUsedUp";
   context.markets.countOutflow(slot, pool.asset, Math.min(Number.MAX_SAFE_INTEGER, lots * listing.record.indexValue));

@@ -5,7 +5,17 @@ import type { Market } from "../../../types/markets/markets.ts";
 import { openFund, type Pool } from "../../margin/state/service.ts";
 import type { Input, Listing, ListingRecord, Outcome, Parts } from "./context.ts";
 
-const UNPRICED = { lots: 0, indexValue: 0, lotValue: 0, isLive: false, movedSecond: 0, soldSecond: 0, validMs: 0, graceUntilMs: 0 };
+const UNPRICED = {
+  lots: 0,
+  indexValue: 0,
+  lotValue: 0,
+  isLive: false,
+  movedSecond: 0,
+  soldSecond: 0,
+  validMs: 0,
+  graceUntilMs: 0,
+  staleSeconds: 0,
+};
 
 export const listingsOf = ({ listings }: Parts): Listing[] =>
   [...listings.values()].sort((left, right) => left.spot.market - right.spot.market);

@@ -5,6 +5,10 @@ import { RISE_PPM_PER_SECOND } from "../limits.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { changeListing } from "./listings.ts";
 
+type Move = Pick<Listing["record"], "indexValue" | "lotValue">;
+
+const LIVE = { isLive: true, staleSeconds: 0 };
+
 export const afterHaircut = ({ record }: Listing, indexValue: number): number => mulDivFloor(indexValue, PPM - record.haircutPpm, PPM);
 
 export const capOf = ({ store }: Parts, { record, spot }: Listing): number => record.capUnits * (store.pools.get(spot.quote) as Pool).unit;
@@ -21,14 +25,20 @@ function indexValueOf({ context }: Parts, { record, spot }: Listing): number {
   return value < LOT_VALUE_MAX ? value : 0;
 }
 
+/** Live, or written off and not about to have a value again. */
+export const hasKnownValue = (parts: Parts, { record }: Listing): boolean =>
+  record.isLive || (record.indexValue === 0 && nowOf(parts) >= record.graceUntilMs);
+
 export function planMoves(parts: Parts): void {
-  for (const listing of parts.listings.values()) listing.watched = moveOf(parts, listing)?.lotValue ?? listing.lotValue;
+  for (const listing of parts.listings.values())
+    listing.watched = (moveOf(parts, listing) ?? writeDownOf(parts, listing))?.lotValue ?? listing.lotValue;
 }
 
 export function commitMoves(parts: Parts): void {
   for (const listing of parts.listings.values()) {
     const move = moveOf(parts, listing);
-    if (move !== undefined) changeListing(parts, listing, { ...move, movedSecond: secondOf(parts), isLive: true, validMs: nowOf(parts) });
+    const changes = move ? { ...move, ...LIVE, movedSecond: secondOf(parts), validMs: nowOf(parts) } : writeDownOf(parts, listing);
+    if (changes !== undefined) changeListing(parts, listing, changes);
   }
 }
 
@@ -37,7 +47,7 @@ export function endSecond(parts: Parts): void {
   for (const listing of parts.listings.values()) {
     if (listing.record.movedSecond === secondOf(parts)) continue;
     const valid = indexValueOf(parts, listing) === 0 ? {} : { validMs: nowOf(parts), graceUntilMs: graceUntilMsOf(parts, listing) };
-    changeListing(parts, listing, { ...valid, isLive: false });
+    changeListing(parts, listing, { ...valid, isLive: false, staleSeconds: listing.record.staleSeconds + 1 });
   }
 }
 
@@ -48,8 +58,17 @@ function graceUntilMsOf(parts: Parts, { record }: Listing): number {
   return record.lots > 0 && nowOf(parts) - record.validMs >= GAP_MS ? nowOf(parts) + GRACE_MS : record.graceUntilMs;
 }
 
-/** Undefined: its value stays. */
-function moveOf(parts: Parts, listing: Listing): { readonly indexValue: number; readonly lotValue: number } | undefined {
+/** For a listing that does not follow its index. Undefined: its value stays. */
+function writeDownOf({ limits }: Parts, listing: Listing): Move | undefined {
+  const { indexValue, lotValue, staleSeconds } = listing.record;
+  const left = limits.staleSecondsMax + limits.writeOffSeconds - staleSeconds;
+  if (left >= limits.writeOffSeconds) return undefined;
+  if (left <= 0) return { indexValue: 0, lotValue: 0 };
+  return { indexValue, lotValue: Math.min(lotValue, mulDivFloor(afterHaircut(listing, indexValue), left, limits.writeOffSeconds)) };
+}
+
+/** Undefined: it does not follow its index in this second. */
+function moveOf(parts: Parts, listing: Listing): Move | undefined {
   const { lots, lotValue: before, movedSecond } = listing.record;
   const indexValue = indexValueOf(parts, listing);
   if (indexValue === 0 || nowOf(parts) < graceUntilMsOf(parts, listing)) return undefined;

@@ -1,6 +1,7 @@
 /** X111: after the transactions, chooses whose collateral is sold and sends one order for each asset. After the markets have traded, it
  *  shares out what they brought. */
 
+import { COLLATERAL_UNITS_MIN } from "../../../types/lending/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import * as margin from "../../margin/state/service.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
@@ -130,7 +131,16 @@ function choose(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listing, S
       excess -= chosen.get(account) ?? 0;
     }
   }
+  for (const account of smallHoldersOf(parts)) if (!chosen.has(account)) sell(account, Number.POSITIVE_INFINITY);
   return sales;
+}
+
+/** While more than 7/8 of the places are taken, by slot: the accounts with less than half of the collateral that it takes to begin. */
+function smallHoldersOf(parts: Parts): margin.Account[] {
+  if (8 * parts.context.tables.holders.count <= 7 * parts.limits.accountsMax) return [];
+  return holdersOf(parts).filter(
+    ({ collateral, pool }) => 2 * margin.collateralValueOf(collateral as margin.Collateral, "lotValue") < COLLATERAL_UNITS_MIN * pool.unit,
+  );
 }
 
 /** X43: a fifth, or 1,000 units if that is more. */

@@ -7,6 +7,7 @@ import { SHARES_MAX } from "../limits.ts";
 import type { Input, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
 import { accrualOf, changeReserve, debtsOf, interestOn, type LendingPool, poolOf, worthOf } from "./pools.ts";
+import { hasKnownValue } from "./prices.ts";
 
 type Lender = { readonly owner: AccountId; readonly asset: number };
 
@@ -27,7 +28,7 @@ export function supply(parts: Parts, { asset, grains: offered }: Input<"supply">
   if (offered < LENT_UNITS_MIN * unit || !margin.isDepositValid(account.pool, offered)) return "badAmount";
   const isFirst = reserve.shares === 0n;
   if (margin.equityOf(account) < (isFirst ? 0 : 1)) return "poolInsolvent";
-  if (holdingsOf(account).some(({ price }) => !price.isLive) || isSeizureHidden(parts, pool)) return "indexNotValid";
+  if (holdingsOf(account).some(({ price }) => !hasKnownValue(parts, price)) || isSeizureHidden(parts, pool)) return "indexNotValid";
   const value = entryValueOf(parts, pool);
   // What the pool had before its first lender, and the first unit, belong to nobody. So a pool is never empty.
   const total = isFirst ? value : reserve.shares;

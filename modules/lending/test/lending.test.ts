@@ -176,8 +176,8 @@ t.test("X111: below h = 1 a fifth is sold each second, never below the limit, an
   t.equal(holdings[0].lots, 8_800);
 });
 
-t.test("X111: a larger holding that nobody bids for does not shield the others", async (t) => {
-  const world = lent(100_000).fundSpot("bob").borrow("alice", { lots: 5_000 });
+/** Lists an asset of Alice's that follows BTC, and returns its market. */
+function listSecondAsset(world) {
   const [asset, market, to] = [3, ETH + 1, idOf("alice")];
   world.must([
     "venue",
@@ -190,6 +190,58 @@ t.test("X111: a larger holding that nobody bids for does not shield the others",
     op("setCollateral", { market, feed: 1, haircutPpm: 200_000, capUnits: 100_000 }),
   ]);
   world.second();
+  return market;
+}
+
+t.test("X38: holdings that are each below 1,000 units can be released, the smallest first", async (t) => {
+  const world = lent(0).borrow("alice", { lots: 1_250 });
+  const market = listSecondAsset(world);
+  world.must(["alice", op("post", { subaccount: 0, market, lots: 600 }), release(550)]);
+  const steps = [release(700), release(100), op("release", { subaccount: 0, market, lots: 600 }), release(700)];
+  t.strictSame(
+    steps.map((each) => world.send("alice", each)),
+    ["collateralTooSmall", "collateralTooSmall", "ok", "ok"],
+  );
+});
+
+t.test("X111: while places are short, collateral below 500 units is sold, and its place is free again", async (t) => {
+  const world = lent(0, { lendingLimits: { accountsMax: 2 } }).fundSpot("bob");
+  world.borrow("alice", { lots: 1_250 }).seconds(4, { [ETH]: 4_000 });
+  world.bid("bob", 50_000, 4_000);
+  t.strictSame(named(world.seconds(2), "collateralSold"), []);
+  world.borrow("carol", { lots: 4_000 }).seconds(2);
+  t.match(world.account("alice"), { holdings: { length: 0 } });
+  t.strictSame([dollars(world.health("alice").equity), world.account("carol").holdings[0].lots], [500, 4_000]);
+  t.equal(world.send("dave", { type: "subaccountOpen", subaccount: 0 }, post(4_000)), "ok");
+});
+
+t.test("X110, X113: collateral whose feed stays dead is written off, so lenders leave and join, and a halt does not count", async (t) => {
+  const world = lent(10_000, { lendingLimits: { staleSecondsMax: 15, writeOffSeconds: 10 } });
+  world.borrow("alice", { lots: 11_000, dollars: 4_000 }).borrow("bob", { lots: 5_000 });
+  world.seconds(7, { [ETH]: 0 });
+  world.must(["erin", redeemAll(world, "erin")]);
+  world.run([], 30 * 86_400_000);
+  t.strictSame([named(world.seconds(10), "redeemed"), world.listing.lotValue], [[], 800_000]);
+  t.equal(world.send("dave", supply(1_000)), "indexNotValid");
+  const events = world.seconds(20);
+  t.strictSame(
+    [...named(events, "collateralSeized"), ...named(events, "redeemed")].map(({ owner, grains }) => [owner, dollars(grains)]),
+    [
+      [idOf("alice"), 4_000],
+      [idOf("erin"), 5_999],
+    ],
+  );
+  t.strictSame([world.send("bob", release(5_000)), world.send("dave", supply(1_000))], ["ok", "ok"]);
+  t.equal(dollars(world.lender("dave").value), 1_000);
+  world.seconds(3, { [ETH]: 10_000 });
+  t.equal(world.send("carol", supply(1_000)), "indexNotValid", "the gain of a feed's return is not for those who saw it");
+  world.seconds(61);
+  t.strictSame([world.listing.lotValue, world.send("carol", supply(1_000))], [800_000, "ok"]);
+});
+
+t.test("X111: a larger holding that nobody bids for does not shield the others", async (t) => {
+  const world = lent(100_000).fundSpot("bob").borrow("alice", { lots: 5_000 });
+  const market = listSecondAsset(world);
   world.must(["alice", op("post", { subaccount: 0, market, lots: 6_000 }), withdraw(8_000)]);
   world.addTwin();
   world.bid("bob", 50_000, 9_400);
@@ -270,6 +322,8 @@ t.test("X114: nobody collects the fees that cover a loss beyond the pool, which 
   world.seconds(8, { [ETH]: 1_000 });
   t.ok(world.pool.value < 0);
   t.equal(world.send("dave", supply(1_000)), "poolInsolvent");
+  world.must(["erin", redeemAll(world, "erin")]);
+  t.strictSame([named(world.seconds(11), "redeemed"), world.lender("erin").redemptions[0].value], [[], 0]);
   const collect = marginOp("collectFees", { asset: USD });
   t.equal(world.send("dave", collect), "badAmount");
   world.trade("carol", "dave", 100_000);
@@ -280,4 +334,6 @@ t.test("X114: nobody collects the fees that cover a loss beyond the pool, which 
   world.seconds(3);
   t.equal(eventsOf(world.must(["dave", supply(1_000)])).length, 1);
   t.ok(1_000 * DOLLAR - world.lender("dave").value <= 1);
+  world.seconds(5);
+  t.strictSame([world.lender("erin").redemptions, dollars(world.lender("dave").value)], [[], 1_000], "who left took nothing of his");
 });
