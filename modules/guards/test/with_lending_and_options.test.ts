@@ -1,0 +1,123 @@
+/** Options, lending and guards on one ledger, under random operations and prices. There is no model: after every block the tables must keep
+ *  the invariants of margin and lending, no handler may fail, and a twin from a recent snapshot must reach the same root. */
+
+import t from "tap";
+import { linked } from "../../../client/operations.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
+import { Books } from "../../lending/sim/books.ts";
+import { findViolation } from "../../lending/sim/invariants.ts";
+import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/world.ts";
+import { state as lending } from "../../lending/state/index.ts";
+import { findFailure } from "../../margin/sim/invariants.ts";
+import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/sim/world.ts";
+import { OptionsWorld, optionsOp } from "../../options/test/options_world.ts";
+import { state as guards } from "../state/index.ts";
+import { about, protecting } from "./guards_world.ts";
+
+const TRADERS = ["alice", "carol", "dave"];
+const REACHED = [
+  ...["margin.positionClosed", "options.seriesSettled", "options.vaultJoined", "options.vaultLeft", "guards.paused", "guards.resumed"],
+  ...["lending.interestCharged", "lending.collateralSold", "lending.collateralSeized", "lending.released", "lending.redeemed"],
+  ...["withdrawalLimit", "a debtor with series"],
+];
+
+/** Bob is rich, makes all markets and manages a vault. Erin lends. The traders have collateral and no cash. */
+function openWorld(reached) {
+  const later = [
+    { state: lending, parameters: { ...PARAMETERS, periodSeconds: 3 } },
+    { state: guards, parameters: DEFAULT_GUARD_PARAMETERS },
+  ];
+  const world = new OptionsWorld({ later, fees: { takerPpm: 500 } }).open("bob", 10 ** 7);
+  const opening = (subaccount) => ({ type: "subaccountOpen", subaccount });
+  const funds = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 9, asset, grains: 10 ** 14 }));
+  const vault = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 2_000 * DOLLAR });
+  world.must(["bob", opening(9), ...funds, opening(1), vault, op("giveToFund", { market: BTC, grains: 5_000 * DOLLAR })]);
+  world.must(["erin", supply(40_000)], ...TRADERS.map((name) => [name, opening(0), post(10_000)]), ["carol", protecting(9_000)]);
+  const { ledger } = world;
+  const execute = ledger.execute;
+  ledger.execute = (block) => {
+    const result = execute(block);
+    const books = Books.of(ledger);
+    const error = findFailure(ledger, result) ?? findViolation(ledger, books);
+    if (error !== undefined) throw new Error(`height ${block.height}: ${error}`);
+    for (const { module, event } of result.moduleEvents ?? []) {
+      const { api } = activeOf(ledger, { id: module });
+      reached.add(`${api.name}.${Object.keys(api.events)[event]}`);
+    }
+    if (books.borrowersIn(USD).some((each) => books.debtOf(each) > 0n && each.positions.some(({ market, size }) => market > ETH && size)))
+      reached.add("a debtor with series");
+    return result;
+  };
+  return world;
+}
+
+/** Prices slide and jump, and a feed is sometimes silent. Bob bids for collateral, and one near expiry is always listed. */
+function passTime(world, stream, prices) {
+  for (const market of [BTC, ETH]) {
+    const factor = stream.pick([1, 1, 1, 1.02, 0.98, 0.95, 1.09, 1.09, 0.91, 0.75]);
+    prices[market] = Math.min(14_000, Math.max(3_000, Math.round(prices[market] * factor)));
+  }
+  const bid = { bid: prices[ETH], bidSize: stream.pick([0, 20_000]), ask: 0, askSize: 0 };
+  const isSilent = stream.chance(0.04);
+  for (let left = isSilent ? 7 : 1; left > 0; left--)
+    world.second({ ...prices, ...(isSilent && { [ETH]: 0 }) }, [
+      ["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, tillMs: 0, number: 0 }],
+    ]);
+  if (world.ask("expiries", {}).expiries.length < 2) world.list({ expiryMs: world.timeMs + 15_000, strikes: [prices[BTC]] });
+}
+
+/** A trader takes Bob's order in a perpetual or a series, at the mark or well beyond it. */
+function trade(world, stream, name) {
+  const { market, mark } = stream.pick([world.contract(), ...world.ask("chain", { perpetual: 0, expiryMs: 0 }).series]);
+  const [sign, size] = [stream.pick([1, -1]), stream.pick([3_000, 15_000, 40_000])];
+  const price = Math.max(1, mark + sign * stream.pick([0, 0, 20, 600]));
+  const maker = order(sign > 0 ? "sell" : "buy", size, price, { market, mode: "postOnly", tillMs: world.timeMs + 2 });
+  return [
+    ["bob", maker],
+    [name, order(sign > 0 ? "buy" : "sell", size, price, { market, mode: "immediateOrCancel" })],
+  ];
+}
+
+function moveMoney(world, stream, name) {
+  const dollars = stream.pick([100, 1_500, 5_000]);
+  const { withdrawable } = world.health(name);
+  const { held } = world.ask("vault", { vault: 1, owner: idOf(name) });
+  const operations = stream.pick([
+    post(2 * dollars),
+    post(2 * dollars),
+    release(dollars),
+    op("withdraw", { grains: withdrawable }),
+    op("withdraw", { grains: withdrawable }),
+    op("deposit", { asset: USD, grains: dollars * DOLLAR }),
+    optionsOp("joinVault", { subaccount: 0, vault: 1, grains: dollars * DOLLAR }),
+    optionsOp("leaveVault", { subaccount: 0, vault: 1, shares: held }),
+    stream.pick([supply(dollars), lendingOp("redeem", { asset: USD, shares: BigInt(100 * DOLLAR) })]),
+    op("takeOver", { owner: idOf(stream.pick(TRADERS)), target: 0, sharePpm: 1_000_000 }),
+    about("resume", stream.pick([name, "carol"])),
+  ]);
+  return [[name, stream.chance(0.15) ? linked([...operations, ...withdraw(10 ** 8)]) : operations]];
+}
+
+function runSeed(seed, reached) {
+  const [world, stream] = [openWorld(reached), createStream(seed, "options, lending and guards")];
+  const prices = { ...world.prices };
+  world.list();
+  for (let step = 0; step < 150; step++) {
+    if (step % 50 === 25) world.twins.splice(0, Infinity, world.addTwin());
+    const plans = TRADERS.flatMap((name) => stream.pick([trade, moveMoney, moveMoney])(world, stream, name));
+    for (const code of world.run(plans).codes) reached.add(code);
+    if (stream.chance(0.4)) passTime(world, stream, prices);
+  }
+}
+
+t.test("MC1, MC4, MC5, X38, X68, X93: options, lending and guards together keep all money under random operations", async (t) => {
+  const reached = new Set();
+  const missed = () => REACHED.filter((name) => !reached.has(name));
+  // Later seeds run only while something is not reached.
+  for (let seed = 1; seed <= 4 && missed().length > 0; seed++) {
+    t.comment(`seed ${seed}`);
+    runSeed(seed, reached);
+  }
+  t.same(missed(), []);
+});
