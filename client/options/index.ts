@@ -61,8 +61,8 @@ export interface OptionsClient {
   /** For a vault's manager or its agent: offers puts in their next auction. It waits up to 10 s until a vault may order. */
   sellPuts(sale: vaults.PutSale): Promise<orders.MarginOrderResult>;
 
-  /** For a key of the venue: lists series at once. `symbols` includes those that were listed before. */
-  list(series: venue.NewSeries): Promise<Receipt & { readonly symbols: readonly string[] }>;
+  /** For a key of the venue: lists series at once, or announces that. `symbols` includes those that were listed before. */
+  list(series: venue.NewSeries): Promise<venue.Listed>;
   /** For the venue: closes all series of an expiry at their last marks, or announces that. */
   settleExpiry(expiry: venue.OfExpiry & OperationOptions): Promise<Governed>;
   /** For a reporter: sends the forward and the volatilities of expiries. `timeMs` is when they held; default: now. It is urgent (CL22).

@@ -31,7 +31,11 @@ export interface NewSeries extends OfExpiry, OperationOptions {
   readonly future?: boolean | undefined;
   /** They trade in an auction every so many ms. A vault sells only such puts, from 2,000 on. Default: continuous trading. */
   readonly auctionMs?: number | undefined;
+  /** Announces the listing (X64), which then needs no allowance of the key (X93). Default: list at once. */
+  readonly announce?: boolean | undefined;
 }
+
+export type Listed = Receipt & Pick<Governed, "announcement"> & { readonly symbols: readonly string[] };
 
 export interface SurfaceReport {
   /** The symbol of the price feed, such as "BTC/USD". */
@@ -47,10 +51,10 @@ export interface SurfaceReport {
 const URGENT_REPORTS_MAX = 2;
 const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
 
-export async function list(context: OptionsContext, request: NewSeries): Promise<Receipt & { readonly symbols: readonly string[] }> {
-  const keys = ["underlying", "expiry", "strikes", "kinds", "future", "auctionMs", ...SEND_KEYS];
+export async function list(context: OptionsContext, request: NewSeries): Promise<Listed> {
+  const keys = ["underlying", "expiry", "strikes", "kinds", "future", "auctionMs", "announce", ...SEND_KEYS];
   checkKeys(request, keys, 'list({ underlying: "BTC", expiry: "25DEC26", strikes: ["60000", "65000"] })');
-  const { underlying, expiry, strikes: given = [], kinds = "both", future, auctionMs = 0, ...how } = request;
+  const { underlying, expiry, strikes: given = [], kinds = "both", future, auctionMs = 0, announce, ...how } = request;
   if (!Object.hasOwn(KINDS, kinds)) throw inputError(`\`kinds\` must be "both", "calls" or "puts", not ${show(kinds)}.`);
   if (!Array.isArray(given) || given.length > bounds.LISTED_STRIKES_MAX)
     throw inputError(`Give a list of at most ${bounds.LISTED_STRIKES_MAX} strikes, and list the others afterwards.`);
@@ -67,7 +71,9 @@ export async function list(context: OptionsContext, request: NewSeries): Promise
     ...strikes.flatMap((strike) => KINDS[kinds].map((kind) => ({ kind, strike }))),
   ];
   const symbols = all.map((each) => seriesOf(perpetual, { ...terms, ...each, market: 0 }).symbol);
-  return { ...(await context.send([listing], how)), symbols };
+  if (!flagOf(announce, "announce")) return { ...(await context.send([listing], how)), announcement: undefined, symbols };
+  const { receipt, announcement } = await govern(context.client, listing, how);
+  return { ...receipt, announcement, symbols };
 }
 
 function renamed(parse: () => number): number {

@@ -114,6 +114,8 @@ export const options = defineModule({
     },
     /** How many series were listed on the last day on which any was. */
     listed: { key: {}, value: { day: t.u32, count: t.u32 }, depth: 4 },
+    /** X93: when a key of the venue has its whole allowance of series again. */
+    allowances: { key: { lister: t.account }, value: { fullMs: t.u64 }, depth: 16 },
     /** `owner` is the manager, and `slot` that of the subaccount in the markets. */
     vaultTerms: {
       key: { vault: t.u32 },
@@ -219,13 +221,13 @@ export const options = defineModule({
     notReporter: "This account reports for none of these feeds, or none of these expiries is listed. See the list of expiries.",
     notNewer: "The chain has a report of yours that is at least as new. Send one with a later time.",
     expiryNotFound: "This perpetual has no such expiry, or it is settling already.",
-    notApproved: "Announce this operation with the venue's keys. The guardian may send it at once while the expiry has no open interest.",
+    notApproved: `Announce this operation with the venue's keys. One key alone lists ${bounds.KEY_SERIES_MAX} series, then ${bounds.KEY_SERIES_DAILY} a day. The guardian alone settles an expiry without open interest.`,
     noMarginAccount: "This subaccount has no margin account in the vault's asset, or is a vault itself. Deposit margin into another one.",
     subaccountInUse: "A vault needs an open subaccount without a margin account and without orders. Open a new one.",
     badTenor: `Let the vault sell puts that expire within 1 to ${bounds.TENOR_DAYS_MAX} days.`,
     vaultNotFound: "No vault has this number. See the list of vaults.",
     vaultBusy: "The vault has sold puts. Shares change after their expiry, when it rests.",
-    badAmount: `Pay in at least ${bounds.VAULT_UNITS_MIN} units, or give back from 1 to all of your shares. A vault that has lost nearly everything takes no more.`,
+    badAmount: `Pay in at least ${bounds.VAULT_UNITS_MIN} units, and keep as much or give back all shares. A vault that has lost nearly everything takes no more.`,
     marginTooLow: "The margin account cannot spare this much now. Ask for less, or deposit more.",
   },
 });

@@ -12,6 +12,10 @@ export const REPORT_SURFACES_MAX = 16;
 export const LISTED_VAULTS_MAX = 100;
 /** X93: the highest strike, as a multiple of the perpetual's mark when it is listed. */
 export const STRIKE_MARKS_MAX = 10;
+/** X93: the series that one key lists without an announcement: at once, and in each day after that. A new expiry counts as some more. */
+export const KEY_SERIES_MAX = 256;
+export const KEY_SERIES_DAILY = 32;
+export const SERIES_OF_EXPIRY = 8;
 /** How far ahead an expiry may lie. */
 export const TENOR_DAYS_MAX = 731;
 const HIGHER_POINTS = [0.125, 0.25, 0.375, 0.5, 0.625, 0.75, 0.875, 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 4, 6];
@@ -23,7 +27,7 @@ export const VOLATILITY_PPM_MAX = 10_000_000;
 export const YEAR_SECONDS = 365 * 86_400;
 /** X41: the equity with which an account may begin to hold series. */
 export const PORTFOLIO_UNITS_MIN = 1_000;
-/** X67: the least deposit into a vault, and the least time between the auctions in which a vault sells. */
+/** X67: the least that a shareholder pays in or keeps, and the least time between the auctions in which a vault sells. */
 export const VAULT_UNITS_MIN = 10;
 export const VAULT_BATCH_MS_MIN = 2_000;
 /** The parameters: the seconds over which the settlement price is the mean (X29), and those for which a vault rests (X67). */

@@ -14,7 +14,7 @@ import { numberOf, print, withSigner } from "../../markets/commands/options.ts";
 import { ownerToRead, readerOf, SERIES, signerOf, UNDERLYING } from "./client.ts";
 import { describeChains, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
 
-type ListOptions = Options & { readonly kinds?: string; readonly future?: true; readonly auction?: string };
+type ListOptions = Options & { readonly kinds?: string; readonly future?: true; readonly auction?: string; readonly announce?: true };
 
 const AUCTION = { name: "--auction", plainUnit: "s", minMs: 1, maxMs: 3_600_000 } as const;
 
@@ -91,6 +91,7 @@ export function addVenue(parent: Command): void {
     .option("--kinds <kinds>", "what to list at each strike: both, calls or puts; default: both")
     .option("--future", "list the dated future too")
     .option("--auction <time>", "trade in an auction every so often, as a vault needs from 2s on; default: continuously")
+    .option("--announce", "announce the listing, for more series than one key may list alone")
     .action(async (underlying: string, expiry: string, strikes: string[], options: ListOptions) => {
       const kinds = choiceOf<"both" | "calls" | "puts">(options.kinds, {
         name: "--kinds",
@@ -98,9 +99,10 @@ export function addVenue(parent: Command): void {
         fallback: "both",
       });
       const auctionMs = options.auction === undefined ? undefined : durationOf(options.auction, AUCTION);
-      const request = { underlying, expiry, strikes, kinds, future: options.future, auctionMs, prove: false };
-      const { symbols, ...receipt } = await sent((await signerOf(options)).list(request));
-      report(options, receipt, `listed ${symbols.join(", ")}`, { symbols });
+      const request = { underlying, expiry, strikes, kinds, future: options.future, auctionMs, announce: options.announce, prove: false };
+      const { symbols, announcement, ...receipt } = await sent((await signerOf(options)).list(request));
+      if (announcement === undefined) report(options, receipt, `listed ${symbols.join(", ")}`, { symbols });
+      else reportGoverned(options, { receipt, announcement }, ["listed", "the listing of"], symbols.join(", "));
     });
   add("settle", "for the venue: close all series of an expiry at their last marks, or announce that").action(
     async (underlying: string, expiry: string, options: Options) => {

@@ -57,6 +57,7 @@ function rowsOf({ margin, own }: Model): Rows {
     }),
     reports: reports.map((each) => ({ ...each, volatilities: each.volatilities.join() })),
     listed: days.slice(0, 1).map((day) => ({ day, count: days.length })),
+    allowances: Array.from(own.allowances, ([lister, fullMs]) => ({ lister, fullMs })),
     vaultTerms: vaults.map((each) => narrowed({ ...each, ...each.account.id, slot: each.account.slot })),
     vaultSlots: vaults.map(({ vault, account }) => ({ vault, slot: account.slot })),
     shares: vaults.flatMap(({ vault, holders }) => [...holders].map(([owner, shares]) => narrowed({ owner, vault, shares }))),

@@ -1,7 +1,15 @@
 /** X93: the venue lists series, and settles an expiry early. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { decodeWords, STRIKE_BYTES, STRIKE_MARKS_MAX, TENOR_DAYS_MAX } from "../../../types/options/series.ts";
+import {
+  decodeWords,
+  KEY_SERIES_DAILY,
+  KEY_SERIES_MAX,
+  SERIES_OF_EXPIRY,
+  STRIKE_BYTES,
+  STRIKE_MARKS_MAX,
+  TENOR_DAYS_MAX,
+} from "../../../types/options/series.ts";
 import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
 import { DAY_MS } from "../limits.ts";
 import type { ExpiryKey, ExpiryRecord, Input, Outcome, Parts } from "./context.ts";
@@ -19,6 +27,8 @@ const UNMARKED: ExpiryRecord = {
   volatilities: new Uint8Array(),
 };
 const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
+/** The time in which a key's allowance grows by one series. */
+const SERIES_MS = DAY_MS / KEY_SERIES_DAILY;
 
 type Wanted = Pick<Series, "kind" | "strike">;
 
@@ -44,6 +54,7 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
   const count = (before?.day === day ? before.count : 0) + added.length;
   if (count > limits.dailySeriesMax || tables.series.count + added.length > limits.seriesMax) return "noRoom";
   if (record === undefined && tables.surfaces.count >= limits.expiriesMax) return "noRoom";
+  if (!venue.isApproved() && !useAllowance(parts, added.length + (record === undefined ? SERIES_OF_EXPIRY : 0))) return "notApproved";
   tables.listed.put({}, { day, count });
   if (record === undefined) tables.surfaces.put(key, UNMARKED);
   return added.every((each) => addSeries(parts, contract, { ...key, ...each, batchMs })) ? "ok" : "noRoom";
@@ -61,6 +72,15 @@ export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): 
   for (const { market } of series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
   putExpiry(parts, { key, record, series }, { ...record, status: "settling" });
   return "ok";
+}
+
+/** Returns false if the sender's key has less left. */
+function useAllowance({ context: { tables, sender, block } }: Parts, series: number): boolean {
+  const key = { lister: sender.id };
+  const fullMs = Math.max(block.timeMs, tables.allowances.get(key)?.fullMs ?? 0) + series * SERIES_MS;
+  if (fullMs - block.timeMs > KEY_SERIES_MAX * SERIES_MS) return false;
+  tables.allowances.put(key, { fullMs });
+  return true;
 }
 
 const seriesOf = (parts: Parts, { perpetual, expiryMs }: ExpiryKey): Series[] =>

@@ -80,8 +80,10 @@ export function leaveVault(parts: Parts, { subaccount, vault, shares }: Input<"l
   const { tables, sender, emit } = parts.context;
   const found = idleVault(parts, { subaccount, vault });
   if (typeof found === "string") return found;
-  if (shares === 0 || shares > (tables.shares.get({ owner: sender.id, vault })?.shares ?? 0)) return "badAmount";
-  const grains = mulDivFloor(shares, found.account.cash, found.terms.shares);
+  const kept = (tables.shares.get({ owner: sender.id, vault })?.shares ?? 0) - shares;
+  const worthOf = (count: number): number => mulDivFloor(count, found.account.cash, found.terms.shares);
+  if (shares === 0 || kept < 0 || (kept > 0 && worthOf(kept) < VAULT_UNITS_MIN * found.account.pool.unit)) return "badAmount";
+  const grains = worthOf(shares);
   changeShares(parts, found, found.own, { grains: -grains, shares: -shares });
   emit.vaultLeft({ vault, owner: sender.id, subaccount, grains, shares });
   return "ok";

@@ -1,10 +1,13 @@
 /** What users and reporters can grow, and where it ends. */
 
 import t from "tap";
-import { encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../../../types/options/series.ts";
+import { encodeStrikes, encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../../../types/options/series.ts";
+import { encodeKeys } from "../../../types/venue/announcement.ts";
+import { venue } from "../../../types/venue/venue.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
-import { BTC, DOLLAR, order } from "../../margin/test/margin_world.ts";
-import { FAR_MS, listOp, OptionsWorld, optionsOp } from "./options_world.ts";
+import { BTC, DOLLAR, idOf, order, slotsOf } from "../../margin/test/margin_world.ts";
+import { options } from "../api.ts";
+import { FAR_MS, listOp, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
 
 t.test("X33, MK20: only a report that would be stored is urgent", async (t) => {
   const world = new OptionsWorld();
@@ -27,6 +30,29 @@ t.test("X93: settling series early makes no room for more on the same day", asyn
   const world = new OptionsWorld({ optionsLimits: { dailySeriesMax: 3 } });
   world.must(["venue", listOp(), optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]);
   t.same([world.send("venue", listOp()), world.run([["venue", listOp()]], 86_400_000).codes], ["noRoom", ["ok"]]);
+});
+
+t.test("X93, X101: a key alone lists 256 series and then 32 a day, which leaves the room to other keys", async (t) => {
+  const signers = { keys: encodeKeys(["venue", "alice", "bob"].map(idOf)), threshold: 2 };
+  const world = new OptionsWorld({ signers });
+  const puts = (from, count) => listOp({ hasFuture: false, kinds: "puts", strikes: Array.from({ length: count }, (_, at) => from + at) });
+  const codesOf = (name, listings, afterMs = 1) =>
+    world.run(
+      listings.map((each) => [name, each]),
+      afterMs,
+    ).codes;
+  const thefts = [puts(100, 64), puts(200, 64), puts(300, 64), puts(400, 57), puts(400, 56), puts(500, 1)];
+  t.same(codesOf("alice", thefts), ["ok", "ok", "ok", "notApproved", "ok", "notApproved"]);
+  world.addTwin();
+  const futures = Array.from({ length: 29 }, (_, at) => listOp({ expiryMs: FAR_MS + 1_000 * (at + 1), strikes: [] }));
+  t.same(codesOf("bob", futures), [...Array(28).fill("ok"), "notApproved"], "a new expiry counts as 8 more");
+  t.same(codesOf("alice", [puts(500, 33), puts(500, 32), puts(600, 1)], 86_400_000), ["notApproved", "ok", "notApproved"]);
+  const payload = new Uint8Array(options.operations.list.bytes);
+  const terms = { perpetual: BTC, expiryMs: FAR_MS, batchMs: 0, hasFuture: false, kinds: "both" };
+  options.operations.list.encode({ ...terms, strikes: encodeStrikes(Array.from({ length: 64 }, (_, at) => 600 + at)) }, payload, 0);
+  const announcing = slotsOf(venue, "announce", { module: options.id, operation: options.operations.list.number, payload });
+  world.must(["alice", announcing], ["bob", slotsOf(venue, "approve", { announcement: 1 })]);
+  t.equal(optionsEventsOf(world.run()).length, 128, "an announced listing needs no allowance");
 });
 
 t.test("X96: the series of an asset end at 2^48 grains, and no forward rises beyond three times that", async (t) => {

@@ -80,7 +80,15 @@ async function checkListing(t: Test, { clients, setMark }): Promise<void> {
   await t.rejects(own.options.list({ ...terms, strikes: ["50000.1"] }), refused(/the strike/i));
   await t.rejects(own.options.list({ ...terms, expiry: "12/25/2026" }), refused(/The expiry must be a date/));
   t.same((await own.options.list(terms)).symbols, [FUTURE, CALL, CALL.replace(/C$/, "P")]);
-  await own.options.list({ underlying: "BTC-PERP", expiry: expiryMs, strikes: ["48000"], kinds: "puts", auctionMs: 2_000, ...FAST });
+  await own.options.list({
+    underlying: "BTC-PERP",
+    expiry: expiryMs,
+    strikes: ["48000"],
+    kinds: "puts",
+    auctionMs: 2_000,
+    announce: true,
+    ...FAST,
+  });
   t.hasStrict(await own.options.series(CALL.toLowerCase()), { symbol: CALL, mark: undefined, greeks: undefined });
   await setMark("50000.0");
   const amounts = { [TRADER]: "20000", [MAKER]: "500000", [MANAGER]: "60000", [POOR]: "500" };

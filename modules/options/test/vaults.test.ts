@@ -74,3 +74,9 @@ t.test("X67, X100: an open order locks nobody in, and does not trade once its co
     t.same([world.series(PUT).openInterest, violationsOf(world)], [0, []]);
   }
 });
+
+t.test("X100: a shareholder keeps 10 units or nothing, so an entry in the table of shares ties money up", async (t) => {
+  const world = opened();
+  const codes = [9_000 * DOLLAR - 1, 8_990 * DOLLAR + 1, 8_990 * DOLLAR, 1, 10 * DOLLAR].map((shares) => world.send("bob", leave(shares)));
+  t.same([codes, vaultOf(world).held], [["badAmount", "badAmount", "ok", "badAmount", "ok"], 0]);
+});

@@ -27,6 +27,11 @@ export function list(model: Model, input: Input<"list">): Result {
   if (days.length > limits.dailySeriesMax || store.series.length + added.length > limits.seriesMax) return "noRoom";
   const expiries = known === undefined ? [...own.expiries, { ...UNMARKED, perpetual, expiryMs }] : [...own.expiries];
   if (expiries.length > limits.expiriesMax) return "noRoom";
+  if (!context.venue.isApproved()) {
+    const usedMs = Math.max(0, (own.allowances.get(context.sender.id) ?? 0) - timeMs) + 2_700_000 * (added.length + (known ? 0 : 8));
+    if (usedMs > 8 * 86_400_000) return "notApproved";
+    store.set(own, { allowances: new Map(own.allowances).set(context.sender.id, timeMs + usedMs) });
+  }
   expiries.sort((left, right) => left.perpetual.market - right.perpetual.market || left.expiryMs - right.expiryMs);
   store.set(own, { days, expiries });
   for (const { kind, strike } of added) {

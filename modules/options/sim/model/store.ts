@@ -81,6 +81,8 @@ export class OwnStore {
   readonly vaults: readonly Vault[] = [];
   /** The day of each listing of a series. */
   readonly days: readonly number[] = [];
+  /** By key of the venue, when its allowance is whole again. */
+  readonly allowances: ReadonlyMap<string, number> = new Map();
 }
 
 export const termsOf = ({ series }: Contract): Series => series as Series;

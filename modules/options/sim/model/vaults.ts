@@ -45,7 +45,9 @@ export function joinVault(model: Model, input: Input<"joinVault">): Result {
 export function leaveVault(model: Model, input: Input<"leaveVault">): Result {
   return whileIdle(model, input, (vault, payee) => {
     const shares = BigInt(input.shares);
-    if (shares === 0n || shares > (vault.holders.get(payee.id.owner) ?? 0n)) return "badAmount";
+    const held = vault.holders.get(payee.id.owner) ?? 0n;
+    if (shares === 0n || shares > held) return "badAmount";
+    if (shares < held && (held - shares) * vault.account.cash < 10n * payee.pool.unit * vault.shares) return "badAmount";
     return trade(model, vault, payee, { grains: (-shares * vault.account.cash) / vault.shares, shares: -shares });
   });
 }
