@@ -158,7 +158,7 @@ function moveCollateral(world: FollowedWorld, stream: Stream): void {
   const held = (holder && books.holdingsOf(holder)[0]?.lots) ?? 0;
   if (holder !== undefined && held > 0 && stream.chance(0.5)) {
     if (stream.chance(0.3)) return void world.send(name, margin.op("deposit", { subaccount, asset: USD, grains: 3_000 * DOLLAR }));
-    const spare = Math.min(held, Math.max(1, Math.floor(Number(books.equityOf(holder)) / listing.lotValue)));
+    const spare = Math.min(held, Math.max(1, Math.floor(Number(books.equityOf(holder)) / (listing.lotValue || 1))));
     const lots = stream.pick([spare, Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]))]);
     books.addLots(holder.slot, SPOT, -lots);
     const code = world.send(name, release(lots, subaccount));
