@@ -25,6 +25,10 @@ import {
 import { awaitIndex, FIRED_ID_FIRST, type Found, find, findNamed, listOpen, orderOf } from "./order_status.ts";
 
 const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
+const ADVICE: Readonly<Record<string, string>> = {
+  paused: " The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
+  lossLimit: " Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
+};
 
 type Operations = Parameters<Connection["markets"]["send"]>[0];
 
@@ -53,7 +57,7 @@ export async function createOrder(
   const account = await connection.account(typeOf(market), params);
   const found = await send(connection, await prepare(connection, { market, account, request }));
   const refusal = refusalOf(found);
-  const advice = found.why === "paused" ? " The guards have paused the subaccount. Its owner can end that with `sealstone resume`." : "";
+  const advice = ADVICE[found.why ?? ""] ?? "";
   if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
 }
@@ -271,7 +275,7 @@ async function send(connection: Connection, { terms, operations }: Prepared, { i
 function refusalOf({ state, why, outcome, terms }: Found): ErrorName | undefined {
   if (state !== "canceled" || outcome?.filledSize !== 0) return undefined;
   if (why === "wouldTake") return "OrderImmediatelyFillable";
-  if (why === "paused") return "PermissionDenied";
+  if (why === "paused" || why === "lossLimit") return "PermissionDenied";
   if (why === "money") return "InsufficientFunds";
   return terms.mode === "fillOrKill" ? "OrderNotFillable" : undefined;
 }

@@ -37,6 +37,7 @@ const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
   money: "Funds or margin do not cover it, or its rest is below the minimum.",
   marketClosed: "The market is closed.",
   paused: "The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
+  lossLimit: "Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
 const TOO_LATE = { reason: "tooLate", text: "The order has ended." };
 const UNKNOWN = { reason: "unknownOrder", text: "No order has this ClOrdID." };

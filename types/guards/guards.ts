@@ -18,7 +18,7 @@ const limits = { lossUnits: t.u32, monitor: t.account };
 const amounts = t.bytes(DAILY_LIMIT_BYTES * DAILY_LIMITS_MAX);
 /** Without a second key there is no protection. */
 const terms = { secondKey: t.account, safeAccount: t.account, daily: amounts };
-/** `loss` is what the count would have been, and `limit` its limit, in `asset`. The three are 0 unless `why` is "loss". */
+/** `loss` is what the own count (X130) would have been, and `limit` its limit, in `asset`. The three are 0 unless `why` is "loss". */
 const pause = {
   why: t.enum("loss", "owner", "monitor", "secondKey"),
   asset: t.u32,
@@ -42,7 +42,7 @@ export const guards = defineModule({
   /** `washUnits` 0 and `sealedSeconds` 0 turn their measures off. */
   parameters: { pauseSeconds: t.u32, lossUnitsMin: t.u32, changeSeconds: t.u32, washUnits: t.u32, sealedSeconds: t.u32 },
   tables: {
-    /** By the slot of a subaccount in the markets, and a quote asset. X68: the net count is `lost` − `gained`, and both counts are those of
+    /** By the slot of a subaccount in the markets, and a quote asset. X121: the net count is `lost` − `gained`, and all counts are those of
      *  `countMs`. X56: the fields from `day` on. `bought` − `sold` is the net trade with `peer`. */
     tallies: {
       key: { ...slot, asset: t.u32 },
@@ -50,6 +50,8 @@ export const guards = defineModule({
         lost: t.u64,
         gained: t.u64,
         gross: t.u64,
+        trips: t.u64,
+        own: t.u64,
         countMs: t.u64,
         day: t.u32,
         peer: t.u32,
@@ -60,6 +62,13 @@ export const guards = defineModule({
         washPeer: t.u32,
         frontRuns: t.u32,
       },
+      depth: 26,
+      ordered: true,
+    },
+    /** X127, by slot and spot market: the lots bought and not sold again, their cost, and what selling has lost. Then the same for sales. */
+    trips: {
+      key: { ...slot, market: t.u32 },
+      value: { longLots: t.u64, longValue: t.u64, longLoss: t.u64, shortLots: t.u64, shortValue: t.u64, shortLoss: t.u64, countMs: t.u64 },
       depth: 26,
       ordered: true,
     },

@@ -10,7 +10,7 @@ export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as 
 /** Why an order was removed without being filled. time: it expired. silence: the height of `cancelAfter` had passed. unfilled: it took
  *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was outside the band. room: the block had no
  *  capacity left. money: insufficient funds or margin, or what was left is worth less than the least order. paused: the guards have
- *  paused its subaccount (X68). */
+ *  paused its subaccount. lossLimit: its fill would have passed the subaccount's loss limit, which starts no pause (X68). */
 export const GONE_REASONS = {
   cancelled: 1,
   time: 2,
@@ -23,6 +23,7 @@ export const GONE_REASONS = {
   money: 9,
   marketClosed: 10,
   paused: 11,
+  lossLimit: 12,
 } as const;
 export type GoneReason = keyof typeof GONE_REASONS;
 

@@ -1,12 +1,14 @@
 /** Checks a ledger after each block. Codes, events and tallies equal those of a ledger that runs the model. A paused subaccount has no
- *  spot fill and no spot order from the next block on. Nobody is paused within its limit, and margin's money is conserved. */
+ *  spot fill and no spot order from the next block on. Nobody is paused within its limit or by a stranger's transaction, and margin's money
+ *  is conserved. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
-import type { ExecutionResult } from "../../../types/application.ts";
+import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
+import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { findFailure, Holdings } from "../../margin/sim/invariants.ts";
 import { marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
@@ -18,12 +20,12 @@ export function createFollower({ ledger, openLedger, used }: FollowerContext): F
   const twin = openLedger(model);
   /** By "owner/number", the ends of the pauses that began in earlier blocks. */
   const pauses = new Map<string, number>();
+  const findFraming = createFramingCheck(ledger);
   const hasOwnMargin = !used.includes("options") && !used.includes("lending");
   return {
     follow(block, result) {
       const expected = twin.execute(block);
       const events = guardEventsOf(result);
-      const keyOf = ({ owner, subaccount }: Readonly<Record<string, unknown>>): string => `${owner}/${subaccount}`;
       for (const event of events) if (event.name === "resumed") pauses.delete(keyOf(event));
       const paused = [...pauses].flatMap(([key, tillMs]) => (tillMs > block.timeMs ? [key] : []));
       for (const event of events) if (event.name === "paused") pauses.set(keyOf(event), event.tillMs as number);
@@ -33,12 +35,49 @@ export function createFollower({ ledger, openLedger, used }: FollowerContext): F
       return (
         findFailure(ledger, result) ??
         (unjust && `X68: ${show(unjust)} is within its limit`) ??
+        findFraming(block, result) ??
         findPausedTrader(ledger, result, paused) ??
         (module && new Holdings().readAll(module).findError(ledger)) ??
         findDifference(outcomeOf(ledger, result), outcomeOf(twin, expected))
       );
     },
   };
+}
+
+const keyOf = ({ owner, subaccount }: Readonly<Record<string, unknown>>): string => `${owner}/${subaccount}`;
+
+/** X130: a pause begins only in a block with a transaction of the owner or its agent, its second key, or its monitor. For a loss, an order
+ *  that the subaccount has placed must also have taken, or have ended there. */
+function createFramingCheck(ledger: Ledger): (block: ExecutableBlock, result: ExecutionResult) => string | undefined {
+  const monitors = new Map<string, unknown>();
+  const secondKeys = new Map<unknown, unknown[]>();
+  return (block, result) => {
+    for (const event of guardEventsOf(result)) {
+      const key = keyOf(event);
+      if (event.name === "limitsSet") monitors.set(key, event.monitor);
+      if (event.name === "protectionSet") secondKeys.set(event.owner, [...(secondKeys.get(event.owner) ?? []), event.secondKey]);
+      if (event.name !== "paused") continue;
+      const senders = [...block.transactions, ...(block.bundle?.flat() ?? [])].map(({ sender }) => sender as AccountId);
+      const served = (sender: AccountId) => marketsOf(ledger)?.agent(sender)?.serves;
+      const agents = senders.filter((sender) => `${served(sender)?.owner}/${served(sender)?.number}` === key);
+      const traders = hasTaken(ledger, result, key) ? [event.owner, ...agents] : [];
+      const entitled = { loss: traders, owner: [event.owner], monitor: [monitors.get(key)], secondKey: secondKeys.get(event.owner) ?? [] };
+      if (!senders.some((sender) => entitled[event.why as keyof typeof entitled].includes(sender)))
+        return `X130: ${show(event)} began in no operation of the subaccount, its second key or its monitor`;
+    }
+    return undefined;
+  };
+}
+
+function hasTaken(ledger: Ledger, { events }: ExecutionResult, key: string): boolean {
+  const slot = marketsOf(ledger)?.subaccount(idOf(key))?.slot;
+  return (decodeMarketEvents(events?.bytes ?? new Uint8Array()) ?? [])
+    .flatMap((event): readonly { readonly subaccount: number; readonly id: number }[] => {
+      if (event.type === "fill")
+        return [...(event.taker === "sell" ? [] : [event.buyer]), ...(event.taker === "buy" ? [] : [event.seller])];
+      return event.type === "gone" && event.why === "paused" ? [event] : [];
+    })
+    .some(({ subaccount, id }) => subaccount === slot && id < SENT_ORDER_ID_FIRST);
 }
 
 function idOf(key: string) {
@@ -61,13 +100,14 @@ function findPausedTrader(ledger: Ledger, { events }: ExecutionResult, paused: r
 }
 
 function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<string, readonly unknown[]>> {
-  const tallies = ledger.modules.active.find(({ api }) => api.id === guards.id)?.tables.tallies;
+  const { tallies, trips } = ledger.modules.active.find(({ api }) => api.id === guards.id)?.tables ?? {};
   return {
     receipt: result.receipts.map(({ code, operationCodes }) => [code, ...operationCodes]),
     "event of the guards": guardEventsOf(result),
     "module event": (result.moduleEvents ?? []).map(({ module, event, payload }) => [module, event, toHex(payload)]),
     "market event": decodeMarketEvents(result.events?.bytes ?? new Uint8Array()) ?? [],
     tally: tallies?.list({ limit: 1_000 }).entries ?? [],
+    "row of round trips": trips?.list({ limit: 1_000 }).entries ?? [],
   };
 }
 

@@ -21,7 +21,9 @@ export const model = implement(guards, (context: rules.Context) => {
     if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
     if (tables.ending.delete({ slot }) && markets.openOrderCount(slot) !== 0) return "stillEnding";
     markets.guarding.setPause(slot, 0);
-    for (const key of talliesOf(slot)) withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n }));
+    for (const key of talliesOf(slot))
+      withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n, trips: 0n, own: 0n }));
+    rules.endTriggers(context, slot);
     emit.resumed(input);
     return "ok";
   }
@@ -33,12 +35,14 @@ export const model = implement(guards, (context: rules.Context) => {
       fills.beginStep();
     },
     beforeFill: (fill) => framed(() => fills.beforeFill(fill)),
+    beforeAuction: (order, isSell) => framed(() => fills.beforeAuction(order, isSell)),
     endStep: () => fills.endStep(),
     beforeOutflow: (slot, asset, grains, isForced) =>
       rules.changeLeft(context, rules.idOf(context, slot).owner, asset, (left) => (isForced && left < grains ? 0n : left - BigInt(grains))),
     afterClose(slot) {
       for (const table of [tables.limits, tables.ending]) table.delete({ slot });
       for (const key of talliesOf(slot)) tables.tallies.delete(key);
+      for (const { key } of tables.trips.list(rules.ALL).entries) if (key.slot === slot) tables.trips.delete(key);
     },
   };
   return {

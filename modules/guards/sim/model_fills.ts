@@ -1,5 +1,5 @@
-/** The model of X68, X121, X122, X124 and X125, in BigInt. It reads and writes a row at every fill, and finds front-runs in a list of all
- *  takers. */
+/** The model of X68, X121, X122, X124, X125, X127 and X130, in BigInt. It reads and writes its rows at every fill, and finds front-runs in
+ *  a list of all takers. */
 
 import { equityOf } from "../../margin/state/service.ts";
 import type { FillListener, FillSide, PendingFill } from "../../markets/state/service.ts";
@@ -11,6 +11,8 @@ const FIELDS = [
   "lost",
   "gained",
   "gross",
+  "trips",
+  "own",
   "countMs",
   "day",
   "peer",
@@ -34,7 +36,8 @@ export function withRow<T>({ tables, block }: Context, key: { slot: number; asse
   const stored = tables.tallies.get(key);
   const row = Object.fromEntries(FIELDS.map((name) => [name, BigInt(stored?.[name] ?? 0)])) as Row;
   const [now, day] = [BigInt(block.timeMs), BigInt(Math.floor(block.timeMs / DAY_MS))];
-  for (const name of ["lost", "gained", "gross"] as const) row[name] = (row[name] * max(0n, DRAIN_MS - (now - row.countMs))) / DRAIN_MS;
+  for (const name of ["lost", "gained", "gross", "trips", "own"] as const)
+    row[name] = (row[name] * max(0n, DRAIN_MS - (now - row.countMs))) / DRAIN_MS;
   if (row.day !== day) for (const name of ["peer", "lead", "bought", "sold", "frontRuns"] as const) row[name] = 0n;
   Object.assign(row, { countMs: now, day });
   const result = change(row);
@@ -45,7 +48,20 @@ export function withRow<T>({ tables, block }: Context, key: { slot: number; asse
 interface Counts {
   readonly net: bigint;
   readonly gross: bigint;
+  readonly trips: bigint;
+  readonly own: bigint;
+  /** Long and short. A contract has none. */
+  readonly legs: readonly Leg[];
 }
+
+interface Leg {
+  readonly lots: bigint;
+  readonly value: bigint;
+  readonly loss: bigint;
+}
+
+const lossOf = ({ gross, trips }: Counts): bigint => max(trips, gross - trips / 4n);
+const bothWays = ([long, short]: readonly Leg[]): bigint => min(long?.loss ?? 0n, short?.loss ?? 0n);
 
 /** What the model knows of a subaccount within one step. */
 interface Seen {
@@ -54,7 +70,7 @@ interface Seen {
   trial?: Counts & { readonly number: number };
 }
 
-export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> {
+export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuction" | "endStep"> {
   readonly #context: Context;
   #seen = new Map<number, Seen>();
   #takes: { readonly slot: number; readonly lots: bigint; readonly price: bigint; readonly isOpen: boolean }[] = [];
@@ -70,25 +86,24 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> 
   }
 
   beforeFill(fill: PendingFill): number {
-    this.#terms = { market: fill.market, asset: fill.asset, unit: BigInt(fill.unit), tickValue: BigInt(fill.tickValue) };
     const sides = [fill.buyer, fill.seller];
-    for (const { subaccount } of sides) {
-      this.#seen.set(subaccount, this.#seen.get(subaccount) ?? {});
-      this.#row(subaccount, () => undefined);
-    }
-    const passed = new Map<FillSide, bigint | undefined>();
+    for (const side of sides) this.#meet(fill, side);
+    const pausing = new Map<FillSide, bigint | undefined>();
     for (const side of fill.taker === 2 ? sides.toReversed() : sides) {
-      passed.set(side, this.#passed(fill, side));
-      if ((passed.get(side) === undefined && !this.#isPaused(side.subaccount)) || fill.isFirm || this.#stands(fill, side)) continue;
-      if (fill.trial === 0 || side === sides[fill.taker - 1]) this.#pause(side.subaccount, passed.get(side));
+      const { isAllowed, own } = this.#weigh(fill, side);
+      pausing.set(side, own);
+      if (isAllowed) continue;
+      this.#pause(side.subaccount, own);
+      fill.isPaused = this.#isPaused(side.subaccount);
       return side === fill.buyer ? VERDICT.refuseBuyer : VERDICT.refuseSeller;
     }
     for (const side of sides) {
-      const { net, gross } = this.#after(fill, side);
-      if (fill.trial !== 0) (this.#seen.get(side.subaccount) as Seen).trial = { net, gross, number: fill.trial };
+      if (side === fill.seller && side.subaccount === fill.buyer.subaccount) this.#weigh(fill, side);
+      const after = this.#after(fill, side);
+      if (fill.trial !== 0) (this.#seen.get(side.subaccount) as Seen).trial = { ...after, number: fill.trial };
       else {
-        this.#row(side.subaccount, (row) => Object.assign(row, { lost: max(0n, net), gained: max(0n, -net), gross }));
-        this.#pause(side.subaccount, passed.get(side));
+        this.#store(side.subaccount, after);
+        this.#pause(side.subaccount, pausing.get(side));
       }
     }
     if (fill.trial !== 0) return VERDICT.fill;
@@ -98,6 +113,12 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> 
       this.#takes.push({ slot: taker.subaccount, lots, price: BigInt(fill.price), isOpen: fill.isOpenTaker });
     }
     return this.#wash(fill) ? VERDICT.unrewarded : VERDICT.fill;
+  }
+
+  beforeAuction(order: PendingFill, isSell: boolean): boolean {
+    const side = isSell ? order.seller : order.buyer;
+    this.#meet(order, side);
+    return this.#weigh(order, side).isAllowed;
   }
 
   endStep(): void {
@@ -129,45 +150,97 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> 
     if (passed !== undefined && !this.#isPaused(slot)) (this.#seen.get(slot) as Seen).passed = passed;
   }
 
-  /** The counts of a side after the fill, and whether it adds to the gross one. */
-  #after(fill: PendingFill, side: FillSide): Counts & { readonly adds: boolean } {
-    const { trial } = this.#seen.get(side.subaccount) as Seen;
-    const stored = this.#row(side.subaccount, ({ lost, gained, gross }) => ({ net: lost - gained, gross }));
-    const before = trial?.number === fill.trial ? trial : stored;
-    const worse = (price: number, than: number): bigint => BigInt(side === fill.buyer ? price - than : than - price);
-    const lossAgainst = (reference: number): bigint =>
-      reference === 0 ? 0n : clamp(worse(fill.price, reference) * BigInt(fill.size) * this.#terms.tickValue) + BigInt(side.fee);
-    const net = worse(side.limit, side.reference) > 0n ? lossAgainst(side.reference) : min(0n, lossAgainst(side.reference));
-    const gross = worse(side.limit, side.bookReference) > 0n ? max(0n, lossAgainst(side.bookReference)) : 0n;
-    return { net: clamp(before.net + net), gross: clamp(before.gross + gross), adds: gross > 0n };
+  /** Brings the rows of a side to the block's time. */
+  #meet(fill: PendingFill, { subaccount: slot }: FillSide): void {
+    this.#terms = { market: fill.market, asset: fill.asset, unit: BigInt(fill.unit), tickValue: BigInt(fill.tickValue) };
+    this.#seen.set(slot, this.#seen.get(slot) ?? {});
+    this.#store(slot, this.#stored(fill, slot));
   }
 
-  /** The count after the fill, if that is above the limit. */
-  #passed(fill: PendingFill, side: FillSide): bigint | undefined {
-    const { tables, margin, markets, parameters } = this.#context;
+  #stored({ isContract, market }: PendingFill, slot: number): Counts {
+    const { tables, block } = this.#context;
+    const row = tables.trips.get({ slot, market });
+    const passedMs = min(DRAIN_MS, BigInt(block.timeMs - (row?.countMs ?? 0)));
+    const legs = (isContract ? [] : (["long", "short"] as const)).map((name): Leg => {
+      const read = (field: "Lots" | "Value" | "Loss"): bigint => BigInt(row?.[`${name}${field}`] ?? 0);
+      const lots = read("Lots") - (read("Lots") * passedMs) / DRAIN_MS;
+      return { lots, value: (read("Value") * lots) / max(1n, read("Lots")), loss: (read("Loss") * (DRAIN_MS - passedMs)) / DRAIN_MS };
+    });
+    return this.#row(slot, ({ lost, gained, gross, trips, own }) => ({ net: lost - gained, gross, trips, own, legs }));
+  }
+
+  #store(slot: number, { net, gross, trips, own, legs: [long, short] }: Counts): void {
+    const { tables, block } = this.#context;
+    this.#row(slot, (row) => Object.assign(row, { lost: max(0n, net), gained: max(0n, -net), gross, trips, own }));
+    if (long === undefined || short === undefined) return;
+    const longs = { longLots: Number(long.lots), longValue: Number(long.value), longLoss: Number(long.loss) };
+    const shorts = { shortLots: Number(short.lots), shortValue: Number(short.value), shortLoss: Number(short.loss) };
+    tables.trips.put({ slot, market: this.#terms.market }, { ...longs, ...shorts, countMs: block.timeMs });
+  }
+
+  #before(fill: PendingFill, slot: number): Counts {
+    const { trial } = this.#seen.get(slot) as Seen;
+    return trial?.number === fill.trial ? trial : this.#stored(fill, slot);
+  }
+
+  #after(fill: PendingFill, side: FillSide): Counts {
+    const before = this.#before(fill, side.subaccount);
+    if ((side.flags & ORDER_FLAGS.forced) !== 0) return before;
+    const [isBuy, size, fee] = [side === fill.buyer, BigInt(fill.size), BigInt(side.fee)];
+    const worse = (price: number | bigint, than: number | bigint): bigint => (isBuy ? 1n : -1n) * (BigInt(price) - BigInt(than));
+    const worthOf = (lots: bigint): bigint => clamp(lots * BigInt(fill.price) * this.#terms.tickValue);
+    const lossAgainst = (reference: number): bigint =>
+      reference === 0 ? 0n : clamp(worse(fill.price, reference) * size * this.#terms.tickValue) + fee;
+    let realised = 0n;
+    const legs = before.legs.map(({ lots, value, loss }, index): Leg => {
+      if (isBuy === (index === 0))
+        return { lots: clamp(lots + size), value: clamp(value + worthOf(size)), loss: max(0n, clamp(loss + fee)) };
+      const reversed = min(lots, size);
+      const share = (value * reversed) / max(1n, lots);
+      realised = worse(worthOf(reversed), share);
+      return { lots: lots - reversed, value: value - share, loss: max(0n, clamp(loss + realised + fee)) };
+    });
+    const trips = max(0n, clamp(before.trips + bothWays(legs) - bothWays(before.legs)));
+    const net = clamp(before.net + min(worse(side.limit, side.reference) > 0n ? 2n * MAX : 0n, lossAgainst(side.reference)));
+    const beyondBook = worse(side.limit, side.bookReference) > 0n ? lossAgainst(side.bookReference) : 0n;
+    const gross = min(before.gross + max(0n, max(beyondBook, realised)), max(0n, net));
+    const [was, is] = fill.isContract ? [before.gross, gross] : [before.trips, trips];
+    const isOwn = [isBuy ? 1 : 2, 3].includes(fill.taker) && (side.flags & ORDER_FLAGS.triggered) === 0;
+    return { net, gross, trips, own: min(is, isOwn ? max(0n, before.own + is - was) : before.own), legs };
+  }
+
+  /** `own` is the own count after the fill, if that starts a pause. */
+  #weigh(fill: PendingFill, side: FillSide): { readonly isAllowed: boolean; readonly own: bigint | undefined } {
     const { subaccount: slot } = side;
-    const { net, gross, adds } = this.#after(fill, side);
-    const loss = min(net, gross);
+    const after = this.#after(fill, side);
+    const limit = this.#limitFor(fill, slot, lossOf(after));
+    const isAllowed = (lossOf(after) <= limit && !this.#isPaused(slot)) || fill.isFirm || this.#stands(fill, side);
+    return { isAllowed, own: after.own > max(limit, this.#before(fill, slot).own) ? after.own : undefined };
+  }
+
+  /** The least limit, as long as that is enough for `loss`. */
+  #limitFor(fill: PendingFill, slot: number, loss: bigint): bigint {
+    const { tables, margin, markets, parameters } = this.#context;
     const own = BigInt(tables.limits.get({ slot })?.lossUnits ?? 0) * this.#terms.unit;
     const least = own || BigInt(parameters.lossUnitsMin) * this.#terms.unit;
-    if (!adds || loss <= least) return undefined;
-    const account = margin.store.accounts[slot];
+    if (loss <= least) return least;
+    const [account, counts] = [margin.store.accounts[slot], this.#stored(fill, slot)];
     const worth = BigInt(fill.isContract && account ? equityOf(account) : markets.guarding.spotWorthOf(slot, fill.asset));
-    const lost = this.#row(slot, (row) => min(row.lost - row.gained, row.gross));
     const seen = this.#seen.get(slot) as Seen;
-    seen.limit ??= clamp(own || max(least, (worth + lost) / 10n));
-    return loss > seen.limit ? loss : undefined;
+    seen.limit ??= clamp(own || max(least, (worth + (fill.isContract && counts.net < 0n ? counts.net : lossOf(counts))) / 10n));
+    return seen.limit;
   }
 
   #stands(fill: PendingFill, side: FillSide): boolean {
     const { store } = this.#context.margin;
     const contract = fill.isContract ? store.cleared(fill.market) : undefined;
-    if (contract === undefined) return false;
+    const isForced = (side.flags & ORDER_FLAGS.forced) !== 0;
+    if (contract === undefined) return isForced;
     const sign = side === fill.buyer ? 1 : -1;
     const held = store.accounts[side.subaccount]?.positionIn(contract)?.size ?? 0;
     const { mark } = contract.price;
     const isNear = BigInt(sign * (fill.price - mark)) * 2_000_000n <= BigInt(mark) * BigInt(contract.maintenancePpm);
-    return (side.flags & ORDER_FLAGS.forced) !== 0 || (-sign * held >= fill.size && isNear);
+    return isForced || (-sign * held >= fill.size && isNear);
   }
 
   #wash({ buyer: { subaccount: buyer }, seller: { subaccount: seller }, price, size }: PendingFill): boolean {
@@ -187,7 +260,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "endStep"> 
     const [one, other] = [count(buyer, seller, value), count(seller, buyer, -value)];
     if (one.isPair && other.isPair) return true;
     const [lead, least] = [min(one.lead, other.lead), BigInt(context.parameters.washUnits) * this.#terms.unit];
-    if (least === 0n || lead < least || 100n * min(one.net, other.net) >= 2n * lead) return false;
+    if (least === 0n || lead < least || 100n * max(one.net, other.net) >= 2n * lead) return false;
     const tillMs = context.block.timeMs + DAY_MS;
     this.#row(buyer, (row) => Object.assign(row, { washPeer: BigInt(seller), washTillMs: BigInt(tillMs) }));
     this.#row(seller, (row) => Object.assign(row, { washPeer: BigInt(buyer), washTillMs: BigInt(tillMs) }));

@@ -5,7 +5,7 @@ import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.
 import { decodeDailyLimits, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
-import { type MarginService, withdraw } from "../../margin/state/service.ts";
+import { endTrigger, type MarginService, withdraw } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { guards } from "../api.ts";
 
@@ -29,9 +29,18 @@ export function pauseNow(context: Context, slot: number, cause: ValuesOf<typeof 
   context.emit.paused({ ...idOf(context, slot), ...cause, tillMs });
 }
 
-export function beginBlock({ tables, markets, block }: Context): void {
+export function endTriggers({ margin: { store } }: Context, slot: number): void {
+  store.sync();
+  for (const trigger of store.accounts[slot]?.triggers.toSorted((left, right) => left.id - right.id) ?? [])
+    if (!trigger.isReduceOnly) endTrigger(store, trigger, "cancelled");
+  store.flush();
+}
+
+export function beginBlock(context: Context): void {
+  const { tables, markets, block } = context;
   for (const { key } of tables.ending.list(ALL).entries) {
     markets.guarding.endPausedOrders(key.slot);
+    endTriggers(context, key.slot);
     tables.ending.delete(key);
   }
   for (const { key, value } of tables.changes.list(ALL).entries.filter((each) => each.value.atMs <= block.timeMs)) {

@@ -44,10 +44,17 @@ export class GuardsListener implements FillListener {
     if (!this.#buyer.allows(buyer, fill.buyer, fill)) return VERDICT.refuseBuyer;
     if (!isSellerFirst && !this.#seller.allows(seller, fill.seller, fill)) return VERDICT.refuseSeller;
     this.#buyer.count(buyer, fill);
+    // A subaccount can meet itself in an auction. Its sale then comes after its purchase.
+    if (buyer === seller) this.#seller.allows(seller, fill.seller, fill);
     this.#seller.count(seller, fill);
     if (fill.trial !== 0) return VERDICT.fill;
     this.#takers.count(buyer, seller, fill);
     return countWash(this.#step, buyer, seller, fill) ? VERDICT.unrewarded : VERDICT.fill;
+  }
+
+  beforeAuction(order: PendingFill, isSell: boolean): boolean {
+    const side = isSell ? order.seller : order.buyer;
+    return (isSell ? this.#seller : this.#buyer).allows(this.#tallyOf(side.subaccount, order), side, order);
   }
 
   endStep(): void {
@@ -75,7 +82,7 @@ export class GuardsListener implements FillListener {
     return tally?.slot === slot ? tally : this.#load(slot, fill);
   }
 
-  #load(slot: number, { market, unit, asset }: PendingFill): Tally {
+  #load(slot: number, { market, unit, asset, isContract }: PendingFill): Tally {
     if (slot >= this.#positions.length) {
       const grown = new Uint32Array(2 * slot);
       grown.set(this.#positions);
@@ -86,6 +93,10 @@ export class GuardsListener implements FillListener {
     if (this.#used === this.#tallies.length) this.#tallies.push(new Tally());
     this.#positions[slot] = this.#used;
     const tally = this.#tallies[this.#used++] as Tally;
-    return this.#step.framed(() => tally.load(this.#context, slot, asset));
+    this.#step.framed(() => {
+      tally.load(this.#context, slot, asset);
+      if (!isContract) tally.loadTrips(this.#context, market);
+    });
+    return tally;
   }
 }

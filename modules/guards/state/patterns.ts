@@ -5,7 +5,8 @@ import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import type { PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import { addToTotal, type GuardsContext, idAt, type Step } from "./context.ts";
-import { bounded, type Tally } from "./tally.ts";
+import { bounded } from "./numbers.ts";
+import type { Tally } from "./tally.ts";
 
 /** Net trade is below 2% of the lead. */
 const LEAD_OF_NET = 50;
@@ -23,7 +24,7 @@ export function countWash(step: Step, buyer: Tally, seller: Tally, fill: Pending
   if (buyer.peer !== seller.slot || seller.peer !== buyer.slot) return false;
   const { washUnits } = context.parameters;
   const lead = Math.min(buyer.lead, seller.lead);
-  const net = Math.min(Math.abs(buyer.bought), Math.abs(seller.bought));
+  const net = Math.max(Math.abs(buyer.bought), Math.abs(seller.bought));
   if (washUnits > 0 && lead >= washUnits * fill.unit && LEAD_OF_NET * net < lead) notePair(step, buyer, seller, lead);
   return false;
 }

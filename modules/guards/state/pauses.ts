@@ -1,9 +1,11 @@
 /** X68, X123: how a pause begins and ends, and who sets a subaccount's limits. The markets keep its end, and enforce it. */
 
 import type { AccountId } from "../../../types/ids.ts";
+import { endTrigger } from "../../margin/state/service.ts";
 import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
+import { Counts } from "./counts.ts";
 import { protectionOf } from "./protection.ts";
-import { Tally, talliedAssetsOf } from "./tally.ts";
+import { keysOf, Tally } from "./tally.ts";
 
 /** X123: what one block does for earlier pauses. */
 const ENDED_ORDERS_MAX = 65_536;
@@ -47,9 +49,10 @@ export function resume(context: GuardsContext, { owner, subaccount }: Input<"res
   if (context.tables.ending.has({ slot }) && markets.openOrderCount(slot) > 0) return "stillEnding";
   removePause(context, slot);
   markets.guarding.setPause(slot, 0);
-  for (const asset of talliedAssetsOf(context, slot)) {
+  endOpeningTriggers(context, slot);
+  for (const asset of keysOf(context.tables.tallies, slot)) {
     const tally = new Tally().load(context, slot, asset);
-    tally.net = tally.gross = 0;
+    tally.counts = new Counts();
     tally.store(context);
   }
   emit.resumed({ owner, subaccount });
@@ -76,6 +79,7 @@ export function beginBlock(context: GuardsContext): void {
     if (left <= 0) break;
     left -= markets.openOrderCount(key.slot);
     markets.guarding.endPausedOrders(key.slot);
+    endOpeningTriggers(context, key.slot);
     tables.ending.delete(key);
   }
   for (let removed = 0; removed < PAUSES_MAX && tables.pauses.count > 0; removed++) {
@@ -89,7 +93,17 @@ export function beginBlock(context: GuardsContext): void {
 export function forgetSubaccount(context: GuardsContext, slot: number): void {
   removePause(context, slot);
   removeLimits(context, slot);
-  for (const asset of talliedAssetsOf(context, slot)) context.tables.tallies.delete({ slot, asset });
+  const { tallies, trips } = context.tables;
+  for (const asset of keysOf(tallies, slot)) tallies.delete({ slot, asset });
+  for (const market of keysOf(trips, slot)) trips.delete({ slot, market });
+}
+
+/** X123: the stops that protect a position stay. The order of ending is that of their ids. */
+function endOpeningTriggers({ margin: { store } }: GuardsContext, slot: number): void {
+  store.sync();
+  const opening = store.accounts[slot]?.triggers.filter(({ isReduceOnly }) => !isReduceOnly) ?? [];
+  for (const trigger of opening.sort((left, right) => left.id - right.id)) endTrigger(store, trigger, "cancelled");
+  store.flush();
 }
 
 /** X69: a second key takes the owner's place. */

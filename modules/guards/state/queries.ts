@@ -7,7 +7,7 @@ import type { guards } from "../api.ts";
 import { type GuardsContext, idAt, type Row, totalsOf } from "./context.ts";
 import { NO_LIMITS } from "./pauses.ts";
 import { allowancesOf, protectionOf } from "./protection.ts";
-import { Tally, talliedAssetsOf } from "./tally.ts";
+import { keysOf, Tally } from "./tally.ts";
 
 export function createQueries(context: GuardsContext): Handlers<typeof guards>["queries"] {
   const { tables, block } = context;
@@ -48,12 +48,12 @@ function statusOf(context: GuardsContext, owner: AccountId, subaccount: number) 
   const ahead = (tillMs: number): number => (tillMs > timeMs ? tillMs : 0);
   const tillMs = ahead(markets.pausedTillMsOf(slot));
   const cause = tables.pauses.get({ tillMs, slot }) ?? { why: "loss" as const, asset: 0, loss: 0, limit: 0, reason: "" };
-  const counts = talliedAssetsOf(context, slot)
+  const counts = keysOf(tables.tallies, slot)
     .slice(0, LISTED_MAX)
     .map((asset) => {
       const tally = new Tally().load(context, slot, asset);
       const limit = tally.limitOf(context, markets.asset(asset)?.unit ?? 0);
-      return { asset, loss: tally.loss, limit, washTillMs: ahead(tally.washTillMs), frontRuns: tally.frontRuns };
+      return { asset, loss: tally.counts.loss, limit, washTillMs: ahead(tally.washTillMs), frontRuns: tally.frontRuns };
     });
   return {
     timeMs,

@@ -1,30 +1,27 @@
-/** A row of the table `tallies` in memory. A market's step reads it at the subaccount's first fill and writes it once, at its end. */
+/** A subaccount's rows of the tables `tallies` and `trips` in memory. A market's step reads them at its first fill, and writes them once, at
+ *  its end. */
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import { DAY_MS } from "../../../types/guards/limits.ts";
-import { equityOf, mulDivFloor } from "../../margin/state/service.ts";
+import { equityOf } from "../../margin/state/service.ts";
 import { guards } from "../api.ts";
 import { type GuardsContext, ROWS_MAX, type Step } from "./context.ts";
-
-/** X68 */
-const DRAIN_MS = 600_000;
-/** X121: counts and sums stop here, so they stay exact. */
-export const COUNT_MAX = 2 ** 51;
+import { Counts } from "./counts.ts";
+import { bounded, drained, leftMsOf, wordsAt } from "./numbers.ts";
+import { TRIPS_WORDS } from "./round_trips.ts";
 
 const { value: LAYOUT } = guards.tables.tallies;
-const AT = Object.fromEntries(Object.entries(LAYOUT.offsets).map(([name, bytes]) => [name, bytes / 4])) as typeof LAYOUT.offsets;
+const AT = wordsAt(LAYOUT.offsets);
 const KEY = new Uint32Array(2);
 const WORDS = new Uint32Array(LAYOUT.words);
-
-export const bounded = (count: number): number => (Math.abs(count) <= COUNT_MAX ? count : Math.sign(count) * COUNT_MAX);
+const TRIPS = new Uint32Array(TRIPS_WORDS);
 
 export class Tally {
   slot = 0;
   asset = 0;
   /** Its place in the table; 0 if it has none yet. */
   entry = 0;
-  net = 0;
-  gross = 0;
+  counts = new Counts();
   peer = 0;
   lead = 0;
   /** What it has bought from its peer, less what it has sold. */
@@ -41,8 +38,10 @@ export class Tally {
   /** The count that starts a pause at the end of the step; 0: none. */
   pausingLoss = 0;
   trial = 0;
-  trialNet = 0;
-  trialGross = 0;
+  trialCounts = new Counts();
+  /** The spot market whose round trips `counts` has, and their place in the table; 0: none. */
+  #market = 0;
+  #tripsEntry = 0;
   /** X56: the lots that it has taken in one direction, negative if sold, their first price, and the number of that fill. */
   taken = 0;
   takenPrice = 0;
@@ -56,9 +55,11 @@ export class Tally {
     this.entry = tables.tallies.find(KEY, 0);
     if (this.entry === 0) WORDS.fill(0);
     else tables.tallies.readValue(this.entry, WORDS, 0);
-    const leftMs = Math.max(0, DRAIN_MS - Math.max(0, timeMs - readInteger(WORDS, AT.countMs)));
-    this.net = drained(AT.lost, leftMs) - drained(AT.gained, leftMs);
-    this.gross = drained(AT.gross, leftMs);
+    const leftMs = leftMsOf(readInteger(WORDS, AT.countMs), timeMs);
+    this.counts.net = countAt(AT.lost, leftMs) - countAt(AT.gained, leftMs);
+    this.counts.gross = countAt(AT.gross, leftMs);
+    this.counts.trips = countAt(AT.trips, leftMs);
+    this.counts.own = countAt(AT.own, leftMs);
     if (WORDS[AT.day] !== Math.floor(timeMs / DAY_MS)) {
       WORDS.fill(0, AT.peer, AT.washTillMs);
       WORDS[AT.frontRuns] = 0;
@@ -75,16 +76,35 @@ export class Tally {
     this.#leastUnits = ownUnits || parameters.lossUnitsMin;
     this.limit = -1;
     this.isPaused = markets.pausedTillMsOf(slot) > timeMs;
-    this.pausingLoss = this.trial = this.taken = this.reversalGain = 0;
+    this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = 0;
     return this;
   }
 
-  /** In a full table a new tally lasts for one step. */
-  store({ tables: { tallies }, block: { timeMs } }: GuardsContext): void {
+  /** Call after `load` in the step of a spot market. */
+  loadTrips({ tables: { trips }, block }: GuardsContext, market: number): void {
+    KEY[0] = this.slot;
+    KEY[1] = this.#market = market;
+    this.#tripsEntry = trips.find(KEY, 0);
+    if (this.#tripsEntry === 0) TRIPS.fill(0);
+    else trips.readValue(this.#tripsEntry, TRIPS, 0);
+    this.counts.market.read(TRIPS, block.timeMs);
+  }
+
+  /** In a full table a new row lasts for one step. */
+  store({ tables: { tallies, trips }, block: { timeMs } }: GuardsContext): void {
+    const { counts } = this;
+    KEY[0] = this.slot;
+    if (this.#market !== 0 && (this.#tripsEntry !== 0 || trips.count < ROWS_MAX.tallies)) {
+      KEY[1] = this.#market;
+      counts.market.write(TRIPS, timeMs);
+      trips.writeValue(this.#tripsEntry || trips.insert(KEY, 0), TRIPS, 0);
+    }
     if (this.entry === 0 && tallies.count >= ROWS_MAX.tallies) return;
-    writeInteger(WORDS, AT.lost, Math.max(0, this.net));
-    writeInteger(WORDS, AT.gained, Math.max(0, -this.net));
-    writeInteger(WORDS, AT.gross, this.gross);
+    writeInteger(WORDS, AT.lost, Math.max(0, counts.net));
+    writeInteger(WORDS, AT.gained, Math.max(0, -counts.net));
+    writeInteger(WORDS, AT.gross, counts.gross);
+    writeInteger(WORDS, AT.trips, counts.trips);
+    writeInteger(WORDS, AT.own, counts.own);
     writeInteger(WORDS, AT.countMs, timeMs);
     WORDS[AT.day] = Math.floor(timeMs / DAY_MS);
     WORDS[AT.peer] = this.peer;
@@ -94,14 +114,8 @@ export class Tally {
     writeInteger(WORDS, AT.washTillMs, this.washTillMs);
     WORDS[AT.washPeer] = this.washPeer;
     WORDS[AT.frontRuns] = this.frontRuns;
-    KEY[0] = this.slot;
     KEY[1] = this.asset;
     tallies.writeValue(this.entry || tallies.insert(KEY, 0), WORDS, 0);
-  }
-
-  /** X121 */
-  get loss(): number {
-    return Math.max(0, Math.min(this.net, this.gross));
   }
 
   /** X68: whether a count of `loss` is above its limit. `unit` is that of its asset. */
@@ -120,24 +134,28 @@ export class Tally {
     const { margin, markets } = context;
     margin.store.sync();
     const account = margin.store.accounts[this.slot];
-    const worth = account?.pool.asset === this.asset ? equityOf(account) : markets.guarding.spotWorthOf(this.slot, this.asset);
-    // Without its gains too, or a thief would lend it money to raise the limit.
-    const share = Math.floor((worth + Math.min(this.net, this.gross)) / 10);
+    const { net, loss } = this.counts;
+    // Without gains against the mark, or a thief would lend it money to raise the limit. Others can fake gains against a spot reference.
+    const worth =
+      account?.pool.asset === this.asset
+        ? equityOf(account) + Math.min(net, loss)
+        : markets.guarding.spotWorthOf(this.slot, this.asset) + loss;
+    const share = Math.floor(worth / 10);
     this.limit = bounded(Math.max(this.#leastUnits * unit, this.#hasOwnLimit ? 0 : share));
     return this.limit;
   }
 }
 
-const drained = (word: number, leftMs: number): number => mulDivFloor(readInteger(WORDS, word), leftMs, DRAIN_MS);
+const countAt = (word: number, leftMs: number): number => drained(readInteger(WORDS, word), leftMs);
 
-/** The quote assets in which a subaccount has a tally. */
-export function talliedAssetsOf({ tables: { tallies } }: GuardsContext, slot: number): readonly number[] {
+/** The quote assets in which a subaccount has a row of `tallies`, or the markets in which it has one of `trips`. */
+export function keysOf(table: GuardsContext["tables"]["tallies" | "trips"], slot: number): readonly number[] {
   const key = Uint32Array.of(slot, 0);
-  const assets: number[] = [];
-  for (let entry = tallies.seek(key, 0); entry !== 0; entry = tallies.next(entry)) {
-    tallies.readKey(entry, key, 0);
+  const found: number[] = [];
+  for (let entry = table.seek(key, 0); entry !== 0; entry = table.next(entry)) {
+    table.readKey(entry, key, 0);
     if (key[0] !== slot) break;
-    assets.push(key[1] as number);
+    found.push(key[1] as number);
   }
-  return assets;
+  return found;
 }

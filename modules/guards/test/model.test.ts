@@ -14,6 +14,7 @@ const OPTIONS = {
   fees: { takerPpm: 500, rebatePpm: 100 },
   parameters: { pauseSeconds: 2, lossUnitsMin: 200, changeSeconds: 3, washUnits: 2_000, sealedSeconds: 1 },
 };
+const STOP = { market: BTC, side: "sell", kind: "stop", limit: 8_500, size: 20_000 };
 
 function tradeOf(stream, world) {
   const market = stream.pick([SPOT, BTC, BTC, ETH]);
@@ -41,6 +42,7 @@ function otherOf(stream, name) {
     about("strikeChange", stream.pick([owner, kept])),
     about(stream.pick(["lift", "rescue"]), kept, { subaccount, asset, grains }),
     stream.pick([op("withdraw", { grains }), { type: "withdraw", subaccount: 1, asset, grains: asset === USD ? grains : 1_000 }]),
+    op("placeTrigger", { ...STOP, id: stream.below(4), isReduceOnly: stream.chance(0.3), triggerPrice: stream.between(9_000, 9_900) }),
     { type: stream.pick(["subaccountOpen", "subaccountClose"]), subaccount: 2 },
     { type: "cancelAll", subaccount: subaccount % 2, market: 0xffff_ffff, sides: "both" },
   ]);
@@ -57,9 +59,27 @@ function sandwichOf({ prices }) {
   ];
 }
 
+/** A bot buys high and sells low, twice. */
+function runawayOf(stream, { prices }) {
+  const [market, subaccount] = stream.pick([
+    [SPOT, 1],
+    [ETH, 0],
+  ]);
+  const [bot, size, middle] = [stream.pick(["alice", "bob"]), stream.pick([1_000, 4_000]), prices[market] ?? 10_000];
+  const both = (mode, spread) => [
+    order("buy", size, middle - spread, { market, subaccount, mode }),
+    order("sell", size, middle + spread, { market, subaccount, mode }),
+  ];
+  const wipes = TRADERS.map((name) => [name, { type: "cancelAll", subaccount, market, sides: "both" }]);
+  const round = () => [["erin", ...both("postOnly", 500)], [bot, ...both("immediateOrCancel", -500)]];
+  return [...wipes, ...round(), ...round()];
+}
+
 function plansOf(stream, world) {
+  if (stream.chance(0.06)) return runawayOf(stream, world);
   if (stream.chance(0.08)) return sandwichOf(world);
-  if (stream.chance(0.03)) return [["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: stream.pick([0, 0, 1]) }]];
+  if (stream.chance(0.06))
+    return [["venue", { type: "marketSet", market: stream.pick([SPOT, BTC]), state: "open", batchMs: stream.pick([0, 1]) }]];
   return Array.from({ length: stream.between(1, 8) }, () => {
     const name = stream.pick(TRADERS);
     return [
@@ -69,19 +89,25 @@ function plansOf(stream, world) {
   });
 }
 
-t.test("X56, X68, X69, X120, X121: the module equals its model and keeps the invariants", async (t) => {
+/** Throws at the first block that differs from the model or breaks an invariant. */
+function followedWorld(seed, options) {
+  const [world, modelled] = [new GuardsWorld(options), new GuardsWorld({ ...options, guards: model })];
+  const follower = createFollower({ ledger: world.ledger, openLedger: () => modelled.ledger, used: [] });
+  const execute = world.ledger.execute.bind(world.ledger);
+  world.ledger.execute = (block) => {
+    const result = execute(block);
+    const difference = follower.follow(block, result);
+    if (difference !== undefined) throw new Error(`seed ${seed}, height ${block.height}: ${difference}`);
+    return result;
+  };
+  return world;
+}
+
+t.test("X56, X68, X69, X120, X121, X127: the module equals its model and keeps the invariants", async (t) => {
   const seen = new Set();
   for (const seed of [1, 2]) {
     const stream = createStream(seed, "guards");
-    const [world, modelled] = [new GuardsWorld(OPTIONS), new GuardsWorld({ ...OPTIONS, guards: model })];
-    const follower = createFollower({ ledger: world.ledger, openLedger: () => modelled.ledger, used: [] });
-    const execute = world.ledger.execute.bind(world.ledger);
-    world.ledger.execute = (block) => {
-      const result = execute(block);
-      const difference = follower.follow(block, result);
-      if (difference !== undefined) throw new Error(`seed ${seed}, height ${block.height}: ${difference}`);
-      return result;
-    };
+    const world = followedWorld(seed, OPTIONS);
     for (const [index, name] of TRADERS.entries()) world.open(name, 5_000 * 3 ** index).openSpot(name, 5_000 * 3 ** index, 1);
     for (let round = 0; round < 250; round++) {
       if (round === 120) world.addTwin();
@@ -97,4 +123,47 @@ t.test("X56, X68, X69, X120, X121: the module equals its model and keeps the inv
     wanted.filter((name) => !seen.has(name)),
     [],
   );
+});
+
+/** Bob owns both books and the spot reference. He picks which of alice's large orders trade, and the price of her small takers. Even at the
+ *  edge of the band those lose less than the least limit together, so no pause would be her own doing. */
+function framingOf(stream) {
+  const [market, subaccount] = stream.pick([
+    [SPOT, 1],
+    [BTC, 0],
+  ]);
+  const [side, against] = stream.pick([
+    ["buy", "sell"],
+    ["sell", "buy"],
+  ]);
+  const at = (mode, each, size, price) => order(each, size, price, { market, subaccount, mode });
+  const wipe = { type: "cancelAll", subaccount, market, sides: "both" };
+  const price = 10_000 + (side === "buy" ? 1 : -1) * stream.pick([-10, 200, 500, 900]);
+  const posts = ["alice", wipe, ...[4_000, 1_000, 250, 60, 15, 15, 15].map((size) => at("postOnly", side, size, price))];
+  const hits = ["bob", wipe, at("immediateOrCancel", against, 6_000, price)];
+  const takes = [
+    ["bob", wipe, at("postOnly", against, 20, price)],
+    ["alice", wipe, at("immediateOrCancel", side, 20, price)],
+  ];
+  const washes = [
+    ["bob", wipe, at("postOnly", against, 9_000, price)],
+    ["carol", at("immediateOrCancel", side, 9_000, price)],
+  ];
+  const batches = ["venue", { type: "marketSet", market, state: "open", batchMs: stream.pick([0, 0, 1]) }];
+  return stream.pick([[[posts], [hits], takes], [[posts], [hits], takes], [washes], [[batches], [posts], [hits]]]);
+}
+
+t.test("X130: an adversary that fills up a trader's count gets neither its makers nor its takers paused", async (t) => {
+  const stream = createStream(3, "guards");
+  const world = followedWorld(3, { ...OPTIONS, parameters: { ...OPTIONS.parameters, lossUnitsMin: 500 } });
+  for (const name of ["alice", "bob", "carol"]) world.open(name, name === "alice" ? 5_000 : 1e7).openSpot(name, 1e7, 1);
+  world.must(["alice", about("setLimits", "alice", { subaccount: 1, lossUnits: 500 })]);
+  const refused = new Set();
+  for (let round = 0; round < 150; round++) {
+    const outcomes = [...framingOf(stream).map((plans) => world.run(plans)), world.second()];
+    for (const { why, market, size } of outcomes.flatMap(({ marketEvents }) => marketEvents))
+      if (why === "lossLimit") refused.add(`${market === SPOT ? "spot" : "perpetual"} ${size === 20 ? "taker" : "maker"}`);
+  }
+  t.strictSame([...refused].sort(), ["perpetual maker", "perpetual taker", "spot maker", "spot taker"]);
+  t.equal(world.ask("overview", {}).paused, 0);
 });

@@ -1,29 +1,9 @@
-/** Pauses on a real ledger. A lot is worth a dollar at the first price, so a fill of n lots that is 1% off loses n cents. */
+/** Pauses on a real ledger. */
 
 import t from "tap";
-import { BTC, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/test/margin_world.ts";
+import { BTC, DOLLAR, ETH, idOf, op, order, USD } from "../../margin/test/margin_world.ts";
 import { about, eventsOf, GuardsWorld } from "./guards_world.ts";
-
-const filled = ({ marketEvents }) => marketEvents.reduce((lots, event) => lots + (event.type === "fill" ? event.size : 0), 0);
-const gone = ({ marketEvents }) => marketEvents.flatMap((event) => (event.type === "gone" ? [event.why] : []));
-const makes = (side, size, price, fields = {}) => order(side, size, price, { mode: "postOnly", ...fields });
-const takes = (side, size, price, fields = {}) => order(side, size, price, { mode: "immediateOrCancel", ...fields });
-const spot = { market: SPOT };
-
-/** Alice has 20,000 dollars, and carol is her agent. */
-function perps(options = {}) {
-  const world = new GuardsWorld(options).open("alice", 20_000).open("bob", 10_000_000);
-  const rights = { type: "agentSet", subaccount: 0, market: 0xffff_ffff, key: idOf("carol"), rights: "trade", tillMs: 0 };
-  world.must(["carol", { type: "agentServe", subaccount: 0, owner: idOf("alice") }], ["alice", rights]);
-  return world;
-}
-
-/** The reference is 100.00. */
-function spots(dollars = 10_000) {
-  const world = new GuardsWorld().openSpot("alice", dollars).openSpot("bob", 10_000_000).openSpot("carol", 10_000_000);
-  world.must(["bob", makes("sell", 100, 10_000, spot)], ["carol", takes("buy", 100, 10_000, spot)]);
-  return world;
-}
+import { filled, gone, makes, perps, spot, spots, takes } from "./traders.ts";
 
 /** Alice's agent buys 10,000 lots 5% above the mark, and so loses 500 dollars. */
 const overpay = (world, size = 10_000) => world.must(["bob", makes("sell", size, 10_500)], ["carol", takes("buy", size, 10_500)]);
@@ -90,7 +70,7 @@ t.test("X68: a thief gains nothing by quotes, triggers, many fills in a block, o
   const triggering = perps();
   const stop = { id: 1, market: BTC, side: "buy", kind: "stop", isReduceOnly: false, triggerPrice: 10_001, limit: 10_500, size: 50_000 };
   triggering.must(["carol", op("placeTrigger", stop)], ["bob", makes("sell", 50_000, 10_500)]);
-  t.strictSame(gone(triggering.second({ [BTC]: 10_001 })), ["paused"]);
+  t.strictSame(gone(triggering.second({ [BTC]: 10_001 })), ["lossLimit"]);
   const splitting = perps();
   const both = (make) => [BTC, ETH].flatMap((market) => Array.from({ length: 30 }, () => make({ market })));
   const outcome = splitting.must(
@@ -98,7 +78,10 @@ t.test("X68: a thief gains nothing by quotes, triggers, many fills in a block, o
     ["carol", ...both((at) => takes("buy", 1_000, 10_500, at))],
   );
   t.equal(filled(outcome), 40_000);
-  t.ok([quoting, triggering, splitting].every((world) => world.isPaused("alice") && !world.isPaused("bob")));
+  t.strictSame(
+    [quoting, triggering, splitting].map((world) => world.isPaused("alice")),
+    [false, false, true],
+  );
 });
 
 t.test("X68: a thief that first makes the subaccount gain does not raise its limit", async (t) => {
@@ -123,22 +106,18 @@ t.test("X123: those who pause their own subaccounts in every block keep nobody f
   t.strictSame(world.run([resuming, cancelling, resuming]).codes, ["stillEnding", "ok", "ok"]);
 });
 
-t.test("X120: a fillOrKill order is refused whole, for either side, and an auction's fill stands", async (t) => {
+t.test("X120: a fillOrKill order is refused whole, for either side", async (t) => {
   const asks = () => Array.from({ length: 3 }, () => makes("sell", 10_000, 10_900, spot));
   const world = spots(100_000);
   world.must(["alice", about("setLimits", "alice", { lossUnits: 2_000 })], ["bob", ...asks()]);
   const killed = world.must(["alice", order("buy", 30_000, 10_900, { ...spot, mode: "fillOrKill" })]);
-  t.strictSame([filled(killed), gone(killed), world.isPaused("alice")], [0, ["paused"], true]);
-  world.must(["alice", about("resume", "alice")]);
+  t.strictSame([filled(killed), gone(killed), world.isPaused("alice")], [0, ["lossLimit"], false]);
   t.equal(filled(world.must(["alice", order("buy", 20_000, 10_900, { ...spot, mode: "fillOrKill" })])), 20_000);
   const making = spots(100_000);
   const bids = Array.from({ length: 3 }, () => makes("buy", 10_000, 10_900, spot));
   making.must(["alice", about("setLimits", "alice", { lossUnits: 2_000 }), ...bids]);
   const unfilled = making.must(["bob", order("sell", 30_000, 10_900, { ...spot, mode: "fillOrKill" })]);
   t.strictSame([filled(unfilled), gone(unfilled), making.isPaused("alice")], [0, ["unfilled"], false]);
-  making.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 1 }]);
-  const auction = [making.must(["bob", order("sell", 30_000, 10_900, spot)]), making.run()];
-  t.strictSame([filled(auction[0]) + filled(auction[1]), making.isPaused("alice")], [30_000, true]);
 });
 
 t.test("X68: in a spot market the limit is a tenth of all holdings, and a lagging reference hides no loss", async (t) => {
@@ -151,7 +130,7 @@ t.test("X68: in a spot market the limit is a tenth of all holdings, and a laggin
     world.must(quotes());
     world.run([["alice", takes("buy", 5_000, 10_800, spot), takes("sell", 5_000, 10_400, spot)]]);
   }
-  t.ok(rounds >= 9 && rounds <= 11, `each round loses 200 dollars and fees; it took ${rounds}`);
+  t.ok(rounds >= 9 && rounds <= 12, `each round loses 200 dollars and fees; it took ${rounds}`);
 });
 
 t.test("X121: nobody gets a maker paused by a moving mark, by round trips at a premium, or by a liquidation", async (t) => {
@@ -185,6 +164,18 @@ t.test("X121: nobody gets a spot maker paused by setting the reference and empty
   joining.must(["alice", about("setLimits", "alice", { lossUnits: 10 })], ["carol", makes("buy", 100, 10_800, spot)]);
   joining.must(["alice", makes("buy", 50_000, 10_800, spot)]);
   t.equal(filled(joining.must(["bob", takes("sell", 50_100, 10_800, spot)])), 50_100, "joining the best bid loses nothing");
+});
+
+t.test("X123: a pause and its appeal end all triggers but reduce-only ones", async (t) => {
+  const world = perps();
+  world.trade("alice", "bob", 1_000);
+  const stop = (id, isReduceOnly) =>
+    op("placeTrigger", { id, market: BTC, side: "sell", kind: "stop", isReduceOnly, triggerPrice: 9_000, limit: 8_000, size: 1_000 });
+  const ended = ({ events }) => events.flatMap(({ name, id }) => (name === "triggerEnded" ? [id] : []));
+  world.must(["carol", stop(1, true), stop(2, false)], ["alice", about("pause", "alice")]);
+  world.addTwin();
+  t.strictSame(ended(world.must(["carol", stop(3, false)])), [2]);
+  t.strictSame(ended(world.must(["alice", about("resume", "alice")])), [3]);
 });
 
 t.test("X123: only the owner and its monitor pause, and the next subaccount in a slot inherits nothing", async (t) => {

@@ -20,7 +20,7 @@ export {
   SHARE_UNITS_MIN,
 } from "../limits.ts";
 export { hasUnknownMark, keptOf, openAccount, ownSlotOf, takeOut, whyNotReleased, withdraw } from "./accounts.ts";
-export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition } from "./bookings.ts";
+export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";
 export { emitClosed } from "./events.ts";

@@ -25,6 +25,7 @@ const WHY_GONE: Readonly<Record<GoneReason, string>> = {
   money: "the subaccount had too little money or margin, or the rest was below the minimum order",
   marketClosed: "the venue closed the market",
   paused: "the guards paused the subaccount; see sealstone guard",
+  lossLimit: "its fill would have passed the loss limit; see sealstone guard",
 };
 
 const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : new Date(ms).toISOString().replace(/\.\d+Z$/, "Z"));

@@ -70,6 +70,7 @@ function warningOf({ state }: MarketInfo, { mode }: Draft, { immediate, size }: 
 const ENDS: Readonly<Record<string, string>> = {
   unfilled: "found no match at its price and was cancelled",
   paused: "ended because the guards paused the subaccount",
+  lossLimit: "ended at the loss limit",
   wouldTake: "would have traded at once, so it was cancelled",
   cancelled: "was cancelled",
 };

@@ -91,6 +91,7 @@ export class MarketAuction {
     const { book, market } = step;
     step.marketRoom = step.state.limits.auctionTradesMax;
     let [lastBuyer, lastSeller, hasRoom] = [0, 0, true];
+    step.listener.isAuctionFirm = true;
     for (;;) {
       const [bid, ask] = [book.best(market, false), book.best(market, true)];
       if (bid < price || ask === 0 || ask > price) break;
@@ -98,8 +99,11 @@ export class MarketAuction {
       if (!hasRoom) break;
       const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
-      if (step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller))) continue;
-      if (!step.trade({ buyer, seller, price, taker: "auction" })) continue;
+      const hasDead = step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller));
+      if (hasDead || !step.trade({ buyer, seller, price, taker: "auction" })) {
+        step.listener.isAuctionFirm = false;
+        continue;
+      }
       lastBuyer = buyer;
       lastSeller = seller;
       if (this.#entered > 0) this.#entered--;

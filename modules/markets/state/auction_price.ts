@@ -70,7 +70,7 @@ class Walk {
   left = 0;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
-  /** By subaccount, the lots of its contract orders so far. */
+  /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
   readonly #lots = new Map<number, number>();
   #order = 0;
 
@@ -91,11 +91,12 @@ class Walk {
     const step = this.#step;
     let order = first;
     while (order !== 0) {
-      const reason = step.whyDead(order) ?? (this.#cover(order) ? undefined : GONE_REASONS.money);
+      const reason = step.whyDead(order) ?? this.#cover(order);
       if (reason === undefined) break;
       const failing = order;
       order = this.#after(failing);
-      if (reason !== GONE_REASONS.money || !this.#tighten(failing)) step.cancel(failing, reason);
+      const isAboutPrice = reason === GONE_REASONS.money || reason === GONE_REASONS.lossLimit;
+      if (!isAboutPrice || !this.#tighten(failing)) step.cancel(failing, reason);
       else if (order === 0 || !isWithin(this.#isSell, step.priceOf(failing), step.priceOf(order))) order = failing;
     }
     this.#order = order;
@@ -112,22 +113,24 @@ class Walk {
     return worse === 0 ? 0 : book.first(market, this.#isSell, worse);
   }
 
-  /** X35: if this order trades, the subaccount's earlier ones trade too, and all at its limit or better. A reduce-only order is cut to what
-   *  is covered. Returns false if the order has to end. */
-  #cover(order: number): boolean {
+  /** X35, X120: if this order trades, the subaccount's earlier ones trade too, and all at its limit or better. A reduce-only order is cut to
+   *  what is covered. Returns why the order cannot trade at its limit, if it cannot. */
+  #cover(order: number): number | undefined {
     const step = this.#step;
-    if (step.clearing === undefined) return true;
+    if (step.clearing === undefined && !step.listener.isOn) return undefined;
     const { orders } = step.state;
     const subaccount = orders.records.get(order, ORDER.subaccount);
     const [flags, price, size] = [step.flagsOf(order), step.priceOf(order), step.sizeOf(order)];
-    const covered = this.#coveredAt(order, step.band.cut(this.#isSell, price));
+    const limit = step.band.cut(this.#isSell, price);
+    const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
+    if (covered < size && (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0)) return GONE_REASONS.money;
+    if (!this.#isAllowedAt(order, limit, covered)) return GONE_REASONS.lossLimit;
     if (covered < size) {
-      if (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0) return false;
       orders.replace(order, { price, size: covered, more: 0 });
       step.book.reduce(order, size - covered);
     }
     this.#lots.set(subaccount, (this.#lots.get(subaccount) ?? 0) + covered);
-    return true;
+    return undefined;
   }
 
   /** X71: a reduce-only order that is not covered at its limit rests again at the furthest price from the reference at which it is. So a
@@ -137,11 +140,11 @@ class Walk {
     const { reference } = step.band;
     const limit = step.band.cut(this.#isSell, step.priceOf(order));
     if ((step.flagsOf(order) & ORDER_FLAGS.reduceOnly) === 0 || reference === 0) return false;
-    if (!isWithin(this.#isSell, reference, limit) || this.#coveredAt(order, reference) <= 0) return false;
+    if (!isWithin(this.#isSell, reference, limit) || !this.#mayTradeAt(order, reference)) return false;
     let [price, failing] = [reference, limit];
     while (Math.abs(price - failing) > 1) {
       const middle = Math.floor((price + failing) / 2);
-      if (this.#coveredAt(order, middle) > 0) price = middle;
+      if (this.#mayTradeAt(order, middle)) price = middle;
       else failing = middle;
     }
     const size = step.sizeOf(order);
@@ -149,6 +152,17 @@ class Walk {
     step.state.orders.replace(order, { price, size, more: 0 });
     step.rest(order);
     return true;
+  }
+
+  #mayTradeAt(order: number, price: number): boolean {
+    const covered = this.#coveredAt(order, price);
+    return covered > 0 && this.#isAllowedAt(order, price, covered);
+  }
+
+  #isAllowedAt(order: number, price: number, lots: number): boolean {
+    const { listener, state } = this.#step;
+    const { records } = state.orders;
+    return listener.allowsOrder(records.table, order, { price, size: lots + (this.#lots.get(records.get(order, ORDER.subaccount)) ?? 0) });
   }
 
   /** The lots of a contract order that may trade at this price, behind the subaccount's earlier ones. At most 0 if there are none. */

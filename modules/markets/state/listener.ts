@@ -2,7 +2,7 @@
 
 import type { Callee } from "../../../ledger/modules/callbacks.ts";
 import { type RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
-import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { ORDER } from "./market_layout.ts";
 import { type FillListener, type FillSide, ORDER_FLAGS, type PendingFill, type Trade } from "./service.ts";
@@ -27,7 +27,10 @@ export class StepListener {
     trial: 0,
     buyer: newSide(),
     seller: newSide(),
+    isPaused: false,
   };
+  /** The orders that an auction trades are still those that `allowsOrder` has seen. */
+  isAuctionFirm = false;
   #callee: Callee<FillListener> | undefined;
   #hasBegun = false;
 
@@ -55,16 +58,38 @@ export class StepListener {
     fill.taker = trade.taker;
     fill.trial = trial;
     const isAuction = trade.taker > EVENT_TAKERS.both;
-    fill.isFirm = trial === 0 && (isAuction || ((fill.buyer.flags | fill.seller.flags) & ORDER_FLAGS.fillOrKill) !== 0);
-    const callee = this.#callee as Callee<FillListener>;
-    if (!this.#hasBegun) beginStep(callee);
-    this.#hasBegun = true;
-    return callee.callbacks.beforeFill(fill);
+    fill.isFirm = isAuction ? this.isAuctionFirm : trial === 0 && ((fill.buyer.flags | fill.seller.flags) & ORDER_FLAGS.fillOrKill) !== 0;
+    return this.#begun().beforeFill(fill);
+  }
+
+  /** Why the order ends that `ask` has just refused. */
+  get refusal(): number {
+    return this.fill.isPaused ? GONE_REASONS.paused : GONE_REASONS.lossLimit;
+  }
+
+  /** Whether an order may enter an auction in which its subaccount could trade `size` lots at `price`. */
+  allowsOrder(orders: RecordTable, order: number, { price, size }: Pick<PendingFill, "price" | "size">): boolean {
+    if (!this.isOn) return true;
+    const { fill } = this;
+    const isSell = ((orders.words(order)[recordOffset(order) + ORDER.flags] as number) & ORDER_FLAGS.sell) !== 0;
+    describeSide(isSell ? fill.seller : fill.buyer, orders.words(order), recordOffset(order), 0);
+    fill.price = price;
+    fill.size = size;
+    fill.taker = fill.trial = 0;
+    fill.isFirm = false;
+    return this.#begun().beforeAuction(fill, isSell);
   }
 
   end(): void {
     const callee = this.#callee;
     if (this.#hasBegun) callee?.run(() => callee.callbacks.endStep());
+  }
+
+  #begun(): FillListener {
+    const callee = this.#callee as Callee<FillListener>;
+    if (!this.#hasBegun) beginStep(callee);
+    this.#hasBegun = true;
+    return callee.callbacks;
   }
 }
 

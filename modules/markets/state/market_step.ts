@@ -250,7 +250,7 @@ export class MarketStep {
     this.#trade.isUnrewarded = verdict === VERDICT.unrewarded;
     if (verdict <= VERDICT.unrewarded) return true;
     assert(!this.listener.fill.isFirm, "X120: a firm fill is not refused");
-    this.cancel(verdict === VERDICT.refuseBuyer ? pair.buyer : pair.seller, GONE_REASONS.paused);
+    this.cancel(verdict === VERDICT.refuseBuyer ? pair.buyer : pair.seller, this.listener.refusal);
     return false;
   }
 

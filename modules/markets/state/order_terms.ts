@@ -77,7 +77,7 @@ export class OrderTerms {
     const at = recordOffset(order);
     const nearer = (flags & ORDER_OPTIONS.sell) !== 0 ? Math.min(reference, this.#ask || reference) : Math.max(reference, this.#bid);
     words[at + ORDER.reference] = reference;
-    words[at + ORDER.bookReference] = reference === 0 || this.clearing !== undefined ? reference : nearer;
+    words[at + ORDER.bookReference] = reference === 0 || this.clearing !== undefined || this.isInAuction ? reference : nearer;
   }
 
   /** X77: the limit with which an order is accepted. */

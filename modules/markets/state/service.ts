@@ -80,7 +80,7 @@ export interface FillSide {
   readonly limit: number;
   /** X54: the reference when the order was accepted; 0: there was none, or the order is forced. */
   readonly reference: number;
-  /** The same, or in a spot market the best price of the order's own side before that block, if that is nearer to the other side. */
+  /** The same, or in continuous spot trading the best price of the order's own side before that block, if that is nearer to the other side. */
   readonly bookReference: number;
   /** Negative for a rebate. */
   readonly fee: number;
@@ -100,12 +100,14 @@ export interface PendingFill {
   readonly taker: number;
   /** The taker was not sealed, and no clearing has sent it. */
   readonly isOpenTaker: boolean;
-  /** It belongs to an auction or to a `fillOrKill` order, and must not be refused. */
+  /** The listener has allowed it beforehand, for an auction or a `fillOrKill` order, and must not refuse it. */
   readonly isFirm: boolean;
   /** Above 0, it is only a question: the fills with one number are those that a `fillOrKill` order would have. */
   readonly trial: number;
   readonly buyer: FillSide;
   readonly seller: FillSide;
+  /** Written by the listener with a refusal. The order ends with `paused` if it is true, and otherwise with `lossLimit`. */
+  isPaused: boolean;
 }
 
 /** Runs `body` as a callback of the listener's module (MK18). */
@@ -113,11 +115,13 @@ export type Framed = <R>(body: () => R) => R;
 
 /** One module offers this as `callbacks: { fillListener }` (MK18). */
 export interface FillListener {
-  /** Runs before the first `beforeFill` of a market's step. An earlier step may have been taken back (X47). */
+  /** Runs before the first question of a market's step. An earlier step may have been taken back (X47). */
   beginStep(framed: Framed): void;
-  /** Returns one of VERDICT. The order of a refused side ends with `paused`. To save time it is a plain call, which may use tables, events
-   *  and services only through `framed`. */
+  /** Returns one of VERDICT. To save time it is a plain call, which may use tables, events and services only through `framed`. */
   beforeFill(fill: PendingFill): number;
+  /** Like `Clearing.covered`: whether one side could have this fill, at an order's limit and with the lots of the subaccount's better
+   *  orders. The other side is not described, and the fee is 0. It is a plain call too. */
+  beforeAuction(order: PendingFill, isSell: boolean): boolean;
   /** Runs at the end of a step that had a `beginStep`. */
   endStep(): void;
   /** Money leaves a subaccount. False refuses that, unless it is forced. */

@@ -207,7 +207,7 @@ export class MarketTrading {
           const size = Math.min(missing, step.sizeOf(resting));
           const verdict = step.verdictInTrial({ buyer, seller, price, taker: isSell ? "sell" : "buy" }, { size, trial });
           if (verdict > VERDICT.unrewarded)
-            return isSell === (verdict === VERDICT.refuseSeller) ? GONE_REASONS.paused : GONE_REASONS.unfilled;
+            return isSell === (verdict === VERDICT.refuseSeller) ? step.listener.refusal : GONE_REASONS.unfilled;
           missing -= size;
           if (missing === 0) return undefined;
         }

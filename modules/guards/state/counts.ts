@@ -1,0 +1,50 @@
+/** X121, X127, X130: a subaccount's loss counts in one quote asset, and what a fill does to them. */
+
+import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import { type FillSide, ORDER_FLAGS, type PendingFill } from "../../markets/state/service.ts";
+import { bounded } from "./numbers.ts";
+import { RoundTrips } from "./round_trips.ts";
+
+export class Counts {
+  net = 0;
+  gross = 0;
+  trips = 0;
+  own = 0;
+  /** Of the step's market, if that is a spot market. */
+  readonly market = new RoundTrips();
+
+  /** What X68 limits. */
+  get loss(): number {
+    return Math.max(this.trips, this.gross - Math.floor(this.trips / 4));
+  }
+
+  copy(other: Counts, { isContract }: PendingFill): void {
+    this.net = other.net;
+    this.gross = other.gross;
+    this.trips = other.trips;
+    this.own = other.own;
+    if (!isContract) this.market.copy(other.market);
+  }
+
+  /** `sign` is 1 for the buyer, and -1 for the seller. */
+  add(sign: number, { flags, limit, reference, bookReference, fee }: FillSide, fill: PendingFill): void {
+    if ((flags & ORDER_FLAGS.forced) !== 0) return;
+    const { price, isContract, taker } = fill;
+    const tickLoss = sign * fill.size * fill.tickValue;
+    const provenBefore = isContract ? this.gross : this.trips;
+    const net = reference === 0 ? 0 : bounded((price - reference) * tickLoss) + fee;
+    const isBeyondBook = reference !== 0 && sign * (limit - bookReference) > 0;
+    let gross = isBeyondBook ? Math.max(0, bounded((price - bookReference) * tickLoss) + fee) : 0;
+    if (!isContract) {
+      const before = this.market.loss;
+      gross = Math.max(gross, this.market.trade(sign, fill, fee));
+      this.trips = Math.max(0, bounded(this.trips + this.market.loss - before));
+    }
+    if (net < 0 || sign * (limit - reference) > 0) this.net = bounded(this.net + net);
+    this.gross = Math.max(0, Math.min(this.gross + gross, this.net));
+    const proven = isContract ? this.gross : this.trips;
+    const isTaker = taker === EVENT_TAKERS.both || taker === (sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell);
+    const isOwn = isTaker && (flags & ORDER_FLAGS.triggered) === 0;
+    this.own = Math.max(0, Math.min(this.own + (isOwn ? proven - provenBefore : 0), proven));
+  }
+}
