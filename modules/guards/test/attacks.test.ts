@@ -66,19 +66,24 @@ t.test("X127: a falling market pauses nobody, and one who has held through it se
   const [holding, scalping] = [spots(), spots()];
   const trade = (world, name, side, size, price) => {
     const wipe = { type: "cancelAll", subaccount: 0, market: SPOT, sides: "both" };
-    return filled(world.run([["bob", wipe, makes(side === "buy" ? "sell" : "buy", size, price, spot)], [name, takes(side, size, price, spot)]]));
+    return filled(
+      world.run([
+        ["bob", wipe, makes(side === "buy" ? "sell" : "buy", size, price, spot)],
+        [name, takes(side, size, price, spot)],
+      ]),
+    );
   };
   for (const world of [holding, scalping]) trade(world, "alice", "sell", 10_000, 10_000);
   t.equal(trade(holding, "alice", "buy", 19_000, 10_000), 19_000);
   let sold = 0;
-  for (let price = 10_000; price > 7_600; price -= 600) {
-    trade(holding, "carol", "sell", 100_000, price - 600);
-    trade(scalping, "alice", "buy", 9_000, price);
-    sold += trade(scalping, "alice", "sell", 9_000, price - 600);
+  for (let price = 10_000; price > 7_600; price -= 400) {
+    trade(holding, "carol", "sell", 100_000, price - 400);
+    trade(scalping, "alice", "buy", 14_000, price);
+    sold += trade(scalping, "alice", "sell", 14_000, price - 400);
     for (const world of [holding, scalping]) world.run([], 60_000);
   }
-  t.equal(trade(holding, "alice", "sell", 19_000, 7_600), 19_000, "at a loss of almost a quarter in four minutes");
-  t.ok(sold >= 27_000);
+  t.equal(trade(holding, "alice", "sell", 19_000, 7_600), 19_000, "at a loss of almost a quarter in six minutes");
+  t.ok(sold >= 42_000, `the other sold ${sold} lots, all at a loss`);
   t.notOk([holding, scalping].some((world) => world.isPaused("alice")));
 });
 
@@ -128,18 +133,19 @@ t.test("X120: an auction takes no more than the limit, and a reduce-only order g
 });
 
 t.test("X120: an order that an auction reaches only because margin has cancelled another one is checked too", async (t) => {
-  const world = perps({ terms: { capUnits: 50_000 } })
+  const world = perps({ terms: { capUnits: 19_000 } })
     .open("dave", 1e7)
     .open("erin", 1e7);
-  world.trade("alice", "bob", 50_000);
+  world.trade("alice", "bob", 19_000);
+  world.must(["alice", about("setLimits", "alice", { lossUnits: 500 })]);
   world.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: world.timeMs + 100 }]);
   // The cap on open interest cancels the first bid and the first ask. The search for the price has ended at the second ask.
   const orders = [
     ["dave", "buy", 1_000],
-    ["bob", "buy", 30_000],
-    ["erin", "sell", 31_000],
+    ["bob", "buy", 15_000],
+    ["erin", "sell", 16_000],
     ["erin", "sell", 100],
-    ["alice", "sell", 29_900],
+    ["alice", "sell", 14_900],
   ];
   for (const [name, side, size] of orders) world.must([name, makes(side, size, 9_000)]);
   const outcome = world.run([], 100);

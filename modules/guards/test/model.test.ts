@@ -71,7 +71,10 @@ function runawayOf(stream, { prices }) {
     order("sell", size, middle + spread, { market, subaccount, mode }),
   ];
   const wipes = TRADERS.map((name) => [name, { type: "cancelAll", subaccount, market, sides: "both" }]);
-  const round = () => [["erin", ...both("postOnly", 500)], [bot, ...both("immediateOrCancel", -500)]];
+  const round = () => [
+    ["erin", ...both("postOnly", 500)],
+    [bot, ...both("immediateOrCancel", -500)],
+  ];
   return [...wipes, ...round(), ...round()];
 }
 
