@@ -256,8 +256,8 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     name: "auction-counts-dead-orders",
     rule: "X71",
     file: PRICE,
-    find: "step.whyDead(order) ?? (this",
-    replace: "(this",
+    find: "step.whyDead(order) ?? this.#cover(order)",
+    replace: "this.#cover(order)",
     what: "Orders that are due or marked trade in an auction.",
   },
   {
