@@ -16,7 +16,7 @@ import {
 import type { Leases } from "./leases.ts";
 import { addSegment, type RentContext } from "./segments.ts";
 
-/** The executors remember the slots of these. */
+/** The executors remember the slots of these in the fee asset. */
 const FIXED_IDS: readonly string[] = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT, BUILDER_BOND_ACCOUNT];
 const SYSTEM_IDS = [...FIXED_IDS, MEMBER_BOND_ACCOUNT, MARKETS_ACCOUNT];
 const FIXED_FIRST_WORD = idWords(FEE_ACCOUNT)[0];
@@ -89,7 +89,7 @@ export const depositsOf = ({ parameters }: KernelAccess, key: Uint32Array, windo
 
 /** Drops the free slots at the table's end, and then moves its last accounts into the lowest free slots. The slots that this frees are dropped
  *  in the next block, since L1 is checked over the slots that a block ends with. */
-export function compact({ state: { accounts, assets } }: KernelAccess): void {
+export function compact({ state: { accounts, assets }, parameters }: KernelAccess): void {
   const { table } = accounts;
   accounts.dropFreeEnd(SLOTS_PER_BLOCK_MAX);
   const lowest = Math.max(0, table.count - SLOTS_PER_BLOCK_MAX);
@@ -97,7 +97,8 @@ export function compact({ state: { accounts, assets } }: KernelAccess): void {
     if (accounts.isFree(slot)) continue;
     // A pending transfer names the slots of its accounts.
     if (accounts.hasPending(slot)) return;
-    if (table.word(slot, ACCOUNT.id) === FIXED_FIRST_WORD && FIXED_IDS.includes(idText(table.words(slot), recordOffset(slot)))) return;
+    const mayBeFixed = table.word(slot, ACCOUNT.id) === FIXED_FIRST_WORD && accounts.assetOf(slot) === parameters.feeAsset;
+    if (mayBeFixed && FIXED_IDS.includes(idText(table.words(slot), recordOffset(slot)))) return;
     const moved = accounts.moveDown(slot);
     if (accounts.isIssuer(moved)) assets.setIssuerSlot(accounts.assetOf(moved), moved);
     moves++;

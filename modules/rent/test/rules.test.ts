@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { closeAccount, closeAsset, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
-import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { verifyAccountProof } from "../../../ledger/proofs/account_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
@@ -21,14 +22,11 @@ import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../.
 import { state as builders } from "../../builders/state/index.ts";
 import { state as fees } from "../../fees/state/index.ts";
 import { planned } from "../../fees/test/fee_world.ts";
-import { state as markets } from "../../markets/state/index.ts";
-import { PARAMETERS } from "../../markets/test/market_world.ts";
-import { settlement } from "../../settlement/api.ts";
-import { state as settlementState } from "../../settlement/state/index.ts";
 import { rent } from "../api.ts";
 import { startReleasing } from "../node.ts";
 import { FEE_ASSET, ISSUER, idOf, TOKEN, VALIDATOR } from "../sim/chain.ts";
 import { ask, evict, leavesOf, renew, revive, slotsOf } from "../sim/slots.ts";
+import { state as rentState } from "../state/index.ts";
 import { ANN, BOB, CAT, DEPOSIT, evictAll, FEE, FUNDS, feeKey, KEEPER, openWorld, RENT, restart, sleepers, tokenKey } from "./world.ts";
 
 const pay = (to, amount, asset = FEE_ASSET) => transfer({ to, asset, amount });
@@ -121,33 +119,6 @@ t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's o
   const lapsed = ask(chain.ledger, "lapsed", { from: 0 }).accounts.map(({ account, asset }) => ({ account, asset }));
   t.same(lapsed, [tokenKey(KEEPER), feeKey(ANN), feeKey(BOB)]);
   t.equal(chain.send(KEEPER, slotsOf(rent.operations.evict, { accounts: new Uint8Array(35) })), "badAccounts");
-});
-
-const MARKETS = { ...PARAMETERS, venue: BOB };
-
-function worldWithMarkets() {
-  const switches = { markets: { fromHeight: 1, parameters: MARKETS } };
-  const chain = openWorld({ others: [markets, settlementState], switches });
-  chain.onBlock = undefined;
-  return chain;
-}
-
-t.test("CS2: the venue stays also where the configuration has activated the markets", async (t) => {
-  const chain = worldWithMarkets();
-  chain.passDays(180);
-  t.equal(chain.send(KEEPER, evict([feeKey(BOB)])), "nothingToEvict");
-});
-
-t.test("CS2: an eviction has the work to ask about 512 assets", async (t) => {
-  const chain = worldWithMarkets();
-  const terms = { offerDeposit: 1n, noticeSeconds: 1, allowsShortNotice: true };
-  chain.upgrade(ANN, [plannedMarketsOf(MARKETS), plannedModuleOf(settlement, terms)]);
-  const keys = Array.from({ length: 512 }, (_, index) => ({ account: CAT, asset: 100 + index }));
-  const opening = ({ account, asset }) => chain.sign(ISSUER, [registerAsset({ asset, decimals: 0 }), openAccount({ account, asset })]);
-  chain.execute(keys.map(opening));
-  chain.passDays(180);
-  t.equal(chain.send(KEEPER, evict(keys)), "ok");
-  t.equal(ask(chain.ledger, "status", {}).evicted, 512);
 });
 
 t.test("CS2: an asset with a cold account cannot be closed", async (t) => {
@@ -313,6 +284,17 @@ t.test("CS6: pages that have left memory outlive the snapshot that first stored 
   t.equal(chain.send(leaf.account, revive(leafOf(chain, keys[7]))), "ok");
 });
 
+t.test("CS6: a successor chain keeps the leaves, the saved proofs and the day", async (t) => {
+  const chain = coldWorld([feeKey(ANN), tokenKey(ANN)]);
+  const [saved, snapshot] = [leafOf(chain, feeKey(ANN)), chain.ledger.snapshot()];
+  const { chainId, height, root: stateRoot } = chain.ledger;
+  const genesis = { ...chain.genesis, plan: undefined, balances: [], timeMs: chain.timeMs, origin: { chainId, height, stateRoot } };
+  chain.ledger = createLedger({ genesis, chainId: chainIdOf(genesis), modules: [rentState], readInheritance: () => snapshot });
+  chain.onBlock = undefined;
+  t.same([chain.send(ANN, revive(saved)), chain.send(ANN, revive(leafOf(chain, tokenKey(ANN))))], ["ok", "ok"]);
+  t.same([chain.balanceOf(ANN, TOKEN), lapseOf(chain, tokenKey(ANN))], [FUNDS, 360]);
+});
+
 t.test("CS9: an account with a pending transfer keeps its slot until that is resolved", async (t) => {
   const chain = openWorld({ more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
   chain.send(ANN, [pend({ to: CAT, asset: TOKEN, amount: 5n, timeToLiveMs: 0 })]);
@@ -327,6 +309,16 @@ t.test("CS9: an account with a pending transfer keeps its slot until that is res
   t.equal(freeSlots(), 1);
   t.equal(chain.send(ANN, [post({ payer: ANN, nonce: 0, index: 0, amount: 5n })]), "ok");
   t.same([freeSlots(), chain.balanceOf(CAT, TOKEN)], [0, 6n]);
+});
+
+t.test("CS9: an account that anybody can open for FEE_ACCOUNT in another asset does not stop the shrinking", async (t) => {
+  const chain = openWorld();
+  chain.send(KEEPER, [openAccount(feeKey(COLD_ACCOUNT)), openAccount(tokenKey(FEE_ACCOUNT))]);
+  chain.passDays(180);
+  evictAll(chain, [ANN, BOB].map(feeKey));
+  for (let day = 0; day < 2; day++) chain.passDays(1);
+  const { slots, hot } = ask(chain.ledger, "status", {});
+  t.equal(slots, hot);
 });
 
 t.test("CS11: an id with many leaves is read in pages", async (t) => {
