@@ -3,12 +3,14 @@
 import { guards as api } from "../../types/guards/guards.ts";
 import type { DailyLimit } from "../../types/guards/limits.ts";
 import type { AccountId } from "../../types/ids.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { findTradedAsset, formatGrains, parseGrains } from "../catalog.ts";
 import { decimalOf, isZero, MarketsContext, wholeNumberOf } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleClient } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
+import { openAccount } from "../operations.ts";
 import { InputError } from "../units.ts";
 import type { Output } from "./views.ts";
 
@@ -58,6 +60,14 @@ export class GuardsContext extends MarketsContext {
     if (found.length > 0) return found;
     const which = given.subaccount === undefined ? "Neither subaccount 0 nor 1 is open" : `Subaccount ${given.subaccount} is not open`;
     throw inputError(`${which} for ${this.ownerOf(given.owner)}. Deposit first, or name another owner or subaccount.`);
+  }
+
+  /** Opens the owner's safe account in an asset, unless that is open. It is seldom used, so a chain with rent may have evicted it (CS2). */
+  async safeOpening(owner: AccountId, asset: number): Promise<readonly Operation[]> {
+    const account = orThrow(await this.module.protection({ owner }), UNREAD).value?.terms[0]?.safeAccount;
+    if (account === undefined) return [];
+    const { available } = await this.client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }));
+    return available === undefined ? [openAccount({ account, asset })] : [];
   }
 
   async overview(): Promise<Output<"overview">> {

@@ -181,7 +181,9 @@ function protectionClientOf(
       const { owner, subaccount = 0, amount, ...how } = request;
       const { asset, grains } = await context.money(amount, "amount");
       const id = { owner: idOf(owner, "owner"), subaccount: wholeNumberOf(subaccount, "subaccount", 2 ** 16) };
-      return context.send([operations.rescue({ ...id, asset, grains })], how);
+      // Not linked, so that a thief cannot make the rescue fail by opening the account first.
+      const opening = await context.safeOpening(id.owner, asset);
+      return context.send([...opening, operations.rescue({ ...id, asset, grains })], { ...how, atomic: false });
     },
   };
 }

@@ -12,6 +12,7 @@ import { asInput } from "../modules/assets.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../modules/interface.ts";
+import { ownOpening } from "../modules/own_opening.ts";
 import { oracles } from "../oracles/index.ts";
 import { formatPercent, parsePercent } from "../units.ts";
 import { type Governed, govern } from "../venue/govern.ts";
@@ -105,7 +106,10 @@ async function supply(context: LendingContext, request: LendingRequest): Promise
   const grains = grainsOf(quote, amount, "amount");
   const least = bounds.LENT_UNITS_MIN * quote.unit;
   if (grains < least) throw inputError(`Supply at least ${formatGrains(quote, least)} ${quote.symbol}.`);
-  const receipt = await context.send([context.lending.operations.supply({ asset: quote.asset, grains })], how);
+  const receipt = await context.send([context.lending.operations.supply({ asset: quote.asset, grains })], {
+    ...how,
+    debits: [quote.asset],
+  });
   return { ...receipt, amount: `${formatGrains(quote, grains)} ${quote.symbol}` };
 }
 
@@ -120,7 +124,9 @@ async function redeem(context: LendingContext, request: LendingRequest): Promise
   // X113: a small remainder leaves too.
   const grains = held.value - asked < bounds.LENT_UNITS_MIN * quote.unit ? held.value : asked;
   const operation = context.lending.operations.redeem({ asset: quote.asset, shares: views.sharesFor(held, grains) });
-  return { ...(await context.send([operation], how)), amount: money(grains) };
+  // X113: a lender whose account is not open on the day of payment only gets its shares back.
+  const opening = await ownOpening(context.client, { asset: quote.asset, signal: how.signal });
+  return { ...(await context.send([...opening, operation], how)), amount: money(grains) };
 }
 
 async function moveCollateral(context: LendingContext, name: "post" | "release", request: CollateralRequest): Promise<Moved> {
@@ -134,7 +140,9 @@ async function moveCollateral(context: LendingContext, name: "post" | "release",
   const lots = name === "release" && amount === "all" ? posted : asInput(() => parseSize(spot, decimalOf(amount, "amount")));
   if (name === "release" && (lots === 0 || lots > posted)) throw inputError(`Subaccount ${id.subaccount} has posted ${text(posted)}.`);
   const operation = context.lending.operations[name]({ subaccount: id.subaccount, market: spot.market, lots });
-  return { ...(await context.send([...(await openingOf(context, id)), operation], how)), amount: text(lots) };
+  const base = spot.base.asset;
+  const opening = name === "post" ? await openingOf(context, id) : await ownOpening(context.client, { asset: base, signal: how.signal });
+  return { ...(await context.send([...opening, operation], { ...how, debits: name === "post" ? [base] : [] })), amount: text(lots) };
 }
 
 async function setCollateral(context: LendingContext, terms: CollateralTerms): Promise<Governed> {

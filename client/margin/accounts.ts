@@ -6,6 +6,7 @@ import { SEND_KEYS } from "../markets/context.ts";
 import { notSent } from "../markets/orders.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import { ownOpening } from "../modules/own_opening.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
 import type { MarginAccountId } from "./views.ts";
 
@@ -39,7 +40,7 @@ export async function deposit(context: MarginContext, request: MarginDeposit): P
   const asset = await context.asset(name ?? (await context.health(id))?.asset);
   const grains = grainsOf(asset, amount, "amount");
   const moving = operations.deposit({ subaccount: id.subaccount, asset: asset.asset, grains });
-  const receipt = await context.send([...(await openingOf(context, id)), moving, ...setting], how);
+  const receipt = await context.send([...(await openingOf(context, id)), moving, ...setting], { ...how, debits: [asset.asset] });
   return { ...receipt, amount: `${formatGrains(asset, grains)} ${asset.symbol}` };
 }
 
@@ -55,10 +56,9 @@ export async function withdraw(context: MarginContext, request: MarginRequest<{ 
     const most = `Of an equity of ${money(equity)}, ${money(withdrawable)} can be withdrawn now.`;
     throw notSent("freeTooLow", withdrawable < equity ? most + why : most);
   }
-  return {
-    ...(await context.send([context.module.operations.withdraw({ subaccount: id.subaccount, grains })], how)),
-    amount: money(grains),
-  };
+  const opening = await ownOpening(context.client, { asset: quote.asset, signal: how.signal });
+  const receipt = await context.send([...opening, context.module.operations.withdraw({ subaccount: id.subaccount, grains })], how);
+  return { ...receipt, amount: money(grains) };
 }
 
 export async function move(

@@ -106,7 +106,10 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       checkKeys(request, ["market", "amount", ...SEND_KEYS], 'giveToFund({ market: "BTC-PERP", amount: "200000" })');
       const { market: name, amount, ...how } = request;
       const { market, quote } = await context.market(name);
-      return context.send([operations.giveToFund({ market, grains: grainsOf(quote, amount, "amount") })], how);
+      return context.send([operations.giveToFund({ market, grains: grainsOf(quote, amount, "amount") })], {
+        ...how,
+        debits: [quote.asset],
+      });
     },
     async collectFees(request = {}) {
       checkKeys(request, ["asset", ...SEND_KEYS], 'collectFees({ asset: "USD" })');

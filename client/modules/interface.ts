@@ -36,6 +36,8 @@ export interface TransactionOptions extends OperationOptions {
   readonly atomic?: boolean | undefined;
   /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (FE17). */
   readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;
+  /** For extensions: the numbers of the assets that modules will take from the sender. Its cold money in them is revived first (CS14). */
+  readonly debits?: readonly number[] | undefined;
   /** For extensions: result codes that neither the kernel nor a declaration names. */
   readonly codes?: Readonly<Record<string, { readonly code: number; readonly meaning: string; readonly advice: string }>> | undefined;
 }

@@ -7,7 +7,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { envelopeOf } from "../follow.ts";
 import { followOffers, type Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { createWake, type SendAsIs, type Wake, withRevivalAdvice } from "../rent/waking.ts";
+import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
@@ -170,7 +170,8 @@ async function draftAt(
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
   draft.release();
-  return fail("unknownSender", `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`);
+  const advice = `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`;
+  return fail("unknownSender", draft.own.lease === undefined ? advice : `${advice} ${UNSHOWN_ADVICE}`);
 }
 
 /** CL20: equal open transactions with the same nonce and expiry are the same bytes, and the receipt of one would pass for both. */

@@ -73,7 +73,10 @@ export async function revive(context: Context, options: ReviveOptions = {}): Pro
   const leaves = await inAsset(context, saved === undefined ? found.leaves : await unspentOf(session, saved, { signal }), asset);
   const { feeAsset } = (await chainOf(session)).genesis.parameters;
   const own = leaves.find((leaf) => leaf.account === sender && leaf.asset === feeAsset);
-  const others = leaves.filter((leaf) => leaf !== own);
+  // L24: a deposit that another leaf gives back is lost while its depositor's fee account is cold.
+  const others = leaves
+    .filter((leaf) => leaf !== own)
+    .sort((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
   const batches = own === undefined ? [] : [[own]];
   while (others.length > 0) batches.push(others.splice(0, LEAVES_PER_TRANSACTION));
   const revived: ProvenLeaf[] = [];

@@ -29,9 +29,9 @@ const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pen
 const NOT_OPEN: readonly string[] = ["payerNotFound", "payeeNotFound", "accountNotOpen"];
 const REVIVAL_ADVICE =
   "If the account is in cold storage, `sealstone revive` brings back yours, and `sealstone revive ACCOUNT` another's. In the SDK: `client.revive`.";
-
-/** The amount of a deposit into the markets is in grains, whose size the slot does not show. */
-const isDeposit = ({ kind }: Operation): boolean => kind === MARKET_OPERATION_KINDS.deposit;
+/** CS13: a node may have hidden the sender's leaf, or lost it. */
+export const UNSHOWN_ADVICE =
+  "If you had money in it, no node showed that in cold storage. Ask another node, or give saved proofs to `sealstone revive --file`.";
 
 export const revivalOf = (leaf: ProvenLeaf): ModuleOperation => ({ api: rent, name: "revive", input: leaf });
 
@@ -39,7 +39,7 @@ export const revivalOf = (leaf: ProvenLeaf): ModuleOperation => ({ api: rent, na
 export const isRevived = (result: OperationResult): boolean =>
   result.type === "executed" && result.results.length > 0 && result.results.every((name) => name === "ok" || name === "alreadyRevived");
 
-/** Only a module knows which accounts its operation needs, so those are not revived beforehand. */
+/** For accounts that are not revived beforehand: a payee's, and those of operations that are sent without `debits`. */
 export const withRevivalAdvice = (result: OperationResult, { own }: Draft): OperationResult =>
   !result.ok && own.lease !== undefined && NOT_OPEN.includes(result.reason)
     ? { ...result, advice: `${result.advice} ${REVIVAL_ADVICE}` }
@@ -73,13 +73,15 @@ export function createWake(session: Session, send: SendAsIs): Wake {
     return batches.length > 0;
   }
 
-  return async (slots, draft, { signal, feeCap, urgent }) => {
+  return async (slots, draft, { signal, feeCap, urgent, debits = [] }) => {
     const account = session.signer?.id;
     if (account === undefined || (draft !== undefined && (draft.own.lease === undefined || urgent === true))) return false;
     const { feeAsset } = (await chainOf(session)).genesis.parameters;
     const options = { signal, feeCap, sealed: false, atomic: false, prove: false };
-    const assets = new Set(slots.filter((slot) => DEBITS.includes(slot.kind) || isDeposit(slot)).map(({ asset }) => asset));
-    if (draft !== undefined && canPay(draft, slots, feeAsset)) assets.delete(feeAsset);
+    // The slots do not show how many units a deposit into the markets or a module's operation takes.
+    const uncounted = [...debits, ...slots.filter(({ kind }) => kind === MARKET_OPERATION_KINDS.deposit).map(({ asset }) => asset)];
+    const assets = new Set([...uncounted, ...slots.filter(({ kind }) => DEBITS.includes(kind)).map(({ asset }) => asset)]);
+    if (draft !== undefined && !uncounted.includes(feeAsset) && canPay(draft, slots, feeAsset)) assets.delete(feeAsset);
     else assets.add(feeAsset);
     // Calls that overlap take turns, so that the second finds the account revived.
     const reviving = assets.size === 0 ? Promise.resolve(false) : turn.then(() => revive(account, assets, draft, options));
@@ -99,7 +101,5 @@ export function createWake(session: Session, send: SendAsIs): Wake {
 /** Whether the open fee account surely covers the fee and the transfers. Deposits and rent are not counted, so an opening never is. */
 function canPay({ own, offer }: Draft, slots: readonly Operation[], feeAsset: number): boolean {
   const spent = slots.reduce((sum, { kind, asset, amount }) => sum + (DEBITS.includes(kind) && asset === feeAsset ? amount : 0n), offer);
-  const isUncounted = (slot: Operation): boolean =>
-    slot.kind === OPERATION_KINDS.openAccount || (isDeposit(slot) && slot.asset === feeAsset);
-  return (own.available ?? 0n) >= spent && !slots.some(isUncounted);
+  return (own.available ?? 0n) >= spent && !slots.some(({ kind }) => kind === OPERATION_KINDS.openAccount);
 }

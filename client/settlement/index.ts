@@ -5,7 +5,7 @@ import type { Values } from "../../types/modules/declaration.ts";
 import { settlement as api } from "../../types/settlement/settlement.ts";
 import type { Client, ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
-import type { ModuleClient, ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
+import type { ModuleClient, ModuleOperation, OperationOptions, ReadOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
 import { idOf } from "../modules/session.ts";
 import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "./amounts.ts";
@@ -96,7 +96,8 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
       async accept(given, options) {
         checkKeys(given, ["offer", "receive", "pay"], 'accept({ offer: 7, receive: "100 ACME", pay: "2500 USD" })');
         const [give, want] = [await parseAmount(client, given.receive, "receive"), await parseAmount(client, given.pay, "pay")];
-        return sendOpening(client, give.asset, raw.operations.accept({ offer: numberOf(given.offer), ...legsOf(give, want) }), options);
+        const operation = raw.operations.accept({ offer: numberOf(given.offer), ...legsOf(give, want) });
+        return sendOpening(client, give.asset, operation, { ...options, debits: [want.asset] });
       },
       decline: async (number, options) => client.send([raw.operations.decline({ offer: numberOf(number) })], options),
       async terms(number, options) {
@@ -121,7 +122,8 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
         checkKeys(given, ["asset", "amount", "recordMs", "isPartial"], 'dividend({ asset: "ACME", amount: "50000 USD", recordMs })');
         const [{ asset }, paid] = [await client.asset(given.asset ?? ""), await parseAmount(client, given.amount, "amount")];
         const { recordMs, isPartial = false } = given;
-        return client.send([raw.operations.dividend({ asset, payAsset: paid.asset, amount: paid.units, recordMs, isPartial })], options);
+        const operation = raw.operations.dividend({ asset, payAsset: paid.asset, amount: paid.units, recordMs, isPartial });
+        return client.send([operation], { ...options, debits: [paid.asset] });
       },
       dividends: (options) => dividends(client, raw, options),
       async collect(name, options) {
@@ -139,7 +141,7 @@ async function offer(client: Client, raw: Raw, ...[given, options]: Parameters<S
   const taker = idOf(given.to, "to");
   const [give, want] = [await parseAmount(client, given.give, "give"), await parseAmount(client, given.want, "want")];
   const operation = raw.operations.offer({ ...legsOf(give, want), taker, expiryMs: Date.now() + validMs });
-  const receipt = await sendOpening(client, want.asset, operation, options);
+  const receipt = await sendOpening(client, want.asset, operation, { ...options, debits: [give.asset] });
   // The offer stands, so a failure to read its number must not look like a failure to make it.
   const page = await raw.events.offered(
     { where: { maker: client.account ?? "" }, count: 100 },
@@ -162,7 +164,7 @@ async function dividends(client: Client, raw: Raw, options?: ReadOptions) {
 }
 
 /** Opens the sender's account in the asset first, unless it is open. */
-async function sendOpening(client: Client, asset: number, operation: ModuleOperation, options?: OperationOptions): Promise<Receipt> {
+async function sendOpening(client: Client, asset: number, operation: ModuleOperation, options?: TransactionOptions): Promise<Receipt> {
   return client.send([...(await ownOpening(client, { asset, signal: options?.signal })), operation], options);
 }
 

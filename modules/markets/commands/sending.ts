@@ -10,6 +10,7 @@ import {
   type Trader,
 } from "../../../client/index.ts";
 import { orderViewOf } from "../../../client/markets/views.ts";
+import { clientOf, sent } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
@@ -33,8 +34,11 @@ export async function send(options: Trading, ending: Ending, { by, order }: Send
   const rpc = rpcOf(options);
   const { chainId, genesis } = answered(await rpc.genesis(), options);
   const { feeAsset: asset } = genesis.parameters;
+  const { nonces, lease } = answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options);
+  // CS14: orders go on resting while their owner is cold.
+  const revived = lease === "closed" ? await sent(clientOf(options, account).revive({ asset, prove: false })) : [];
   // The trader would try until its transaction expires, since the account may still be opened.
-  if (answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options).nonces === undefined)
+  if (nonces === undefined && revived.length === 0)
     throw usageFailure(`not sent: account ${account.id} is not open in asset ${asset}, in which fees are paid; check the seed, or fund it`);
   // Read before sending, so that a failure here cannot hide a result.
   const market = order && (await catalogToShow(options))?.markets.find((each) => each.market === order.market);

@@ -8,6 +8,7 @@ import t from "tap";
 import { createClient, markets, openAccount, registerAsset, rent, transfer } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { rent as api } from "../api.ts";
 import { proofsText, readMemory, readProofs, writeProofs } from "../commands/files.ts";
 import { FIRST_MEMORY, runRound } from "../commands/keeper/keeper.ts";
 
@@ -85,7 +86,7 @@ t.test("CS5, CS14: cold owners make two ordinary payments at once, and lose only
   const lossMax = 6 * (feePerTransaction + 7 * feePerOperation) + 2 * (180 + days);
   t.ok(fee.units < FUNDS && fee.units >= FUNDS - 5n - BigInt(lossMax), `${fee.units} are left`);
   const stranger = createClient({ url, account: new Uint8Array(32).fill(9) });
-  await t.rejects(stranger.pay({ to: keeper.account, amount: 1n }), { reason: "unknownSender" });
+  await t.rejects(stranger.pay({ to: keeper.account, amount: 1n }), { reason: "unknownSender", advice: /cold storage.*another node/ });
 });
 
 t.test("CS6: saved proofs revive where the node has lost the leaves, also from a file that Windows has saved", async (t) => {
@@ -125,6 +126,7 @@ t.test("CS1, CS7: the commands renew, keep and show", async (t) => {
   t.match((await run("cold", "show")).json, { evicted: before.evicted + kept.json.chosen });
   const shown = (await run("cold", "show", "2")).json;
   t.same([shown.lease, shown.cold.some(({ symbol }) => symbol === "USD")], [null, true]);
+  t.ok((await run("cancel", "--from", "7")).json?.height > 0, "a cold owner's cancel is executed");
   t.match(await run("renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone revive/ });
   const { today } = await keeper.rent.status();
   const renewed = await run("renew", "--from", "0", "--asset", "ETH");
@@ -138,13 +140,17 @@ t.test("CS14: a payment to a cold account says what to do, and both ways work", 
   t.match([await pay("2"), await pay("3", "--open")], [{ code: 0 }, { code: 0 }]);
 });
 
-t.test("CS14: cold owners deposit into the markets and withdraw from them", async (t) => {
-  const [other, reopened] = [4, 3].map((index) => createClient({ url, account: testnet.accounts[index] }).use(markets));
-  t.equal(await keeper.rent.lease({ account: trader.account }), undefined);
-  await t.resolves(trader.markets.withdraw({ amount: "5", asset: "USD", ...QUICK }));
-  await t.resolves(other.markets.deposit({ amount: "1", asset: "ETH", ...QUICK }));
-  await t.resolves(reopened.markets.deposit({ amount: "2", asset: "USD", ...QUICK }));
-  await t.rejects(bob.use(markets).markets.deposit({ amount: "1", asset: "ETH" }), { reason: "fundsTooLow" });
+t.test("CS14: cold owners deposit into the markets and withdraw from them, and `debits` names what to revive", async (t) => {
+  const [other, reopened, owner] = [4, 3, 6].map((index) => createClient({ url, account: testnet.accounts[index] }).use(markets));
+  const eth = { account: owner.account, asset: (await keeper.asset("ETH")).asset };
+  t.same([await keeper.rent.lease({ account: trader.account }), await keeper.rent.lease(eth)], [undefined, undefined]);
+  await Promise.all([
+    t.resolves(trader.markets.withdraw({ amount: "5", asset: "USD", ...QUICK })),
+    t.resolves(other.markets.deposit({ amount: "1", asset: "ETH", ...QUICK })),
+    t.resolves(reopened.markets.deposit({ amount: "2", asset: "USD", ...QUICK })),
+    t.resolves(owner.send([{ api, name: "renew", input: eth }], { ...QUICK, debits: [eth.asset] })),
+    t.rejects(bob.use(markets).markets.deposit({ amount: "1", asset: "ETH" }), { reason: "fundsTooLow" }),
+  ]);
 });
 
 t.test("CS14: payments at once do not each look for cold money in another asset, or each renew", async (t) => {
