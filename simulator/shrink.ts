@@ -36,7 +36,9 @@ type Action =
 
 export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
   const search = createSearch(options);
-  const plain = search.minimize(scenario);
+  // Without its faults nobody uses state sync, so that expectation would pass for the failure that is sought.
+  const { expectStateSync, ...unexpecting } = scenario;
+  const plain = search.minimize(expectStateSync === undefined ? scenario : search.keepIfFailing(scenario, unexpecting));
   const data = search.keepIfFailing(plain, realise(plain, options));
   // One bad link can expand to hundreds of explicit messages, so the explicit form wins only if few of them matter.
   const realised = data === plain ? plain : search.minimize(data);

@@ -93,6 +93,7 @@ export function createMonitor(options: {
       try {
         const status = await fetchStatus(options.client, target.rpc, STATUS_DEADLINE_MS);
         statuses.set(target.validator, status);
+        agreement.skipTo(target.validator, status.oldestHeight ?? 1);
         finality.update(target.validator, status.finality);
         if (status.sealing !== undefined) {
           sealedFinality.update(target.validator, status.sealing.finality);

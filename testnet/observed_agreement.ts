@@ -19,6 +19,8 @@ export interface AgreementCheck {
   add(validator: number, blocks: readonly BlockSummary[]): void;
   /** The first height whose block and state root have not both been taken from this validator. */
   nextHeightOf(validator: number): number;
+  /** The validator has no blocks below this height, because it pruned them or began with a snapshot. */
+  skipTo(validator: number, oldestHeight: number): void;
   /** After a restart, compares the validator's heights again, except those that all validators have reported. */
   recheck(validator: number): void;
   readonly divergences: readonly Divergence[];
@@ -96,6 +98,9 @@ export function createAgreementCheck(validators: number): AgreementCheck {
       prune();
     },
     nextHeightOf: (validator) => next[validator] ?? 1,
+    skipTo(validator, oldestHeight) {
+      next[validator] = Math.max(next[validator] ?? 1, oldestHeight);
+    },
     recheck(validator) {
       next[validator] = settledHeight + 1;
     },

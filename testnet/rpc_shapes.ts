@@ -24,6 +24,7 @@ const STATUS = [
   "chainId",
   "view",
   "finalHeight",
+  "oldestHeight?",
   "isCatchingUp",
   "hasDiverged",
   "waitingFor",

@@ -60,6 +60,7 @@ export function startNodeStateSync(
       leadMin: config.history === "all" ? undefined : distances.stateSyncLeadMin,
       requestDeadlineMs: STATE_SYNC_DEADLINE_MS,
       checkpoint: config.checkpoint,
+      recalledBlocks: distances.recalledBlocks,
     },
     onLoaded: (history) => void onLoaded(history).catch(shutdown.end),
     onFailure: shutdown.end,

@@ -49,6 +49,7 @@ import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
+import { createStateSyncChecker } from "./state_synced.ts";
 import { createSuspects } from "./suspects.ts";
 import { createUrgentChecker } from "./urgent.ts";
 import { createValidityChecker } from "./validity.ts";
@@ -84,6 +85,7 @@ export function createCheckers({
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
+    ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
     ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
     ...(hasTimeForBids(scenario) ? [createBuiltShareChecker()] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),

@@ -11,6 +11,7 @@ import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
+import { blocksKeptOf } from "../scenario/pruning.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
 import { GENESIS_TIME_MS, type World } from "./world.ts";
 
@@ -69,6 +70,7 @@ export function assemble(parts: {
     genesisTimeMs,
     genesisRules: world.genesis.parameters.rules,
     commonHeightsApart: config.consensus.commonHeightsApart,
+    recalledBlocks: blocksKeptOf(world.scenario.protocol),
   });
   if (!result.ok) return { ok: false, reason: `the store does not replay: ${result.failure.reason} at height ${result.failure.height}` };
   const [other] = result.replaced;

@@ -31,6 +31,8 @@ export interface SimulatedDisk {
    *  saves, back to the last one with openings, and trailing saves that hold only finality (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
   saveSnapshot(snapshot: ReplicaSnapshot): void;
+  /** E33: keeps only this many blocks up to the oldest snapshot, and all after it. Returns whether anything was pruned. */
+  pruneAllBut(blocksKept: number): boolean;
   /** E30: adopts a history from state sync, and keeps the records of what this key has signed. */
   adopt(history: AdoptedHistory): void;
   damage(kind: "bitFlip" | "truncate"): void;
@@ -51,6 +53,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let snapshot: ReplicaSnapshot | undefined;
   let damaged: "bitFlip" | "truncate" | undefined;
   let isRolledBack = false;
+  let prunedBelow = 1;
   /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
   /** Earlier safety records, evidence and boundary proofs, which survive every state sync. */
@@ -68,6 +71,9 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     for (const durable of log) store.saveNow(durable);
     if (snapshot !== undefined && store.operation(snapshot.height) === undefined) snapshot = undefined;
     if (snapshot !== undefined) store.saveSnapshotNow(snapshot);
+    // A copy from before the snapshot is also from before the pruning.
+    if (snapshot === undefined) prunedBelow = 1;
+    if (prunedBelow > 1) store.pruneTo(Height.of(prunedBelow));
   }
 
   function loseUnsynced(): void {
@@ -124,6 +130,13 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     saveSnapshot(taken) {
       store.saveSnapshotNow(taken);
       snapshot = taken;
+    },
+    pruneAllBut(blocksKept) {
+      const below = (store.snapshots.heights[0] ?? 0) - blocksKept + 1;
+      if (below <= 1 || store.finality(Height.of(below - 1)) === undefined) return false;
+      prunedBelow = below;
+      store.pruneTo(Height.of(below));
+      return true;
     },
     adopt(history) {
       const { snapshots } = store;

@@ -67,6 +67,7 @@ export async function createFileDisk(options: {
     storeId,
     crashMode: undefined,
     adopt: unknown("begun anew"),
+    pruneAllBut: unknown("pruned at once"),
     damage: unknown("damaged"),
     rollBack: unknown("rolled back"),
     get store() {

@@ -16,6 +16,7 @@ import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts
 import { blockCodec } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
+import { blocksKeptOf } from "../scenario/pruning.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
@@ -87,6 +88,7 @@ function startSimulatedStateSync(
       requestDeadlineMs: DEADLINE_MS,
       firstRequestId: FIRST_REQUEST_ID,
       checkpoint: options.configs[validator.index]?.checkpoint,
+      recalledBlocks: blocksKeptOf(scenario.protocol),
       own: own(),
     });
     return stateSync;

@@ -25,6 +25,7 @@ import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./simulated_validator.ts";
+import { storeSnapshot } from "./snapshots.ts";
 import { createTimerTickets } from "./timer_tickets.ts";
 import { createWatchedQueue } from "./watched_queue.ts";
 import { kindOf } from "./wire.ts";
@@ -209,10 +210,7 @@ class Validator implements SimulatedValidator {
       application: this.application,
       store,
       secretShare: () => this.keygen?.secretShare,
-      saveSnapshot: (snapshot) => {
-        this.disk.saveSnapshot(snapshot);
-        this.#host.emit({ type: "snapshot", atUs: this.#host.scheduler.nowUs, validator: this.index, height: snapshot.height });
-      },
+      saveSnapshot: (snapshot) => storeSnapshot(this.#host, this, snapshot),
       input: (input) => this.#queue.push({ input, ticket: undefined }),
       buildable: (opportunity) => this.#options.onBuildable?.(opportunity),
       send: (to, message) => this.#send(to, message),

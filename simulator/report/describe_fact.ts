@@ -62,6 +62,8 @@ function describeAct(fact: Act): string {
       return `has synced to disk ${describeDurable(fact.durable)}`;
     case "snapshot":
       return `has stored a snapshot of the state after height ${fact.height}`;
+    case "pruned":
+      return `has pruned its blocks below height ${fact.height}`;
     case "enteredView":
       return `enters view ${fact.view} ${fact.by === "start" ? "on starting" : `by a ${fact.by}`}; ${nameOf(fact.leader)} leads it`;
     case "certified":

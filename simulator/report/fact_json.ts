@@ -90,6 +90,7 @@ function ownFieldsOf(fact: Fact): { readonly [key: string]: Json } {
     case "refusedStart":
     case "halted":
     case "snapshot":
+    case "pruned":
     case "enteredView":
     case "penalized":
     case "inputDropped":

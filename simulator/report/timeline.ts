@@ -232,6 +232,7 @@ function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: numbe
       return entry("fault", 0);
     case "inputDropped":
     case "snapshot":
+    case "pruned":
       return entry("storage", 0);
     case "submitted":
     case "answered":

@@ -18,6 +18,7 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
   return [
     ...topologyMistakes(scenario.topology, scenario.weights.length),
     ...protocolMistakes(scenario),
+    ...stateSyncMistakes(scenario),
     ...workloadMistakes(scenario),
     ...sealingMistakes(scenario),
     ...builderMistakes(scenario),
@@ -64,6 +65,20 @@ function topologyMistakes(topology: Topology, count: number): Mistake[] {
 
 function protocolMistakes({ protocol: { deltaMsMin, deltaMsMax } }: Scenario): Mistake[] {
   return deltaMsMin <= deltaMsMax ? [] : [{ path: "protocol.deltaMsMin", message: `must not exceed deltaMsMax, which is ${deltaMsMax}` }];
+}
+
+function stateSyncMistakes({ protocol, weights, sealing, expectStateSync = [] }: Scenario): Mistake[] {
+  const mistakes: Mistake[] = [];
+  if (protocol.commonHeightsApart === undefined) {
+    const message = "needs protocol.commonHeightsApart, or no run is long enough for a snapshot";
+    if (protocol.prunes === true) mistakes.push({ path: "protocol.prunes", message });
+    if (expectStateSync.length > 0) mistakes.push({ path: "expectStateSync", message });
+  }
+  if (protocol.prunes === true && sealing !== undefined)
+    mistakes.push({ path: "protocol.prunes", message: "cannot be used with sealing, which needs more blocks than are kept" });
+  for (const [index, validator] of expectStateSync.entries())
+    if (validator >= weights.length) mistakes.push({ path: `expectStateSync[${index}]`, message: `must be below ${weights.length}` });
+  return mistakes;
 }
 
 function workloadMistakes({ workload: { clients, perSecond, burst, mix }, phases }: Scenario): Mistake[] {

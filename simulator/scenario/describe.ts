@@ -40,6 +40,8 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.newRulesFromHeight === undefined ? [] : [["newRulesFromHeight", protocol.newRulesFromHeight] as const]),
     ...(protocol.commonHeightsApart === undefined ? [] : [["commonHeightsApart", protocol.commonHeightsApart] as const]),
     ...(protocol.joiningLead === undefined ? [] : [["joiningLead", protocol.joiningLead] as const]),
+    ...(protocol.prunes === true ? [["prunes", "true"] as const] : []),
+    ...(scenario.expectStateSync === undefined ? [] : [["expectStateSync", `[${scenario.expectStateSync.join(",")}]`] as const]),
     ...(protocol.checkpointDepth === undefined ? [] : [["checkpointDepth", protocol.checkpointDepth] as const]),
     ...(protocol.proofDelayMs === undefined ? [] : [["proofDelayMs", protocol.proofDelayMs] as const]),
     ...(protocol.sharedChecks === undefined ? [] : [["sharedChecks", protocol.sharedChecks] as const]),

@@ -60,6 +60,8 @@ export interface Scenario {
   /** pass: all invariants hold and the cluster recovers. stall: nothing may become final while the faults last.
    *  break: so many Byzantine validators that agreement breaks, which the checkers must notice and attribute. */
   readonly expect: "pass" | "stall" | "break";
+  /** The run fails unless each of these validators completes a state sync. */
+  readonly expectStateSync?: readonly number[];
 }
 
 /** One-way delays. In `regions`, half the round trip between the validators' regions, plus up to `jitter` of it. */
@@ -95,6 +97,8 @@ export interface Protocol {
   /** A validator whose peers are this many heights ahead uses state sync (E30). If omitted, it does so only when they have pruned blocks
    *  that it lacks. */
   readonly joiningLead?: number | undefined;
+  /** Nodes prune all blocks that they can do without (`pruning.ts`). */
+  readonly prunes?: boolean | undefined;
   /** A validator that starts behind the others gets a checkpoint this many heights below their head (E25). If omitted, it gets none. */
   readonly checkpointDepth?: number | undefined;
   /** SP14: commit votes are checked when the chain has paused for this long. If omitted, they are checked before a block is final. */

@@ -122,6 +122,10 @@ const protocolSchema = strict({
   newRulesFromHeight: integer(0, 1_000_000).optional(),
   commonHeightsApart: integer(2, 1_000_000).optional().describe("State sync: the heights between snapshots. Default: 4096."),
   joiningLead: integer(1, 1_000_000).optional().describe("State sync: a validator that is this many heights behind loads a snapshot."),
+  prunes: z
+    .boolean({ error: "must be true or false" })
+    .optional()
+    .describe("Nodes prune all blocks but the last 321 up to their oldest snapshot. Default: false."),
   checkpointDepth: integer(0, 1_000_000)
     .optional()
     .describe("A validator that starts further behind gets a checkpoint this many heights below the head."),
@@ -273,7 +277,7 @@ function fileSchema(readText: TextReader) {
         .describe("The network delay between validators. Default: 5ms to 15ms."),
       protocol: protocolSchema
         .default({})
-        .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax and heartbeatMs."),
+        .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax, heartbeatMs and the keys of state sync."),
       application: z
         .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
         .default("ledger")
@@ -297,6 +301,9 @@ function fileSchema(readText: TextReader) {
         .describe(
           "pass: all invariants hold. stall: nothing becomes final during the faults. break: agreement breaks, and the offenders are identified.",
         ),
+      expectStateSync: listOf(integer(0, VALIDATORS_MAX - 1), { what: "validators", min: 1, max: VALIDATORS_MAX })
+        .exactOptional()
+        .describe("The run fails unless each of these validators loads a snapshot from its peers and starts from it."),
       $schema: z.string({ error: "must be the path of the JSON Schema" }).optional(),
     },
     ["$schema"],

@@ -53,6 +53,7 @@ function briefly(scenario: Scenario): Plain {
     phases: unlessEmpty(without({ ...phases }, { ...defaultPhases(weights.length) })),
     ties: unless(scenario.ties, "fifo"),
     expect: scenario.expect,
+    expectStateSync: scenario.expectStateSync,
   });
 }
 

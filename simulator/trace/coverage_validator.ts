@@ -78,6 +78,7 @@ function observe(state: ValidatorState, fact: Parameters<ValidatorCoverage["obse
     case "diverged":
     case "inputDropped":
     case "epochBegan":
+    case "pruned":
     case "sizes":
     case "byzantineAct":
     case "bidMade":

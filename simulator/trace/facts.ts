@@ -90,6 +90,8 @@ export type Fact =
   | { readonly type: "saved"; readonly atUs: number; readonly validator: number; readonly durable: Durable }
   /** The state after `height` is stored as a snapshot. */
   | { readonly type: "snapshot"; readonly atUs: number; readonly validator: number; readonly height: number }
+  /** E33: the validator has pruned, and no longer serves the blocks below `height`. */
+  | { readonly type: "pruned"; readonly atUs: number; readonly validator: number; readonly height: number }
   | {
       readonly type: "enteredView";
       readonly atUs: number;

@@ -115,6 +115,7 @@ type Rare = FactOf<
   | "refusedStart"
   | "halted"
   | "snapshot"
+  | "pruned"
   | "evidence"
   | "penalized"
   | "diverged"
@@ -145,6 +146,7 @@ function foldRare(fold: Fold, fact: Rare): void {
       // The error text differs between runtimes, so only the halt itself is hashed.
       return;
     case "snapshot":
+    case "pruned":
       return fold.integer(fact.height);
     case "evidence":
       return foldEvidence(fold, fact.evidence);

@@ -63,7 +63,7 @@ export interface GenesisHooks {
 /** What a module's traffic needs at genesis. */
 export interface ModuleGenesis {
   /** Accounts that get FUNDS of FEE_ASSET and of SECOND_ASSET. */
-  readonly spenders?: readonly Actor[];
+  readonly spenders?: readonly Pick<Actor, "account">[];
   /** Accounts that get FUNDS of FEE_ASSET only. */
   readonly feePayers?: readonly Actor[];
   /** The module's own fields of genesis. The plans of all modules become one. */

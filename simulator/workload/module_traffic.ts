@@ -28,7 +28,12 @@ export interface TrafficContext {
   readonly keyChangeOf?: KeyChangeOf | undefined;
   /** The listening address of a real node. Simulated nodes have none. */
   readonly addressOf?: ((node: number) => string) | undefined;
+  /** Simulated nodes have no RPC. */
+  readonly askValidator?: AskValidator | undefined;
 }
+
+/** Gets a path of a real node's RPC. Waits until the node responds with success, and resolves with the JSON. */
+export type AskValidator = (node: number, path: string) => Promise<unknown>;
 
 /** Returns a node's keys and store id with the proof that they belong to `owner`. */
 export type KeyChangeOf = (node: number, owner: AccountId, otherStore?: StoreId) => KeyChange;

@@ -94,3 +94,9 @@ t.test("faults: each kind in one run, begins, ends and is survived", async (t) =
 function silent(validator: number) {
   return { validator, strategy: "silentLeader", chance: 1 } as const;
 }
+
+t.test("E30: runScenario: a validator in expectStateSync catches up by blocks, the run fails", async (t) => {
+  const { scenario: given } = readCorpusScenario("joins_by_snapshot");
+  const { violation } = runScenario({ ...given, protocol: { ...given.protocol, joiningLead: 1_000 } });
+  t.match(violation, { invariant: "progress", validators: [3], detail: /^No state sync was completed by validator 3/ });
+});

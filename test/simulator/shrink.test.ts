@@ -87,3 +87,11 @@ t.test("withoutValidator: the others move down, whatever named the one who goes 
   t.same(partition, { type: "partition", groups: [[0, 1], [2]] });
   t.equal(withoutValidator(scenario("one", { validators: 1 }).build(), 0), undefined);
 });
+
+t.test("shrink: a scenario that expects state sync, the failure is not traded for a missing state sync", async (t) => {
+  const hasCrash = holds(({ action }) => action.type === "crash");
+  const run = failing((candidate) => hasCrash(candidate) || candidate.expectStateSync !== undefined);
+  const given = { ...busy(), expectStateSync: [2] };
+  t.ok(hasCrash(shrink(given, { modules, invariant: "agreement", signatures: "fast", isTimeOver: never, run }).scenario));
+  t.equal(withoutValidator(given, 0), undefined);
+});

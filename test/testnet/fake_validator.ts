@@ -21,6 +21,7 @@ export interface FakeBlock {
 
 export interface FakeStatus {
   readonly finalHeight: number;
+  readonly oldestHeight?: number;
   readonly view: number;
   readonly cpuMs: number;
   readonly memoryBytes: number;
@@ -58,6 +59,7 @@ export async function startFakeValidator(): Promise<FakeValidator> {
     if (url.pathname !== "/v1/blocks") return { status: 404, body: "{}" };
     const from = Number(url.searchParams.get("from"));
     const count = Number(url.searchParams.get("count"));
+    if (from < (fake.status.oldestHeight ?? 1)) return { status: 410, body: "{}" };
     const asked = fake.blocks.filter(({ height }) => height >= from && height < from + count);
     const blocks = asked.map(({ hash, stateRoot, ...block }) => ({
       view: block.height,

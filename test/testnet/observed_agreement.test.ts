@@ -56,6 +56,18 @@ t.test("TN1: takeBlocks: one validator has another block, the divergence names h
   });
 });
 
+t.test("TN1: takeBlocks: one validator began with a snapshot, the blocks that it has are compared", async (t) => {
+  await withFakes(2, async (fakes, monitor) => {
+    const [whole, synced] = fakes as [FakeValidator, FakeValidator];
+    whole.blocks = chainOf(20);
+    synced.blocks = planted(20, { height: 17, hash: "forged" });
+    synced.status = { ...synced.status, oldestHeight: 17 };
+    await monitor.sample();
+    await monitor.takeBlocks();
+    t.match(monitor.agreement, { comparedHeight: 20, transactions: 40, divergences: [{ height: 17 }] });
+  });
+});
+
 t.test("takeBlocks: one validator has another state root for the same block, divergence", async (t) => {
   await withFakes(2, async (fakes, monitor) => {
     for (const fake of fakes) fake.blocks = chainOf(5);

@@ -124,9 +124,10 @@ export async function createAudit(options: {
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
     },
     conclude(untilUs) {
-      // Reading is slow after a long run, and whatever is in flight now gets no response in that time.
+      // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more facts
+      // than are read.
       const endUs = Math.min(nowUs(), untilUs);
-      readUntil(untilUs);
+      readUntil(endUs);
       if (reader.isWhole) checker.finish(endUs);
       const guilty = checker.offences;
       const { expect } = scenario;

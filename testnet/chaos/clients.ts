@@ -1,6 +1,7 @@
 /** Runs the simulator's clients (`simulator/workload/`) against real validators. They submit over the RPC and read each transaction's
  *  outcome from the facts that validators record. Their clock starts at the first final block. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
@@ -11,6 +12,7 @@ import { createStream } from "../../simulator/trace/streams.ts";
 import { UNREACHABLE } from "../../simulator/workload/answers.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
+import type { AskValidator } from "../../simulator/workload/module_traffic.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { readTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { createWorkload, type Submission } from "../../simulator/workload/workload.ts";
@@ -21,7 +23,7 @@ import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import type { ServingBuilder, ServingValidator } from "../cluster.ts";
 import type { FactReader } from "../facts/fact_reader.ts";
 import { nowUs } from "../facts/now.ts";
-import { createRpcClient } from "../rpc_client.ts";
+import { createRpcClient, type RpcClient } from "../rpc_client.ts";
 import { ED25519 } from "./chain.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import { createBundleTraffic } from "./searchers.ts";
@@ -59,20 +61,23 @@ export interface ClientsOptions {
   readonly tell: (fact: Fact) => void;
 }
 
-export const CLIENT_FACTS = ["saved", "dropped", "keyLive"] as const;
+export const CLIENT_FACTS = ["saved", "dropped", "keyLive", "pruned", "epochBegan"] as const;
 
 const TICK_MS = 10;
+const ASK_AGAIN_MS = 200;
 const REQUEST_DEADLINE_MS = 10_000;
 
 export async function createClients(options: ClientsOptions): Promise<Clients> {
   const { scenario, genesis, truths, reader, tell } = options;
   const rpc = createRpcClient();
+  const stopped = new AbortController();
   const workload = createWorkload({
     scenario,
     chainId: chainIdOf(genesis),
     stream: createStream(scenario.seed, "workload"),
     ed25519: ED25519,
     modules: options.modules,
+    askValidator: askerOf(rpc, options, stopped.signal),
     sealing: { suite: await loadSealingSuite(), liar: createLyingSealer(nobleGroup), truths },
     ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
@@ -134,9 +139,23 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
       return workload.outstanding;
     },
     stop() {
+      stopped.abort();
       clearInterval(timer);
       rpc.close();
     },
+  };
+}
+
+/** Once the clients have stopped, it resolves with undefined. */
+function askerOf(rpc: RpcClient, { serving }: ClientsOptions, stopped: AbortSignal): AskValidator {
+  return async (node, path) => {
+    for (; !stopped.aborted; await pause(ASK_AGAIN_MS)) {
+      const target = serving().find(({ validator }) => validator === node);
+      // It may be down because of a fault. If it never responds, the client reports what is outstanding.
+      const response = await (target && rpc.get(target.rpc, path, REQUEST_DEADLINE_MS).catch(() => undefined));
+      if (response?.status === 200) return JSON.parse(response.text) as unknown;
+    }
+    return undefined;
   };
 }
 

@@ -7,6 +7,7 @@ import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/
 import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
 import { createSets, holderOf } from "../../simulator/checks/sets.ts";
 import { createStallChecker } from "../../simulator/checks/stall.ts";
+import { createStateSyncChecker } from "../../simulator/checks/state_synced.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact, FactType } from "../../simulator/trace/facts.ts";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
@@ -54,6 +55,7 @@ export function createFactChecker(options: {
     ...consensus.checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
     ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
+    ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
     ...options.auditor,
   ];
   function report(checker: Checker, violation: Violation): void {

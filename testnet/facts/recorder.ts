@@ -37,6 +37,7 @@ export function withFacts(
   const { openStore = openFileStore, wrapMachine, wrapPerform } = parts;
   let writer: FactWriter | undefined;
   const keys = openRoster(dirname(directory))?.keys;
+  let restored: { readonly restoredHeight: number } | undefined;
   let links: NodeEpochs["links"] | undefined;
   const nodes: Nodes = {
     ofKey: (key) => keys?.indexOf(key) ?? -1,
@@ -54,6 +55,8 @@ export function withFacts(
     ...parts,
     async openStore(options) {
       const store = await openStore(options);
+      const { snapshot } = store.recovered;
+      restored = snapshot && { restoredHeight: snapshot.height };
       const interrupted = readInterrupted(directory, store);
       writer = createFactWriter(directory, FACT_FILES_LIMITS);
       if (interrupted !== undefined) record({ type: "saved", atUs: nowUs(), validator, durable: interrupted });
@@ -64,7 +67,7 @@ export function withFacts(
       const { executedHeight } = machine.replica.status;
       const isSigning = machine.identity.isValidator;
       links = machine.epochs?.links;
-      record({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning });
+      record({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning, ...restored });
       return watchInputs(machine, { record, validator, nodes });
     },
     wrapPerform(given) {
@@ -105,6 +108,11 @@ function watchStore(store: Store, { writer, watches, underWay, validator }: Stor
       writer.write(line.replace(/"atUs":\d+/, `"atUs":${nowUs()}`));
       underWay.end();
       await watches.onSaving({ validator, durable, edge: "after" });
+    },
+    async prune(bytesMax) {
+      const height = await store.prune(bytesMax);
+      if (height !== undefined) writer.write(factToText({ type: "pruned", atUs: nowUs(), validator, height }));
+      return height;
     },
   });
 }

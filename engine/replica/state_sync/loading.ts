@@ -45,13 +45,19 @@ export interface Loading {
   readonly counts: { readonly partsLoaded: number; readonly parts: number };
 }
 
+interface LoadingOptions {
+  readonly known: KnownBlocks;
+  readonly ends: readonly BoundaryProof[];
+  readonly recalledBlocks?: number | undefined;
+}
+
 /** `ends` covers all epochs from ours up to that of the offer's certificate. If the state names an epochs part, the caller has already
  *  verified and stored it. */
 export function createLoading(
   { snapshot, plan, certificate, last, lastHeight }: Offer,
-  { known, ends }: { readonly known: KnownBlocks; readonly ends: readonly BoundaryProof[] },
+  { known, ends, recalledBlocks = STATE_SYNC_BLOCKS }: LoadingOptions,
 ): Loading {
-  const firstHeight = Height.of(Math.max(1, snapshot.height - STATE_SYNC_BLOCKS + 1));
+  const firstHeight = Height.of(Math.max(1, snapshot.height - recalledBlocks + 1));
   /** Headers are fetched from the highest block known by hash down to the lowest one needed. */
   let next = known.highest.hash;
   let lowest = Number.POSITIVE_INFINITY;

@@ -36,6 +36,8 @@ export interface StateSyncOptions extends Pick<OfferRules, "planOf">, Pick<SetsO
   readonly checkpoint: Checkpoint | "genesis" | undefined;
   /** Request ids start here, so that they do not collide with the replica's. */
   readonly firstRequestId: number;
+  /** The blocks to load up to the snapshot, for tests that prune more than E33 allows. Default: STATE_SYNC_BLOCKS. */
+  readonly recalledBlocks?: number | undefined;
 }
 
 /** No requests are sent while this many bytes wait to be written to disk. */
@@ -200,7 +202,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
       keep([{ name: snapshot.keygenName, bytes: part }]);
     }
     obstacle = undefined;
-    const loading = createLoading(offer, { known, ends: succession.ends });
+    const loading = createLoading(offer, { known, ends: succession.ends, recalledBlocks: options.recalledBlocks });
     chosen = { offer, by: source, loading, isOfEndedEpoch, fruitless: 0, isHandedOver: false };
   }
 

@@ -9,12 +9,13 @@ import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";
 import { MUTANTS } from "./mutants.ts";
-import { peopleOf, startSleepers } from "./traffic.ts";
+import { crowdOf, peopleOf, startSleepers } from "./traffic.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: { rentPerDay: 1, dayMs: DAY_MS_MIN },
-  genesis: (keys) => (isUsed(keys.scenario) ? { spenders: peopleOf(keys) } : undefined),
+  genesis: (keys) =>
+    isUsed(keys.scenario) ? { spenders: [...peopleOf(keys), ...crowdOf(keys.scenario).map((account) => ({ account }))] } : undefined,
   startTraffic: (context) => (isUsed(context.scenario) ? startSleepers(context) : undefined),
   createFollower({ ledger, openLedger }) {
     const model = new RentModel(openLedger(state), FEE_ASSET);

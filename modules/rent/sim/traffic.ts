@@ -2,24 +2,31 @@
  *  owner and by a stranger. The clients compute leaves and proofs themselves, so these must match the validators' bit for bit. */
 
 import { hashPair } from "../../../crypto/hashes.ts";
+import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { concatBytes } from "../../../types/bytes.ts";
-import { Height } from "../../../types/ids.ts";
-import { LEAF, type ProvenLeaf, SEGMENT_DEPTH } from "../../../types/rent/leaf.ts";
+import { concatBytes, toHex } from "../../../types/bytes.ts";
+import { type AccountId, Height } from "../../../types/ids.ts";
+import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { evict, revive } from "./slots.ts";
+import { createTurnover } from "./turnover.ts";
 
+const ASSETS = [FEE_ASSET, SECOND_ASSET];
+const REVIVALS_PER_TRANSACTION = 64;
+/** A failed run names at most this many leaves. */
+const NAMED_MAX = 8;
 const SEGMENTS = 5;
 const SLEEPERS_PER_SEGMENT = 3;
 /** Above the numbers of all other clients. */
 const FIRST_CLIENT = 4_700;
 const PAUSE_US = 400_000;
-/** The first segment is revived at once, and the others after this share of the time of faults. */
+/** The sleepers' first segment is revived at once, and the others after this share of the time of faults. */
 const REVIVAL_SHARE = 0.85;
 const LATE = Height.of(10_000_000);
 
@@ -29,45 +36,83 @@ export function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] 
   return Array.from({ length: 3 + SEGMENTS * SLEEPERS_PER_SEGMENT }, () => actorOf(ed25519, stream.bytes(32)));
 }
 
+/** Ids that never sign. In a scenario that prunes their accounts fill a page of the archive, which nodes then keep only in snapshots. */
+export function crowdOf({ seed, protocol }: Scenario): readonly AccountId[] {
+  const stream = createStream(seed, "rent's crowd");
+  return Array.from({ length: protocol.prunes === true ? PAGE_LEAVES / ASSETS.length : 0 }, () => toHex<AccountId>(stream.bytes(32)));
+}
+
 export function startSleepers(context: TrafficContext): ModuleTraffic {
   const { scenario, traffic, endsAtUs } = context;
   const { simulatedClient } = traffic;
   const people = peopleOf(context);
   const [keeper, first, second, ...sleepers] = people as [Actor, Actor, Actor, ...Actor[]];
+  const crowd = batchesOf(crowdOf(scenario), SEGMENT_LEAVES_MAX / ASSETS.length);
+  const segments = [
+    ...crowd,
+    ...batchesOf(
+      sleepers.map(({ account }) => account),
+      SLEEPERS_PER_SEGMENT,
+    ),
+  ];
   const cold = new Set<ProvenLeaf>();
+  const turnover = createTurnover(context);
+  let evicted = 0;
 
-  function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (isOk: boolean, atUs: number) => void): void {
-    const report = (outcome: Outcome): void => onDone(outcome.type === "final" && outcome.operationCodes[0] === 0, outcome.atUs);
+  function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (codes: readonly number[], atUs: number) => void): void {
+    const report = (outcome: Outcome): void => onDone(outcome.type === "final" ? outcome.operationCodes : [], outcome.atUs);
     simulatedClient.later(atUs, () => {
       const composed = compose(traffic, actor, slots, { expiryHeight: LATE });
       simulatedClient.send({ client: FIRST_CLIENT + people.indexOf(actor), ...composed, onDone: report }, atUs);
     });
   }
 
+  function reviveTwice(leaves: readonly ProvenLeaf[], atUs: number): void {
+    const isCrowd = leaves.length > SLEEPERS_PER_SEGMENT * ASSETS.length;
+    for (const batch of batchesOf(leaves, isCrowd ? REVIVALS_PER_TRANSACTION : 1)) {
+      const owner = sleepers.find(({ account }) => account === batch[0]?.account && batch[0].asset === FEE_ASSET);
+      const slots = batch.flatMap((leaf) => revive(leaf));
+      for (const sender of [owner ?? first, second])
+        send(sender, slots, atUs, (codes) => {
+          for (const [index, leaf] of batch.entries()) if (codes[(index * slots.length) / batch.length] === 0) cold.delete(leaf);
+        });
+    }
+  }
+
   /** All accounts of genesis lapse on one day, so an eviction takes all of its list or nothing. */
-  function evictSegment(number: number, atUs: number): void {
-    if (number === SEGMENTS || atUs >= endsAtUs()) return;
-    const owners = sleepers.slice(number * SLEEPERS_PER_SEGMENT, (number + 1) * SLEEPERS_PER_SEGMENT);
-    const leaves = segmentOf(owners, 1 + 2 * number * SLEEPERS_PER_SEGMENT);
-    send(keeper, evict(leaves), atUs, (isEvicted, doneUs) => {
-      evictSegment(number + Number(isEvicted), doneUs + PAUSE_US);
-      const revivalUs = Math.max(doneUs + PAUSE_US, number === 0 ? 0 : 1_000 * Math.floor(REVIVAL_SHARE * scenario.phases.faultsMs));
-      for (const leaf of isEvicted && revivalUs < endsAtUs() ? leaves : []) {
-        const owner = owners.find(({ account }) => account === leaf.account) as Actor;
-        cold.add(leaf);
-        for (const sender of [leaf.asset === FEE_ASSET ? owner : first, second])
-          send(sender, revive(leaf), revivalUs, (isRevived) => isRevived && cold.delete(leaf));
-      }
+  function evictNext(position: number, atUs: number): void {
+    const owners = segments[evicted];
+    if (owners === undefined || atUs >= endsAtUs()) return;
+    const leaves = segmentOf(owners, position);
+    send(keeper, evict(leaves), atUs, ([code], doneUs) => {
+      if (code !== 0) return evictNext(position, doneUs + PAUSE_US);
+      const isEarly = evicted++ === crowd.length;
+      evictNext(position + leaves.length, doneUs + PAUSE_US);
+      const revivalUs = Math.max(doneUs + PAUSE_US, isEarly ? 0 : 1_000 * Math.floor(REVIVAL_SHARE * scenario.phases.faultsMs));
+      if (revivalUs >= endsAtUs()) return;
+      for (const leaf of leaves) cold.add(leaf);
+      if (isEarly) reviveTwice(leaves, revivalUs);
+      else turnover.wait(leaves, revivalUs, (fromUs) => reviveTwice(leaves, fromUs));
     });
   }
 
-  evictSegment(0, PAUSE_US);
-  return { outstanding: () => [...cold].map(({ segment, index }) => `revival of leaf ${index} of segment ${segment}`) };
+  evictNext(1, PAUSE_US);
+  return {
+    observe: turnover.observe,
+    outstanding: () => [
+      ...(crowd.length > 0 && evicted < segments.length ? [`eviction of ${segments.length - evicted} segments`] : []),
+      ...turnover.outstanding(),
+      ...[...cold].slice(0, NAMED_MAX).map(({ segment, index }) => `revival of leaf ${index} of segment ${segment}`),
+    ],
+  };
 }
 
-function segmentOf(owners: readonly Actor[], segment: number): readonly ProvenLeaf[] {
-  const leaves = owners.flatMap(({ account }) =>
-    [FEE_ASSET, SECOND_ASSET].map((asset) => ({ account, asset, amount: FUNDS, depositor: 0, deposits: 0, segment })),
+const batchesOf = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));
+
+function segmentOf(owners: readonly AccountId[], segment: number): readonly ProvenLeaf[] {
+  const leaves = owners.flatMap((account) =>
+    ASSETS.map((asset) => ({ account, asset, amount: FUNDS, depositor: 0, deposits: 0, segment })),
   );
   let nodes = leaves.map((leaf) => {
     const bytes = new Uint8Array(LEAF.bytes);

@@ -21,3 +21,4 @@ faults:
   - { type: kill, validator: 2, at: 2.6s, for: 4s }
 phases: { faultsMs: 7.5s }
 expect: pass
+expectStateSync: [2]

@@ -12,3 +12,4 @@ faults:
   - { type: lateStart, validator: 3, for: 2s }
 phases: { faultsMs: 4s }
 expect: pass
+expectStateSync: [3]

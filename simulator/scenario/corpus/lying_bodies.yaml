@@ -16,3 +16,4 @@ byzantine:
   - { validator: 1, strategy: otherBodies }
 phases: { faultsMs: 2.5s }
 expect: pass
+expectStateSync: [3]

@@ -19,3 +19,4 @@ byzantine:
   - { validator: 2, strategy: syncLies, chance: 0.7 }
 phases: { faultsMs: 7.5s }
 expect: pass
+expectStateSync: [0, 3]

@@ -39,3 +39,4 @@ byzantine:
 phases: { faultsMs: 4s, settleMsMax: 2m }
 ties: shuffle
 expect: pass
+expectStateSync: [0]

@@ -16,3 +16,4 @@ byzantine:
   - { validator: 2, strategy: syncLies, chance: 0.9 }
 phases: { faultsMs: 7.5s }
 expect: pass
+expectStateSync: [3]

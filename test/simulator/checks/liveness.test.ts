@@ -12,6 +12,7 @@ import { createProgressChecker } from "../../../simulator/checks/progress.ts";
 import { createQuorum, isQuorumOf } from "../../../simulator/checks/quorum.ts";
 import { createReach } from "../../../simulator/checks/reach.ts";
 import { createStallChecker, stallGraceMs } from "../../../simulator/checks/stall.ts";
+import { createStateSyncChecker } from "../../../simulator/checks/state_synced.ts";
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
@@ -353,4 +354,19 @@ t.test("createDispatcher: every checker gets the facts it asks for, and the verd
     for (const checker of checkers) byAll.push(...[checker.observe(fact)?.detail].filter((detail) => detail !== undefined));
   t.same(byDispatch, byAll);
   t.ok(byAll.length >= 2);
+});
+
+t.test("E30: createStateSyncChecker: only a start from a snapshot above the validator's own blocks counts", async (t) => {
+  const from = (validator: number, height: number) => started(validator, { restoredHeight: height, finalHeight: height });
+  const finalUpTo = (height: number) => saved(1, { finality: [{ height } as never] });
+  const missingAfter = (...facts: readonly Untimed[]) => {
+    const checker = createStateSyncChecker([1]);
+    for (const fact of timed([...start, finalUpTo(3), ...facts])) checker.observe(fact);
+    return checker.finish?.(0)?.validators;
+  };
+  t.same(missingAfter(from(1, 4)), undefined);
+  t.same(missingAfter(started(1), from(1, 2)), undefined, "after a wipe");
+  t.same(missingAfter(from(1, 3)), [1], "its own snapshot");
+  t.same(missingAfter(started(1), finalUpTo(4), from(1, 4)), [1], "it caught up by blocks");
+  t.same(missingAfter(from(2, 4)), [1], "another validator");
 });

@@ -5,7 +5,7 @@ import type { Durable } from "../../../engine/replica/interface.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "../../../simulator/cluster/disk.ts";
 import { type ChainId, Epoch, Height, View } from "../../../types/ids.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
-import { blockHashOf, blockOf, evidenceOf, finalityOf, operationOf } from "../../storage/fixtures.ts";
+import { blockHashOf, blockOf, evidenceOf, finalityOf, operationOf, snapshotOf } from "../../storage/fixtures.ts";
 
 const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
 const votedIn = (view: number): Durable => ({
@@ -102,4 +102,20 @@ test("V4: disk: a power cut, leaves finality that any other save came after", as
   made.crash("lost");
   const opening = made.open();
   t.equal(opening.ok && opening.store.finalHeight, 1);
+});
+
+test("E33: disk: pruned blocks stay gone after a power cut, and an old copy has them again", async (t) => {
+  const made = disk();
+  for (let height = 1; height <= 8; height++) {
+    const blocks = [{ blockHash: blockHashOf(height), block: blockOf(height) }];
+    made.begin({ ...NOTHING, blocks, finality: [finalityOf(height)], operations: [{ ...operationOf(height), openings: [] }] });
+    made.commit();
+  }
+  t.notOk(made.pruneAllBut(2), "there is no snapshot");
+  made.saveSnapshot(snapshotOf(6));
+  t.same([made.pruneAllBut(6), made.pruneAllBut(2), made.pruneAllBut(2)], [false, true, false]);
+  made.crash("lost");
+  t.equal(made.store.oldestHeight, 5);
+  made.rollBack({ saves: 4, hidesCounter: true });
+  t.equal(made.store.oldestHeight, 1);
 });

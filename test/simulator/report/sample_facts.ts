@@ -211,6 +211,7 @@ export const SAMPLE_FACTS: { readonly [Type in FactType]: readonly Fact[] } = {
   signedProposal: [{ type: "signedProposal", atUs: 50, validator: 2, proposal: proposalOf(FIELDS) }],
   saved: [{ type: "saved", atUs: 50, validator: 2, durable: DURABLE }],
   snapshot: [{ type: "snapshot", atUs: 50, validator: 2, height: 64 }],
+  pruned: [{ type: "pruned", atUs: 50, validator: 2, height: 32 }],
   enteredView: [{ type: "enteredView", atUs: 50, validator: 2, view: View.of(13), by: "QC", leader: ValidatorIndex.of(1) }],
   certified: [{ type: "certified", atUs: 50, validator: 2, view: View.of(12), blockHash: hashOf(91) }],
   ordered: [

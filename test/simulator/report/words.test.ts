@@ -25,6 +25,7 @@ const WORDS: { readonly [Type in FactType]: string } = {
   saved:
     "V2 has synced to disk 1 record (view 12), 1 block, finality up to height 7, execution up to height 7, shares of 1 block and 1 of evidence",
   snapshot: "V2 has stored a snapshot of the state after height 64",
+  pruned: "V2 has pruned its blocks below height 32",
   enteredView: "V2 enters view 13 by a QC; V1 leads it",
   certified: "V2 holds block 0000005b5555 of view 12 certified",
   ordered: "V2 has fixed the order of height 7 (block 0000005b5555)",

@@ -106,6 +106,10 @@ const MISTAKES: readonly (readonly [string, string])[] = [
   ],
   ["version: 1\nprotocol: { deltaMsMin: 0 }", "protocol.deltaMsMin: must be a duration from 1ms to 1m in whole milliseconds"],
   ["version: 1\nprotocol: { deltaMsMin: 2000 }", "protocol.deltaMsMin: must not exceed deltaMsMax, which is 1000"],
+  ["version: 1\nexpectStateSync: [1]", "expectStateSync: needs protocol.commonHeightsApart"],
+  ["version: 1\nprotocol: { commonHeightsApart: 8 }\nexpectStateSync: [4]", "expectStateSync[0]: must be below 4"],
+  ["version: 1\nprotocol: { prunes: true }", "protocol.prunes: needs protocol.commonHeightsApart"],
+  ["version: 1\nprotocol: { commonHeightsApart: 8, prunes: true }\nsealing: {}", "protocol.prunes: cannot be used with sealing"],
   [
     "version: 1\nprotocol: { delta: 5 }",
     'protocol: unknown "delta" (did you mean "deltaMsMin" or "deltaMsMax"?); allowed here: deltaMsMin, deltaMsMax',

@@ -77,7 +77,7 @@ t.test("createTraceHash: times above 2^32 µs, all 53 bits count", async (t) => 
 
 t.test("createTraceHash: the samples, one digest on every runtime", async (t) => {
   const hash = createTraceHash();
-  const ofOneSet = ALL_SAMPLES.filter(({ type }) => type !== "epochBegan");
+  const ofOneSet = ALL_SAMPLES.filter(({ type }) => type !== "epochBegan" && type !== "pruned");
   for (const fact of ofOneSet) hash.observe(fact);
   t.equal(hash.count, ofOneSet.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);

@@ -25,6 +25,9 @@ t.test("planProcesses: real nodes get the distances of state sync only from a sc
   const stateSync = { commonHeightsApart: 32, joiningLead: 64 };
   t.same(planOf(quiet({ protocol: { ...quiet().protocol, ...stateSync } })).chaos.stateSync, stateSync);
   t.equal(planOf(quiet()).chaos.stateSync, undefined);
+  const protocol = { ...quiet().protocol, ...stateSync, prunes: true, snapshotBlocks: 32 };
+  t.same(planOf(quiet({ protocol })).chaos.stateSync, { ...stateSync, prunes: true });
+  t.throws(() => planOf(quiet({ protocol: { ...protocol, snapshotBlocks: 8 } })), /protocol: snapshotBlocks/);
 });
 
 t.test("planProcesses: faults, begun and ended by the commands of a live testnet, over at the heal at the latest", async (t) => {

@@ -8,8 +8,10 @@ const TIMING: readonly (keyof Protocol)[] = ["deltaMsMin", "deltaMsMax", "heartb
 
 export const protocolPart: ScenarioPart = {
   obstacles({ protocol }) {
+    // Real nodes take a snapshot at every common height, and simulated ones only if they are told to.
+    const taken = protocol.snapshotBlocks === protocol.commonHeightsApart ? [...TIMING, "snapshotBlocks"] : TIMING;
     const changed = (Object.keys(DEFAULT_PROTOCOL) as (keyof Protocol)[]).filter(
-      (name) => !TIMING.includes(name) && JSON.stringify(protocol[name]) !== JSON.stringify(DEFAULT_PROTOCOL[name]),
+      (name) => !taken.includes(name) && JSON.stringify(protocol[name]) !== JSON.stringify(DEFAULT_PROTOCOL[name]),
     );
     const optional = [
       "answerBytesMax",
@@ -22,6 +24,6 @@ export const protocolPart: ScenarioPart = {
     const only = [...changed, ...optional.filter((name) => protocol[name] !== undefined)];
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
-  chaos: ({ protocol: { commonHeightsApart, joiningLead } }) =>
-    (commonHeightsApart ?? joiningLead) === undefined ? {} : { stateSync: { commonHeightsApart, joiningLead } },
+  chaos: ({ protocol: { commonHeightsApart, joiningLead, prunes } }) =>
+    (commonHeightsApart ?? joiningLead) === undefined ? {} : { stateSync: { commonHeightsApart, joiningLead, ...(prunes && { prunes }) } },
 };

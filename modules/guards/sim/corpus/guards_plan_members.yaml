@@ -24,3 +24,4 @@ faults:
   - { type: wipe, validator: 2, at: 9s, for: 300ms }
 phases: { faultsMs: 12s }
 expect: pass
+expectStateSync: [2]

@@ -22,3 +22,4 @@ faults:
   - { type: kill, validator: 2, at: 4s, for: 4s }
 phases: { faultsMs: 15s }
 expect: pass
+expectStateSync: [2]

@@ -22,3 +22,4 @@ faults:
   - { type: wipe, validator: 2, at: 8s, for: 300ms }
 phases: { faultsMs: 12s }
 expect: pass
+expectStateSync: [2]

@@ -1,4 +1,4 @@
-# Makers and takers trade, sealed, open and in bundles, while validators crash, are cut in two, and one begins anew from a snapshot. What
+# Makers and takers trade, sealed, open and in bundles, while validators crash, are cut in two, and one loses its store. What
 # lies in the markets is conserved, reserves are what open orders need, and no book is crossed, after every block; all state roots are as
 # the model has them.
 # Covers: MC1, MC2, MC3

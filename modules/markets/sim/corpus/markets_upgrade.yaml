@@ -1,5 +1,5 @@
 # Traders and all strategies that game the markets play while a plan upgrades them from version 1 to 2. One validator restarts before the
-# upgrade, one is down during it and executes it late, and one begins anew from a snapshot of version 2. All receipts and state roots are
+# upgrade, one is down during it and executes it late, and one loses its store and executes both versions again. All receipts and state roots are
 # as the model has them.
 # Covers: X72, UP11, MC1, MC2, MC3
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json

@@ -24,3 +24,4 @@ faults:
   - { type: wipe, validator: 2, at: 12s, for: 300ms }
 phases: { faultsMs: 17s }
 expect: pass
+expectStateSync: [2]

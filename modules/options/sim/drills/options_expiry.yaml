@@ -20,3 +20,4 @@ faults:
   - { type: wipe, validator: 2, at: 15s, for: 1s }
 phases: { faultsMs: 24s, settleMsMax: 1m }
 expect: pass
+expectStateSync: [2]

@@ -19,3 +19,4 @@ faults:
   - { type: kill, validator: 2, at: 2s, for: 5s }
 phases: { faultsMs: 11s }
 expect: pass
+expectStateSync: [2]

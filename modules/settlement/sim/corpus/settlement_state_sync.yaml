@@ -19,3 +19,4 @@ faults:
   - { type: kill, validator: 2, at: 1.5s, for: 4s }
 phases: { faultsMs: 8s }
 expect: pass
+expectStateSync: [2]
