@@ -1,5 +1,7 @@
 /** FE16: chooses what a transaction offers. The offer follows a node's advice, which is unverified, and never passes the cap. */
 
+import "./codecs.ts";
+
 import { parseUnits } from "../types/assets/units.ts";
 import { fees } from "../types/fees/fees.ts";
 import { gasOfSlots, weightsOf } from "../types/fees/gas.ts";

@@ -12,7 +12,7 @@ export interface SeriesSettings {
   readonly stepMs: number;
 }
 
-interface Settings<Base> {
+export interface Settings<Base> {
   readonly base: Base | undefined;
   readonly series: SeriesSettings | undefined;
 }
