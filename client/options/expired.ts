@@ -10,10 +10,13 @@ export async function withExpiredSeries(client: Client, catalog: Catalog, number
   const listed = new Map(catalog.markets.map((each) => [each.market, each]));
   const contract = catalog.markets.find(({ isContract }) => isContract);
   if (contract === undefined) return catalog;
+  let minHeight: number | undefined;
   for (const market of new Set(numbers)) {
     const known = listed.get(market);
     if (known !== undefined && !isSettled(known)) continue;
-    const read = await client.use(api).options.events.seriesSettled({ where: { market }, count: 1 });
+    // A node writes a block's events after its state has forgotten the series.
+    minHeight ??= (await client.read((rpc) => rpc.status())).executedHeight;
+    const read = await client.use(api).options.events.seriesSettled({ where: { market }, count: 1 }, { minHeight });
     const terms = read.ok ? read.value.events[0]?.fields : undefined;
     const perpetual = terms && listed.get(terms.perpetual);
     listed.set(market, terms && perpetual ? seriesOf(perpetual, terms) : (known ?? unnamed(contract, market)));

@@ -178,7 +178,7 @@ async function checkFall(t: Test, { clientOf, setMark, sealstone, start, net }: 
 async function checkSettlement(t: Test, { clientOf }: ServedVenue): Promise<void> {
   const [first, second] = [clientOf(0).use(venueKeys), clientOf(TRADER).use(venueKeys)];
   await first.venue.halt(market, FAST);
-  t.match(await first.margin.contract(market), { status: "halted" });
+  for (const { margin } of [first, second]) t.match(await margin.contract(market), { status: "halted" });
   await first.venue.announceSigners({ keys: [first.account, second.account], threshold: 2, guardian: first.account }, FAST);
   await until(async () => (await first.venue.status()).threshold === 2);
   const { announcement } = await first.margin.settleContract({ market, ...FAST });
