@@ -16,6 +16,8 @@ export interface Answer {
 }
 
 const LAST_HEIGHT = 171;
+/** With fewer, a state that was frozen just before can keep the builder from freezing the one that the last header names. */
+const FIRST_SINGLE_HEIGHT = LAST_HEIGHT - 3;
 
 const untilExecuted = (node: LocalNode, height: number): Promise<void> =>
   until(`block ${height} is executed`, async () => (await jsonOf<{ executedHeight: number }>(node, "status")).executedHeight >= height);
@@ -45,7 +47,7 @@ export async function startValidator(t: Test, directory: string): Promise<LocalN
   return validator;
 }
 
-/** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last block by itself,
+/** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last blocks singly,
  *  and then proves the state of the block before the last. */
 export async function startBuilder(t: Test, directory: string, validator: LocalNode): Promise<LocalNode> {
   const file = join(directory, "b0", "config.json");
@@ -53,7 +55,7 @@ export async function startBuilder(t: Test, directory: string, validator: LocalN
   addToJson(file, { checkpoint: "genesis" });
   const starting: Promise<LocalNode> = start(t, file, validator.addresses, async (request) => {
     if (request.type !== "blocks") return request;
-    const before = LAST_HEIGHT - request.fromHeight;
+    const before = FIRST_SINGLE_HEIGHT - request.fromHeight;
     if (before <= 0) await untilExecuted(await starting, request.fromHeight - 1);
     return { ...request, hashes: request.hashes.slice(0, Math.max(1, before)) };
   });
