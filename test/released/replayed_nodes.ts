@@ -16,8 +16,9 @@ export interface Answer {
 }
 
 const LAST_HEIGHT = 171;
-/** With fewer, a state that was frozen just before can keep the builder from freezing the one that the last header names. */
-const FIRST_SINGLE_HEIGHT = LAST_HEIGHT - 3;
+/** Where the builder waits for its execution. It holds one frozen state, and the next block does not yet replace that. So it freezes the state
+ *  two blocks before the one that the last header names, and not the one between. */
+const STOPS = [LAST_HEIGHT - 2, LAST_HEIGHT];
 
 const untilExecuted = (node: LocalNode, height: number): Promise<void> =>
   until(`block ${height} is executed`, async () => (await jsonOf<{ executedHeight: number }>(node, "status")).executedHeight >= height);
@@ -47,7 +48,7 @@ export async function startValidator(t: Test, directory: string): Promise<LocalN
   return validator;
 }
 
-/** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last blocks singly,
+/** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last block by itself,
  *  and then proves the state of the block before the last. */
 export async function startBuilder(t: Test, directory: string, validator: LocalNode): Promise<LocalNode> {
   const file = join(directory, "b0", "config.json");
@@ -55,9 +56,10 @@ export async function startBuilder(t: Test, directory: string, validator: LocalN
   addToJson(file, { checkpoint: "genesis" });
   const starting: Promise<LocalNode> = start(t, file, validator.addresses, async (request) => {
     if (request.type !== "blocks") return request;
-    const before = FIRST_SINGLE_HEIGHT - request.fromHeight;
-    if (before <= 0) await untilExecuted(await starting, request.fromHeight - 1);
-    return { ...request, hashes: request.hashes.slice(0, Math.max(1, before)) };
+    const { fromHeight } = request;
+    if (STOPS.includes(fromHeight)) await untilExecuted(await starting, fromHeight - 1);
+    const end = STOPS.find((stop) => stop > fromHeight) ?? fromHeight + 1;
+    return { ...request, hashes: request.hashes.slice(0, end - fromHeight) };
   });
   await untilExecuted(await starting, LAST_HEIGHT);
   return starting;
