@@ -99,7 +99,7 @@ export function createFollowers(options: {
       height <= executedHeight &&
       height < next + HEIGHTS_MAX &&
       characters < CHARACTERS_MAX &&
-      performance.now() - startMs < STEP_MS
+      (height === next || performance.now() - startMs < STEP_MS)
     ) {
       const found = source.eventsAt(height, filter);
       if (found === undefined) break;
@@ -109,7 +109,8 @@ export function createFollowers(options: {
     }
     const upTo = filter.types.includes("block") ? undefined : Height.previous(height);
     const write = { bytes: events.length === 0 ? undefined : format.encode(events, upTo), next: height };
-    if (key !== undefined) writes.set(key, write);
+    // A kept write that made no progress would hold its followers until the next block.
+    if (key !== undefined && height > next) writes.set(key, write);
     return write;
   }
 
