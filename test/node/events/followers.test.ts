@@ -28,3 +28,20 @@ t.test("createFollowers: writes that cost nothing until the turn ends, only a fe
   });
   t.ok(inTurnMax <= 32, `${inTurnMax} writes in one turn`);
 });
+
+t.test("createFollowers: a follower of a halted chain is served even if every step runs out of time", async (t) => {
+  let nowMs = performance.now();
+  performance.now = () => (nowMs += 5);
+  t.teardown(() => Reflect.deleteProperty(performance, "now"));
+  const first = Height.of(1);
+  const followers = createFollowers({
+    source: { eventsAt: (height) => [{ type: "block", height, json: "{}" }] },
+    heights: () => ({ executedHeight: first, oldestHeight: first }),
+  });
+  const filter = { types: ["block"], account: undefined, filters: [], after: undefined } as const;
+  const sent = await new Promise((resolve) => {
+    const connection = { isReady: true, write: () => resolve("events"), keepAlive: () => resolve("nothing"), end: () => resolve("end") };
+    t.teardown(followers.add({ from: first, filter, format: STREAM_FORMAT, connection }).leave);
+  });
+  t.equal(sent, "events");
+});
