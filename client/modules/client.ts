@@ -10,6 +10,7 @@ import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
+import type { CallRoute } from "../route_caller.ts";
 import type { Rpc } from "../rpc.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
@@ -46,7 +47,7 @@ export interface Client {
   /** The chain id, and the genesis that hashes to it. */
   chain(): Promise<GenesisAnswer>;
   /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word. */
-  read<Value>(request: (rpc: Rpc) => Promise<Answer<Value>>, options?: ReadOptions): Promise<Value>;
+  read<Value>(request: (rpc: Rpc, call: CallRoute) => Promise<Answer<Value>>, options?: ReadOptions): Promise<Value>;
   /** Returns this client with one more member, which has the name of the module or extension. */
   use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
   use<Name extends string, Members>(extension: ClientExtension<Name, Members>): this & { readonly [K in Name]: Members };

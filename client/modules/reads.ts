@@ -6,6 +6,7 @@ import { createLayout } from "../../types/modules/layout.ts";
 import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
+import type { CallRoute } from "../route_caller.ts";
 import type { Rpc } from "../rpc.ts";
 import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
@@ -37,7 +38,7 @@ export async function chainOf({ nodes }: Session): Promise<GenesisAnswer> {
 /** CL15: makes a request at a node that has executed `minHeight`. Throws ClientError. */
 export async function readRpc<Value>(
   session: Session,
-  request: (rpc: Rpc) => Promise<Answer<Value>>,
+  request: (rpc: Rpc, call: CallRoute) => Promise<Answer<Value>>,
   options: ReadOptions = {},
 ): Promise<Value> {
   const { nodes, executedHeights, writtenHeight } = session;
@@ -49,7 +50,7 @@ export async function readRpc<Value>(
       executedHeights.set(node, status.value.executedHeight);
       if (status.value.executedHeight < minHeight) return fail("behind");
     }
-    const answer = await request(node.rpc);
+    const answer = await request(node.rpc, node.call);
     return answer.ok ? answer : unanswered(answer.failure);
   }, signal);
   return orThrow(result, { what: "The request failed" }).value;

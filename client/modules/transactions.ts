@@ -1,6 +1,7 @@
 /** Turns operations of modules into the slots of one transaction. */
 
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { meantHint } from "../../types/near.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
@@ -40,8 +41,7 @@ function slotsOf({ api, name, input }: ModuleOperation): Operation[] | Failure {
   if (layout === undefined) return fail("badInput", `The module "${api.name}" has no operation "${name}".`);
   const failure = checkInput(layout, input);
   if (failure !== undefined) return failure;
-  const payload = new Uint8Array(layout.bytes);
-  layout.encode(input as Values, payload, 0);
+  const payload = encodePayload(layout, input as Values);
   return encodeLongOperation({ module: api.id, operation: layout.number, payload });
 }
 

@@ -141,7 +141,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
   readonly bank: ObjectBank & WordBank & HolderBank;
-  readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>) => void };
+  /** MK26: the attachment reaches the module's node part as it is, so do not change it afterwards. */
+  readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>, attachment?: Uint8Array) => void };
   readonly emitWords: { readonly [K in keyof A["events"]]: (words: Uint32Array, at: number) => void };
   /** From the plan that activated this version. */
   readonly parameters: ValuesOf<A["parameters"]>;

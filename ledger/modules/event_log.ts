@@ -22,6 +22,8 @@ export class EventLog implements Undoable {
   readonly #heads = new NodeList();
   readonly #ends = new NodeList();
   readonly #transactions: (TransactionHash | undefined)[] = [];
+  /** MK26, by the position of the event. */
+  readonly #attachments: (Uint8Array | undefined)[] = [];
   #payloads: Uint8Array = new Uint8Array(4_096);
 
   constructor(undo: UndoLog, frame: Frame) {
@@ -30,7 +32,7 @@ export class EventLog implements Undoable {
   }
 
   /** Appends the event that stands in the buffer of `event`. */
-  emit({ id, version }: ModuleApi, event: LayoutWords): void {
+  emit({ id, version }: ModuleApi, event: LayoutWords, attachment?: Uint8Array): void {
     const frame = this.#frame;
     const { number, bytes } = event.layout;
     frame.spendToWrite(1 + Math.floor(bytes / RECORD_BYTES));
@@ -45,12 +47,14 @@ export class EventLog implements Undoable {
     this.#heads.push(id | (number << 8) | (version << 16));
     this.#ends.push(start + bytes);
     this.#transactions[count] = frame.transaction;
+    this.#attachments[count] = attachment;
     this.#undo.saveAction(this, 0, count);
   }
 
   undo(_: number, count: number): void {
     this.#heads.count = count;
     this.#ends.count = count;
+    this.#attachments.length = count;
   }
 
   /** The block's events, in order. The log is empty afterwards. */
@@ -62,6 +66,7 @@ export class EventLog implements Undoable {
       event: (head >>> 8) & 0xff,
       transaction: this.#transactions[index],
       payload: payloads.subarray(this.#startOf(index), this.#ends.items[index]),
+      ...(this.#attachments[index] && { attachment: this.#attachments[index] }),
     }));
     this.undo(0, 0);
     return events;

@@ -63,7 +63,8 @@ export class LayoutWords {
   /** Would `layout.decode` accept the bytes at the start of `source`? Allocates only for text and bytes. */
   isCanonical(source: Uint8Array): boolean {
     const maxima = this.#maxima;
-    for (let index = 0; index < this.layout.bytes; index++) if ((source[index] as number) > (maxima[index] as number)) return false;
+    const { bytes, trailingAt: end = bytes } = this.layout;
+    for (let index = 0; index < end; index++) if ((source[index] as number) > (maxima[index] as number)) return false;
     for (const { field, offset } of this.#sized) if (field.decode(source, offset) === undefined) return false;
     return true;
   }

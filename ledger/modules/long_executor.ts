@@ -1,6 +1,7 @@
 /** Turns the slots of kinds 128 and 129 in the transaction reader into calls of a handler or of the kernel's plan operation (MK1 to MK4). */
 
 import type { TransactionHash } from "../../types/ids.ts";
+import { payloadBytesOf } from "../../types/modules/layout.ts";
 import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
@@ -12,6 +13,7 @@ import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { Upgrades } from "../upgrades/upgrades.ts";
 import type { PendingOperation } from "./interface.ts";
+import type { LayoutWords } from "./layout_words.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
 /** MK20, CS5: a transaction that is only asked about has not been hashed. */
@@ -71,7 +73,7 @@ export class LongExecutor {
     if (instance === undefined) return MODULE_CODES.moduleInactive;
     const operation = instance.operations[number];
     if (operation === undefined) return MODULE_CODES.unknownOperation;
-    if (length !== operation.input.layout.bytes || !operation.input.isCanonical(this.#payload)) return MODULE_CODES.malformedArguments;
+    if (!this.#isPayloadOf(operation.input, length)) return MODULE_CODES.malformedArguments;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
   }
@@ -93,8 +95,7 @@ export class LongExecutor {
     const operation = this.runtime.instanceOf(id)?.operations[number];
     if (operation?.urgent === undefined) return undefined;
     this.#clearPayload((end - first) * OPERATION_BYTES);
-    const { input } = operation;
-    if (gatherPayload(slots, at, end - first, this.#payload) !== input.layout.bytes || !input.isCanonical(this.#payload)) return undefined;
+    if (!this.#isPayloadOf(operation.input, gatherPayload(slots, at, end - first, this.#payload))) return undefined;
     if (this.runtime.hasAdmit && this.#admit(LONG_KINDS.head, id, number, UNHASHED) !== 0) return undefined;
     return this.runtime.claimOf(operation.urgent, this.#payloadWords, UNHASHED);
   }
@@ -102,6 +103,10 @@ export class LongExecutor {
   /** MK20: whether a hook `admit` would refuse the one-slot operation at word `at`. */
   isSlotVetoed(at: number): boolean {
     return this.runtime.hasAdmit && this.admitSlot(at, UNHASHED) !== 0;
+  }
+
+  #isPayloadOf(input: LayoutWords, length: number): boolean {
+    return length === payloadBytesOf(input.layout, this.#payload) && input.isCanonical(this.#payload);
   }
 
   /** MK2: a handler or hook that reads behind its payload sees zeros. What an earlier payload left there differs between nodes,

@@ -153,13 +153,13 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
 }
 
 function emittersOf(api: ModuleApi, { events }: Environment): Pick<ModuleContext, "emit" | "emitWords"> {
-  const emit: Record<string, (event: Values) => void> = {};
+  const emit: Record<string, (event: Values, attachment?: Uint8Array) => void> = {};
   const emitWords: Record<string, (words: Uint32Array, at: number) => void> = {};
   for (const layout of Object.values(api.events)) {
     const buffer = new LayoutWords(layout, `the event ${layout.name}`);
-    emit[layout.name] = (event) => {
+    emit[layout.name] = (event, attachment) => {
       buffer.encode(event);
-      events.emit(api, buffer);
+      events.emit(api, buffer, attachment instanceof Uint8Array ? attachment : undefined);
     };
     emitWords[layout.name] = (words, at) => {
       buffer.load(words, at);

@@ -4,6 +4,7 @@ import type { ExecutionResult } from "../../types/application.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { ssz } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import { decodePayload } from "../../types/modules/layout.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
@@ -174,7 +175,7 @@ export class ModuleRuntime implements DeclaredModules {
     if (instance === undefined) return MODULE_CODES.moduleInactive;
     const layout = instance.operations[operation]?.input.layout;
     if (layout === undefined) return MODULE_CODES.unknownOperation;
-    return payload.length === layout.bytes && layout.decode(payload, 0) !== undefined ? 0 : MODULE_CODES.malformedArguments;
+    return decodePayload(layout, payload) !== undefined ? 0 : MODULE_CODES.malformedArguments;
   }
 
   /** Returns 0, or the code with which the operation fails. */

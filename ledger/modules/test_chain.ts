@@ -12,7 +12,7 @@ import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
-import { createLayout } from "../../types/modules/layout.ts";
+import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
@@ -150,8 +150,7 @@ class Run {
     const { api } = this.module;
     const error = layout.check(input);
     if (error !== undefined) throw new TypeError(`${api.name}.${layout.name}: ${error}`);
-    const payload = new Uint8Array(layout.bytes);
-    layout.encode(input, payload, 0);
+    const payload = encodePayload(layout, input);
     return this.send(sender, encodeLongOperation({ module: api.id, operation: layout.number, payload }));
   }
 

@@ -6,6 +6,7 @@ import { sha256 } from "../../crypto/hashes.ts";
 import type { PendingOperation, WorkBounds } from "../../ledger/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
+import { decodePayload } from "../../types/modules/layout.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
@@ -120,8 +121,7 @@ export class KernelModel {
     if (module === undefined) return this.#count(INVALID, MODULE_CODES.moduleInactive);
     const layout = Object.values(module.api.operations)[long.operation];
     if (layout === undefined) return this.#count(INVALID, MODULE_CODES.unknownOperation);
-    const isCanonical = long.payload.length === layout.bytes && layout.decode(long.payload, 0) !== undefined;
-    if (!isCanonical) return this.#count(INVALID, MODULE_CODES.malformedArguments);
+    if (decodePayload(layout, long.payload) === undefined) return this.#count(INVALID, MODULE_CODES.malformedArguments);
     const name = `${module.api.name}.${layout.name}`;
     const words = wordsOfBytes(long.payload);
     const veto = this.#admit({ kind: HEAD, module: long.module, operation: long.operation, words, at: 0 }, context.sender);

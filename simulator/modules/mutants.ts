@@ -21,7 +21,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "arguments-not-canonical",
     rule: "MK4",
     file: "ledger/modules/long_executor.ts",
-    find: "length !== operation.input.layout.bytes || ",
+    find: "length === payloadBytesOf(input.layout, this.#payload) && ",
     replace: "",
     what: "A payload of the wrong length reaches the handler.",
     scenario: "modules_upgrade",

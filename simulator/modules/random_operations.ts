@@ -2,6 +2,7 @@
  *  must reject. Predicts nothing. */
 
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation, LONG_KINDS, type LongOperation } from "../../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -27,8 +28,7 @@ export function createOperationDrawer(source: ValueSource): OperationDrawer {
 
   function drawLong(api: ModuleApi, sender: string | undefined): LongOperation {
     const layout = stream.pick(Object.values(api.operations));
-    const payload = new Uint8Array(layout.bytes);
-    layout.encode(drawValues(layout, sender), payload, 0);
+    const payload = encodePayload(layout, drawValues(layout, sender));
     return { module: api.id, operation: layout.number, payload };
   }
 

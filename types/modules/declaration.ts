@@ -1,6 +1,7 @@
 /** `defineModule`: the one declaration of a module, from which its bytes, routes, client and commands are derived.
  *  Numbers follow the order of declaration, so a later version adds operations, tables, events and errors only at the end. */
 
+import { isTrailing } from "../schema/fields.ts";
 import type { Shape } from "../schema/index.ts";
 import { encodeUtf8 } from "../schema/utf8.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
@@ -161,7 +162,7 @@ function canonicalBytes(api: Omit<ModuleApi, "bytes">): Uint8Array {
   const fieldsOf = ({ fields }: Layout): unknown[] =>
     Object.entries(fields).map(([name, { kind }]) => {
       const detail = "bytesMax" in kind ? kind.bytesMax : "values" in kind ? kind.values : 0;
-      return [name, kind.type, detail, kind.isIndexed === true];
+      return [name, isTrailing({ kind }) ? "trailingBytes" : kind.type, detail, kind.isIndexed === true];
     });
   const layoutsOf = (layouts: Named<Layout>): unknown[] => Object.values(layouts).map((layout) => [layout.name, fieldsOf(layout)]);
   const tables = Object.values(api.tables).map(({ name, key, value, depth, ordered }) => [

@@ -1,7 +1,8 @@
 /** Finds the mistakes in a declaration. It trusts no types, since a declaration may be written in JavaScript or come from a node. */
 
 import { meantHint } from "../near.ts";
-import { fieldOfKind } from "../schema/index.ts";
+import { isTrailing } from "../schema/fields.ts";
+import { type Field, fieldOfKind } from "../schema/index.ts";
 import { bytesOfFields, type Fields } from "./layout.ts";
 import * as limits from "./limits.ts";
 
@@ -66,7 +67,7 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
     entriesOf(declaration[name] ?? {}, countMax, reserved, name, report);
   for (const [place, table] of section("tables", limits.TABLES_MAX, MODULE_CLIENT_NAMES)) checkTable(table, place, report);
   for (const [place, fields] of section("operations", limits.OPERATIONS_MAX, MODULE_CLIENT_NAMES))
-    checkFields(fields, limits.OPERATION_BYTES_MAX, place, report);
+    checkFields(fields, limits.OPERATION_BYTES_MAX, place, report, { isOperation: true });
   for (const [place, fields] of section("events", limits.EVENTS_MAX)) checkFields(fields, limits.EVENT_BYTES_MAX, place, report);
   for (const [place, advice] of section("errors", limits.ERRORS_MAX, RESULT_NAMES)) checkAdvice(advice, place, report);
   for (const [place, query] of section("queries", limits.QUERIES_MAX, MODULE_CLIENT_NAMES)) checkQuery(query, place, report);
@@ -104,11 +105,13 @@ function entriesOf(value: unknown, countMax: number, reserved: readonly string[]
   return entries.map(([name, entry]) => [`${place}.${name}`, entry]);
 }
 
-function checkFields(fields: unknown, bytesMax: number, place: string, report: Report): void {
+function checkFields(fields: unknown, bytesMax: number, place: string, report: Report, { isOperation } = { isOperation: false }): void {
   const entries = entriesOf(fields, limits.FIELDS_MAX, [], place, report);
   const wrong = entries.filter(([, field]) => !isField(field));
   for (const [at, value] of wrong) report(at, whyNoField(value));
   if (entries.length === 0 || wrong.length > 0) return;
+  for (const [at, field] of isOperation ? entries.slice(0, -1) : entries)
+    if (isTrailing(field as Field<unknown>)) report(at, "t.trailingBytes(n) can only be the last field of an operation; use t.bytes(n)");
   const bytes = bytesOfFields(fields as Fields);
   if (bytes > bytesMax)
     report(place, `takes ${bytes} bytes, and at most ${bytesMax} are allowed; use shorter fields, or a t.hash of the data`);

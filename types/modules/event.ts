@@ -12,6 +12,8 @@ export interface ModuleEvent {
   /** Undefined if a hook emitted it. */
   readonly transaction: TransactionHash | undefined;
   readonly payload: Uint8Array;
+  /** MK26: bytes for the module's node part. No root covers them. */
+  readonly attachment?: Uint8Array;
 }
 
 /** MK8: a handler or hook threw, or a hook was rolled back. It is no part of the state, and differs between runtimes. */

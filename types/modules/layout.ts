@@ -1,6 +1,7 @@
 /** The bytes of a group of fields: an operation, an event, a table's key or value, or a module's parameters.
  *  Fields follow in the order of declaration. A field of four bytes or more starts on a word boundary, and padding is zero. */
 
+import { isTrailing, trailingEndOf } from "../schema/fields.ts";
 import { type Field, type Infer, type ObjectSchema, t } from "../schema/index.ts";
 
 export type Fields = Readonly<Record<string, Field<unknown>>>;
@@ -19,6 +20,8 @@ export interface Layout<F extends Fields = Fields> {
   readonly bytes: number;
   /** `bytes`, rounded up to whole 32-bit words. */
   readonly words: number;
+  /** MK26: the offset of the last field, if that is a trailing one. */
+  readonly trailingAt: number | undefined;
   /** The JSON form of the object. */
   readonly schema: ObjectSchema<F>;
   /** Undefined if the value can be encoded, otherwise the field that is wrong and why. Unknown fields are ignored. */
@@ -39,6 +42,7 @@ interface Placed {
 
 export function createLayout<F extends Fields>(name: string, number: number, fields: F): Layout<F> {
   const { placed, bytes } = place(fields);
+  const last = placed.at(-1);
   return {
     name,
     number,
@@ -46,6 +50,7 @@ export function createLayout<F extends Fields>(name: string, number: number, fie
     offsets: Object.fromEntries(placed.map((each) => [each.name, each.offset])) as Layout<F>["offsets"],
     bytes,
     words: Math.ceil(bytes / 4),
+    trailingAt: last !== undefined && isTrailing(last.field) ? last.offset : undefined,
     schema: t.object(fields),
     check(value) {
       if (typeof value !== "object" || value === null) return `expected an object { ${Object.keys(fields).join(", ")} }`;
@@ -73,6 +78,21 @@ export function createLayout<F extends Fields>(name: string, number: number, fie
     },
   };
 }
+
+/** MK26: the length of the operation's payload that begins with these bytes. */
+export const payloadBytesOf = ({ bytes, trailingAt }: Layout, source: Uint8Array): number =>
+  trailingAt === undefined ? bytes : trailingEndOf(source, trailingAt);
+
+/** The payload of an operation. Asserts that the value passes `check`. */
+export function encodePayload(layout: Layout, value: Values): Uint8Array {
+  const payload = new Uint8Array(layout.bytes);
+  layout.encode(value, payload, 0);
+  return payload.subarray(0, payloadBytesOf(layout, payload));
+}
+
+/** Undefined if `encodePayload` would never return these bytes. */
+export const decodePayload = (layout: Layout, payload: Uint8Array): Values | undefined =>
+  payload.length === payloadBytesOf(layout, payload) ? layout.decode(payload, 0) : undefined;
 
 /** The size that a layout of these fields has. */
 export const bytesOfFields = (fields: Fields): number => place(fields).bytes;

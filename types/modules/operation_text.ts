@@ -2,6 +2,7 @@
 
 import type { AccountId } from "../ids.ts";
 import type { ModuleApi } from "./declaration.ts";
+import { decodePayload } from "./layout.ts";
 import type { LongOperation } from "./long_operation.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "./upgrade_plan.ts";
 
@@ -22,7 +23,7 @@ export function describeLongOperation(
   if (module === KERNEL_ID) return operation === SUBMIT_PLAN ? describePlan(payload) : undefined;
   for (const api of apis) {
     const layout = api.id === module ? Object.values(api.operations)[operation] : undefined;
-    const values = layout?.bytes === payload.length ? layout.decode(payload, 0) : undefined;
+    const values = layout && decodePayload(layout, payload);
     if (layout === undefined || values === undefined) continue;
     const accounts = Object.entries(layout.fields).flatMap(([name, { kind }]) =>
       kind.type === "account" ? [values[name] as AccountId] : [],

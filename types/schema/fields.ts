@@ -11,7 +11,7 @@ import { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 /** A field as plain data. `fieldOfKind` is the inverse. */
 export type FieldKind = { readonly isIndexed?: true } & (
   | { readonly type: "bool" | "u8" | "u16" | "u32" | "u64" | "u128" | "account" | "hash" }
-  | { readonly type: "text" | "bytes"; readonly bytesMax: number }
+  | { readonly type: "text" | "bytes"; readonly bytesMax: number; readonly isTrailing?: true }
   | { readonly type: "enum"; readonly values: readonly string[] }
 );
 
@@ -139,6 +139,30 @@ export function bytes(bytesMax: number): Field<Uint8Array> {
   return padded(hex(bytesMax), { type: "bytes", bytesMax }, (value) => value, copy);
 }
 
+const TRAILING_PREFIX_BYTES = 2;
+
+/** MK26: at most `bytesMax` bytes, as the last field of an operation. The operation ends with them, so it pays only for those it has. */
+export function trailingBytes(bytesMax: number): Field<Uint8Array> {
+  if (!isBound(bytesMax)) throw new RangeError(`t.trailingBytes(${bytesMax}): give the most bytes it may hold, from 1 to ${FIELD_BYTES_MAX}`);
+  const size = TRAILING_PREFIX_BYTES + bytesMax;
+  const encode: Encode<Uint8Array> = (value, target, at) => {
+    writeInteger(value.length, target, at, TRAILING_PREFIX_BYTES);
+    target.set(value, at + TRAILING_PREFIX_BYTES);
+    target.fill(0, at + TRAILING_PREFIX_BYTES + value.length, at + size);
+  };
+  const decode: Decode<Uint8Array> = (source, at) => {
+    const end = trailingEndOf(source, at);
+    return end <= Math.min(source.length, at + size) ? new Uint8Array(source.subarray(at + TRAILING_PREFIX_BYTES, end)) : undefined;
+  };
+  return { ...createField(hex(bytesMax), { type: "bytes", bytesMax, isTrailing: true }, size, encode, decode), decode };
+}
+
+/** Where the content of the trailing field at `at` ends. Bytes behind the source count as zero. */
+export const trailingEndOf = (source: Uint8Array, at: number): number =>
+  at + TRAILING_PREFIX_BYTES + (source[at] ?? 0) + 256 * (source[at + 1] ?? 0);
+
+export const isTrailing = ({ kind }: Pick<Field<unknown>, "kind">): boolean => "isTrailing" in kind && kind.isTrailing === true;
+
 function areEnumValues(values: unknown): values is readonly string[] {
   if (!Array.isArray(values) || values.length === 0 || values.length > ENUM_VALUES_MAX) return false;
   const name = text(ENUM_NAME_BYTES_MAX);
@@ -160,10 +184,10 @@ export function indexed<T>(field: Field<T>): Field<T> {
 
 /** The field that a `kind` describes, or undefined if the JSON is no valid kind. Never throws. */
 export function fieldOfKind(json: unknown): Field<unknown> | undefined {
-  const { type, bytesMax, values, isIndexed } = Object(json) as Readonly<Record<string, unknown>>;
+  const { type, bytesMax, values, isIndexed, isTrailing: isLast } = Object(json) as Readonly<Record<string, unknown>>;
   let field: Field<unknown> | undefined = [bool, u8, u16, u32, u64, u128, account, hash].find(({ kind }) => kind.type === type);
   if (type === "text" && isBound(bytesMax)) field = text(bytesMax);
-  if (type === "bytes" && isBound(bytesMax)) field = bytes(bytesMax);
+  if (type === "bytes" && isBound(bytesMax)) field = isLast === true ? trailingBytes(bytesMax) : bytes(bytesMax);
   if (type === "enum" && areEnumValues(values)) field = enumeration(...values);
   return field !== undefined && isIndexed === true ? indexed(field) : field;
 }

@@ -1,6 +1,7 @@
 /** An operation of a declared module as the slots of a transaction. */
 
 import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 
@@ -10,7 +11,6 @@ export function slotsOf<A extends ModuleApi, K extends keyof A["operations"] & s
   input: Values<A["operations"][K]["fields"]>,
 ): readonly Operation[] {
   const layout = api.operations[name] as Layout;
-  const payload = new Uint8Array(layout.bytes);
-  layout.encode(input, payload, 0);
+  const payload = encodePayload(layout, input);
   return encodeLongOperation({ module: api.id, operation: layout.number, payload });
 }
