@@ -198,7 +198,7 @@ function eventOf(json: JsonObject): ChainEvent | undefined {
   return event ?? marketChangeOf(json.type, json) ?? depthChangeOf(json);
 }
 
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);

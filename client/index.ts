@@ -141,6 +141,14 @@ export type {
 export type { Balance, BalanceOptions, FaucetOptions, Payment } from "./modules/payments.ts";
 export type { ClientOptions } from "./modules/session.ts";
 export type { WatchedEvent, WatchOptions } from "./modules/watch.ts";
+export {
+  type NamespaceClient,
+  type NamespaceEntry,
+  type NamespaceFollowOptions,
+  type NamespacePart,
+  type NamespaceView,
+  namespace,
+} from "./namespaces/index.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
 export {
   builderRegister,

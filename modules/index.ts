@@ -12,6 +12,7 @@ import { lending } from "./lending/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
+import { namespaces } from "./namespaces/api.ts";
 import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { rent } from "./rent/api.ts";
@@ -123,5 +124,13 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./settlement/sim/index.ts"),
     testnet: () => import("./settlement/sim/testnet/index.ts"),
     commands: () => import("./settlement/commands/index.ts"),
+  },
+  {
+    api: namespaces,
+    state: () => import("./namespaces/state/index.ts"),
+    node: () => import("./namespaces/node/index.ts"),
+    sim: () => import("./namespaces/sim/index.ts"),
+    testnet: () => import("./namespaces/sim/testnet/index.ts"),
+    commands: () => import("./namespaces/commands.ts"),
   },
 ];

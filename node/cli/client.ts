@@ -102,8 +102,10 @@ const EXITS: Readonly<Record<Exclude<FailureCode, "safety" | "crash">, readonly 
     "fundsTooLow",
     "freeTooLow",
     "orderNotFound",
+    "namespaceNotFound",
+    "wrongCursor",
   ],
-  environment: ["generating", "unanswered"],
+  environment: ["generating", "unanswered", "pruned"],
   liveness: ["behind", "stale", "notCertified", "replacedKey", "notRevived"],
 };
 

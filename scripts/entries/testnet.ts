@@ -41,6 +41,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly offers?: number | undefined;
   /** Dividends that an issuer pays, one after another. */
   readonly dividends?: number | undefined;
+  /** Namespaces that get bundles, each with a verifying follower. */
+  readonly namespaces?: number | undefined;
+  /** Their entries in each second. Defaults to 1,000. */
+  readonly entries?: number | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

@@ -1,6 +1,6 @@
 /** The hook by which a module adds its own clients to the workload, in the simulator and in chaos scenarios on real processes. */
 
-import type { AccountId, StoreId } from "../../types/ids.ts";
+import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -38,7 +38,20 @@ export type AskValidator = (node: number, path: string) => Promise<unknown>;
 /** Returns a node's keys and store id with the proof that they belong to `owner`. */
 export type KeyChangeOf = (node: number, owner: AccountId, otherStore?: StoreId) => KeyChange;
 
+/** What the clients of a chaos scenario on real processes know of its nodes. */
+export interface RealNodes {
+  readonly chainId: ChainId;
+  /** The RPC addresses of the validators that serve now. */
+  readonly urls: () => readonly string[];
+  /** Aborts at the end of the run. */
+  readonly signal: AbortSignal;
+  /** Fails the run: a client has accepted something that is not so. */
+  readonly report: (violation: string) => void;
+}
+
 export interface ModuleTraffic {
+  /** On real processes only: runs clients that read over the RPC, until the signal aborts. */
+  readNodes?(nodes: RealNodes): Promise<void>;
   observe?(fact: Fact): void;
   /** Names what the module's clients still wait for, such as "join of member 4". A run fails if anything is left at its end. */
   outstanding?(): readonly string[];

@@ -11,7 +11,7 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
-import type { AskValidator, KeyChangeOf, TrafficHooks } from "./module_traffic.ts";
+import type { AskValidator, KeyChangeOf, RealNodes, TrafficHooks } from "./module_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";
@@ -33,6 +33,8 @@ export interface Workload {
   /** Returns the submissions that are due, in order. */
   due(nowUs: number): readonly Submission[];
   observe(fact: Fact): void;
+  /** Starts the modules' clients that read real nodes. */
+  readNodes(nodes: RealNodes): readonly Promise<void>[];
   /** Submits and tracks a transaction that was made elsewhere. */
   follow(order: Order, atUs: number): void;
   /** Ends the fault phase, possibly early. New transactions stop soon afterwards. */
@@ -119,6 +121,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
     get openCount() {
       return simulatedClient.openCount;
     },
+    readNodes: (nodes) => moduleTraffic.flatMap((each) => each.readNodes?.(nodes) ?? []),
     due: (at) => simulatedClient.due(at),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     noteHeal(atUs) {

@@ -4,6 +4,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -15,7 +16,7 @@ import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
 import type { AskValidator } from "../../simulator/workload/module_traffic.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { readTransaction } from "../../simulator/workload/transaction_bytes.ts";
-import { createWorkload, type Submission } from "../../simulator/workload/workload.ts";
+import { createWorkload, type Submission, type Workload } from "../../simulator/workload/workload.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -39,6 +40,8 @@ export interface Clients {
   readonly openCount: number;
   /** What the modules' clients still wait for. */
   readonly outstanding: readonly string[];
+  /** The first wrong thing that a module's client has read from the nodes, if any. */
+  readonly violation: string | undefined;
   stop(): void;
 }
 
@@ -86,6 +89,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   let finalHeight = 0;
   let isHealed = false;
   let timer: NodeJS.Timeout | undefined;
+  const readers = createReaders(workload, options);
   const hear = (fact: Fact): void => workload.observe({ ...fact, atUs: fact.atUs - startUs });
 
   async function submit({ client, validator, bytes }: Submission): Promise<void> {
@@ -113,6 +117,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   return {
     start() {
       startUs = nowUs();
+      readers.start();
       timer = setInterval(() => {
         for (const fact of reader.read(Number.POSITIVE_INFINITY)) {
           if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
@@ -138,8 +143,12 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get outstanding() {
       return workload.outstanding;
     },
+    get violation() {
+      return readers.violations[0];
+    },
     stop() {
       stopped.abort();
+      readers.stop();
       clearInterval(timer);
       rpc.close();
     },
@@ -156,6 +165,19 @@ function askerOf(rpc: RpcClient, { serving }: ClientsOptions, stopped: AbortSign
       if (response?.status === 200) return JSON.parse(response.text) as unknown;
     }
     return undefined;
+  };
+}
+
+/** The modules' clients that read over the RPC. */
+function createReaders(workload: Workload, { genesis, serving }: ClientsOptions) {
+  const ending = new AbortController();
+  const violations: string[] = [];
+  const report = (violation: string): void => void (violations.length === 0 && violations.push(violation));
+  const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report };
+  return {
+    violations,
+    start: () => void Promise.all(workload.readNodes(nodes)).catch((error: unknown) => report(`A reader failed: ${messageOf(error)}`)),
+    stop: () => ending.abort(),
   };
 }
 

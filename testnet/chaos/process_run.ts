@@ -118,7 +118,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const { findings, ...judged } = audit.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
-    return { ...result, findings: gravestFirst([...findings, ...result.findings]) };
+    return { ...result, findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]) };
   } finally {
     clients?.stop();
     await kept.end();
@@ -221,6 +221,9 @@ export function noRecovery(settleMsMax: number, why: string | null): Finding {
 }
 
 const seenNow = (finding: Finding): Finding => ({ ...finding, timeMs: Date.now() });
+
+const findMisread = ({ violation: detail }: Clients): readonly Finding[] =>
+  detail === undefined ? [] : [{ invariant: "outcomes", kind: "safety", validators: [], detail }];
 
 /** What clients and owners still wait for. */
 function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding[] {

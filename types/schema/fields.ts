@@ -143,7 +143,8 @@ const TRAILING_PREFIX_BYTES = 2;
 
 /** MK26: at most `bytesMax` bytes, as the last field of an operation. The operation ends with them, so it pays only for those it has. */
 export function trailingBytes(bytesMax: number): Field<Uint8Array> {
-  if (!isBound(bytesMax)) throw new RangeError(`t.trailingBytes(${bytesMax}): give the most bytes it may hold, from 1 to ${FIELD_BYTES_MAX}`);
+  if (!isBound(bytesMax))
+    throw new RangeError(`t.trailingBytes(${bytesMax}): give the most bytes it may hold, from 1 to ${FIELD_BYTES_MAX}`);
   const size = TRAILING_PREFIX_BYTES + bytesMax;
   const encode: Encode<Uint8Array> = (value, target, at) => {
     writeInteger(value.length, target, at, TRAILING_PREFIX_BYTES);

@@ -1,0 +1,122 @@
+/** The namespaces, and the newest entries of one of them. All of it is one node's word. */
+
+import { useState } from "preact/hooks";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { bytesText, clockText, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { t } from "../../../types/schema/index.ts";
+import { decodeUtf8 } from "../../../types/schema/utf8.ts";
+
+const [LOGS_MAX, ENTRIES_MAX, PREVIEW_BYTES, EVERY_MS] = [50, 10, 48, 1_000];
+const log = t.object({
+  key: t.object({ name: t.string }),
+  value: t.object({ writer: t.account, count: t.u64, head: t.hash, lastHeight: t.u64 }),
+});
+const LOGS = t.object({ entries: t.list(log, LOGS_MAX), next: t.nullable(t.string) });
+const entry = t.object({ height: t.u64, timeMs: t.u64, sender: t.account, bundleHash: t.hash, data: t.nullable(t.hex(2 ** 16)) });
+const ENTRIES = t.object({ entries: t.list(entry, ENTRIES_MAX) });
+
+const accountLink = (account: string) => <a href={`#/account/${account}`}>{shortHash(account)}</a>;
+const blockLink = (height: number) => <a href={`#/block/${height}`}>{numberText(height)}</a>;
+
+export function Page({ node }: PageProps) {
+  const base = `${node}/v1/modules/namespaces`;
+  const [after, setAfter] = useState<string | undefined>(undefined);
+  const [chosen, setChosen] = useState<string | undefined>(undefined);
+  const page = useAnswer(`${base}/tables/logs?count=${LOGS_MAX}${after === undefined ? "" : `&after=${after}`}`, LOGS.read, EVERY_MS);
+  if (!page) return <p role="status">{page === null ? "The node does not respond." : "Loading…"}</p>;
+  const shown = page.entries.find(({ key }) => key.name === chosen) ?? page.entries[0];
+  return (
+    <>
+      <section class="panel">
+        <h1>Namespaces</h1>
+        <p>
+          Logs that the chain orders for rollups, as this node reports them. <code>sealstone namespace follow</code> verifies them.
+          {shown === undefined && " None is open yet."}
+        </p>
+        <div class="wide" hidden={shown === undefined}>
+          <table>
+            <Head names={["Namespace", "Entries", "Last block", "Writer", "Head"]} />
+            <tbody>
+              {page.entries.map(({ key: { name }, value }) => (
+                <tr key={name}>
+                  <th scope="row">
+                    <button type="button" aria-pressed={name === shown?.key.name} onClick={() => setChosen(name)}>
+                      {name}
+                    </button>
+                  </th>
+                  <td>{numberText(value.count)}</td>
+                  <td>{blockLink(value.lastHeight)}</td>
+                  <td>{/^0+$/.test(value.writer) ? "anybody" : accountLink(value.writer)}</td>
+                  <td>{shortHash(value.head)}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+        {(page.next !== null || after !== undefined) && (
+          <button type="button" onClick={() => setAfter(page.next ?? undefined)}>
+            {page.next === null ? "First page" : "Next page"}
+          </button>
+        )}
+      </section>
+      {shown !== undefined && <Entries key={shown.key.name} base={base} name={shown.key.name} count={shown.value.count} />}
+    </>
+  );
+}
+
+function Entries({ base, name, count }: { readonly base: string; readonly name: string; readonly count: number }) {
+  const from = Math.max(0, count - ENTRIES_MAX);
+  const url = `${base}/entries?name=${encodeURIComponent(name)}&from=${from}&count=${Math.min(count, ENTRIES_MAX)}`;
+  const read = (json: unknown) => ENTRIES.read(json)?.entries.map((each, at) => ({ ...each, index: from + at }));
+  const answer = useAnswer(count === 0 ? undefined : url, read);
+  // The address changes with each new entry, and the rows stay until its response is there.
+  const [last] = useState<{ entries: typeof answer }>({ entries: undefined });
+  if (answer !== undefined) last.entries = answer;
+  return (
+    <section class="panel">
+      <h2>Newest entries of {name}</h2>
+      {count === 0 && <p>It has none yet.</p>}
+      {last.entries === null && <p>This node does not have them. It may have pruned them, or keep no history.</p>}
+      <div class="wide" hidden={!last.entries}>
+        <table>
+          <Head names={["Entry", "Block", "Time", "Sender", "Bundle", "Size", "Data"]} />
+          <tbody>
+            {last.entries?.toReversed().map(({ index, height, timeMs, sender, bundleHash, data }) => (
+              <tr key={index}>
+                <th scope="row">{numberText(index)}</th>
+                <td>{blockLink(height)}</td>
+                <td>{clockText(timeMs)}</td>
+                <td>{accountLink(sender)}</td>
+                <td>{shortHash(bundleHash)}</td>
+                <td>{data && bytesText(data.length)}</td>
+                <td>{data && <code>{previewOf(data)}</code>}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
+
+function Head({ names }: { readonly names: readonly string[] }) {
+  return (
+    <thead>
+      <tr>
+        {names.map((name) => (
+          <th key={name} scope="col">
+            {name}
+          </th>
+        ))}
+      </tr>
+    </thead>
+  );
+}
+
+function previewOf(data: Uint8Array): string {
+  const text = decodeUtf8(data);
+  const whole = text === undefined || /\p{C}/u.test(text) ? `0x${toHex(data.subarray(0, PREVIEW_BYTES))}` : text;
+  return whole.length > PREVIEW_BYTES ? `${whole.slice(0, PREVIEW_BYTES).toWellFormed()}…` : whole;
+}

@@ -1,0 +1,19 @@
+/** The part of namespaces in the simulator: writers, a model, invariants, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namespaces } from "../api.ts";
+import { createFollower } from "./follower.ts";
+import { model } from "./model.ts";
+import { MUTANTS } from "./mutants.ts";
+import { PARAMETERS, startNamespaceTraffic, writersOf } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  directory: import.meta.dirname,
+  parameters: PARAMETERS,
+  model,
+  genesis: (keys) => (namesModule(keys.scenario, namespaces.name) ? { spenders: writersOf(keys) } : undefined),
+  startTraffic: (context) => (namesModule(context.scenario, namespaces.name) ? startNamespaceTraffic(context) : undefined),
+  createFollower,
+  mutants: MUTANTS,
+};

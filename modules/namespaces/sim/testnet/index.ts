@@ -1,0 +1,43 @@
+/** The part of namespaces in a testnet: writers who send bundles, and a verifying follower for each namespace. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+
+export interface NamespaceSettings {
+  readonly count: number;
+  /** In each second, for all namespaces together. */
+  readonly entries: number;
+}
+
+const [NAMESPACES_MAX, ENTRIES_MAX, ENTRIES_DEFAULT, WRITERS] = [32, 20_000, 1_000, 4];
+
+export const testnet: ModuleTestnet<NamespaceSettings> = {
+  options: {
+    namespaces: { type: "string", value: "N", about: `namespaces that get bundles, each with a follower, up to ${NAMESPACES_MAX} (0)` },
+    entries: {
+      type: "string",
+      value: "N",
+      about: `entries of 100 bytes a second in all namespaces, up to ${ENTRIES_MAX} (${ENTRIES_DEFAULT})`,
+    },
+  },
+  help: { example: "sealstone testnet --namespaces 4 --duration 30  # shared sequencing for four rollups" },
+  parameters: { deposit: 1_000_000n },
+  plan(values, { application }) {
+    const count = integerOf(values.namespaces as string | undefined, { name: "--namespaces", min: 0, max: NAMESPACES_MAX, fallback: 0 });
+    const entries = integerOf(values.entries as string | undefined, {
+      name: "--entries",
+      min: 1,
+      max: ENTRIES_MAX,
+      fallback: ENTRIES_DEFAULT,
+    });
+    if (count === 0 && values.entries !== undefined) throw usageFailure("--entries needs --namespaces N");
+    if (count === 0) return undefined;
+    if (application === "null") throw usageFailure("--namespaces needs --application ledger: the null application has no modules");
+    if (values["no-receipts"] === true)
+      throw usageFailure("--no-receipts goes without --namespaces: a chain with modules always certifies results");
+    const traffic = `${entries} entries a second in ${count} namespaces`;
+    return { settings: { count, entries }, accounts: WRITERS, extraAssets: 0, activates: true, offOption: "--namespaces 0", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startNamespaces(settings, context),
+};

@@ -1,0 +1,48 @@
+/** The handlers of namespaces. SQ1 opening. SQ2 each part appends an entry. SQ4 a part that fails takes back those before it. */
+
+import { bundleHashOf, dataHashOf, nextHeadOf } from "../../../crypto/namespace_log.ts";
+import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { ANYBODY, EMPTY_HEAD } from "../../../types/namespaces/namespaces.ts";
+import { decodeParts, isName } from "../../../types/namespaces/parts.ts";
+import { namespaces } from "../api.ts";
+
+type Context = ModuleContext<typeof namespaces>;
+type NewEntry = Omit<ValuesOf<typeof namespaces.events.appended>, "index" | "previous">;
+
+export const state = implement(namespaces, (context) => {
+  const { tables, bank, block, emit, sender, parameters } = context;
+  return {
+    operations: {
+      open: decoded(context, "open", ({ name, writer }) => {
+        if (!isName(name)) return "badName";
+        if (tables.logs.has({ name })) return "nameTaken";
+        bank.take({ amount: parameters.deposit });
+        tables.logs.put({ name }, { owner: sender.id, writer, count: 0, head: EMPTY_HEAD, lastHeight: block.height });
+        emit.opened({ name, owner: sender.id, writer });
+        return "ok";
+      }),
+      sequence: decoded(context, "sequence", (input) => {
+        const parts = decodeParts(input.parts)?.map(({ name, data }) => ({ name, data, dataHash: dataHashOf(data) }));
+        if (parts === undefined) return "badParts";
+        const shared = { sender: sender.id, bundleHash: bundleHashOf(parts) };
+        for (const { name, data, dataHash } of parts) {
+          const result = append(context, { name, dataHash, ...shared }, data);
+          if (result !== "ok") return result;
+        }
+        return "ok";
+      }),
+    },
+    queries: { status: () => ({ deposit: parameters.deposit, namespaces: tables.logs.count }) },
+  };
+});
+
+function append({ tables, block, emit }: Context, entry: NewEntry, data: Uint8Array): "ok" | "namespaceNotFound" | "notWriter" {
+  const { name } = entry;
+  const log = tables.logs.get({ name });
+  if (log === undefined) return "namespaceNotFound";
+  if (log.writer !== ANYBODY && log.writer !== entry.sender) return "notWriter";
+  const head = nextHeadOf(log.head, { ...entry, height: block.height, timeMs: block.timeMs });
+  tables.logs.put({ name }, { ...log, count: log.count + 1, head, lastHeight: block.height });
+  emit.appended({ ...entry, index: log.count, previous: log.head }, data);
+  return "ok";
+}
