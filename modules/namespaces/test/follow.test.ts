@@ -91,7 +91,11 @@ t.test("a validator with namespaces", async (t) => {
       return toNode(url, init);
     };
     const entries = await readAll("long", {}, connect({ fetch: noting }).namespace);
-    t.ok(textsOf(entries).toSorted((left, right) => left - right).every((text, index) => text === sent[index]) && entries.length === 2_080);
+    t.ok(
+      textsOf(entries)
+        .toSorted((left, right) => left - right)
+        .every((text, index) => text === sent[index]) && entries.length === 2_080,
+    );
     t.same(textsOf(entries.slice(0, 2_048)), sent.slice(0, 2_048));
     t.same(asked, ["1080 false", "80 false", "0 true", "80 true", "1080 true", "2074 true"], "the last page has more than 1 MiB");
     const cursorsOf = async (options) => (await readAll("long", options)).map(({ cursor }) => cursor);
@@ -131,7 +135,14 @@ t.test("SQ6: entries are on disk before a snapshot, a replay adds none, and gaps
   const service = startRecorder({ chainId, dataDirectory, store, log: { warn: t.fail } });
   const { appended } = api.events;
   const execute = (height) => {
-    const payload = encodePayload(appended, { name: "a", index: height - 1, sender: hash, dataHash: hash, bundleHash: hash, previous: hash });
+    const payload = encodePayload(appended, {
+      name: "a",
+      index: height - 1,
+      sender: hash,
+      dataHash: hash,
+      bundleHash: hash,
+      previous: hash,
+    });
     const moduleEvents = [{ module: api.id, event: appended.number, payload, attachment: Uint8Array.of(height) }];
     service.onExecuted({ height, timeMs: height }, { moduleEvents });
   };

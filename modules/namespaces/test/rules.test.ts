@@ -16,7 +16,10 @@ import { namespaces } from "../api.ts";
 import { model, modelParts } from "../sim/model.ts";
 import { state } from "../state/index.ts";
 
-const part = (name, data = "") => ({ name, data: typeof data === "number" ? new Uint8Array(data).fill(7) : new TextEncoder().encode(data) });
+const part = (name, data = "") => ({
+  name,
+  data: typeof data === "number" ? new Uint8Array(data).fill(7) : new TextEncoder().encode(data),
+});
 const sha256 = (...pieces) => createHash("sha256").update(Buffer.concat(pieces)).digest();
 
 function openChain(implementation = state) {
@@ -64,7 +67,8 @@ t.test("SQ5: 1 to 16 parts with 48 KiB in all have one encoding, and each pays f
   t.same([send("ada", ...many(16, DATA_BYTES_MAX / 16)), send("ada", part("a", DATA_BYTES_MAX), ...many(15, 0))], ["ok", "ok"]);
   for (const parts of [[], many(17, 0), [part("a", DATA_BYTES_MAX), part("a", 1)], [part("A")]]) t.equal(send("ada", ...parts), "badParts");
   const one = encodeParts([part("a", "x")]);
-  for (const parts of [one.with(47, 1), one.subarray(0, 47), Uint8Array.of(...one, 0)]) t.equal(chain.as("ada").sequence({ parts }), "badParts");
+  for (const parts of [one.with(47, 1), one.subarray(0, 47), Uint8Array.of(...one, 0)])
+    t.equal(chain.as("ada").sequence({ parts }), "badParts");
   const slotsFor = (parts) => slotsOf(namespaces, "sequence", { parts: encodeParts(parts) }).length;
   t.same([many(1, 44), many(1, 45), many(16, 0)].map(slotsFor), [1, 2, 15]);
 });
