@@ -11,6 +11,7 @@ import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/
 import type { AccountId } from "../../../types/ids.ts";
 import { TRANSACTION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { rent } from "../../rent/api.ts";
 import { PriceModel } from "./model.ts";
 
 interface Charge {
@@ -114,10 +115,12 @@ function findPriceError(model: PriceModel, tariff: TariffReading): string | unde
   );
 }
 
-/** Compares debits with fees, for the accounts that have only ever sent open transfers: nothing else can debit those. */
+/** Compares debits with fees, for the accounts that have only ever sent open transfers: nothing else can debit those, but
+ *  rent, which renews an account that is used (CS1). */
 function createDebitCheck(ledger: Ledger) {
   const debits = new Map<string, bigint | "other">();
   return (charges: readonly Charge[], { isExact }: { readonly isExact: boolean }): string | undefined => {
+    if (ledger.modules.active.some(({ api }) => api.name === rent.name)) return undefined;
     for (const [sender, own] of Map.groupBy(charges, ({ transaction }) => transaction.sender)) {
       const before = debits.get(sender);
       const moved = own.map(movedBy);
