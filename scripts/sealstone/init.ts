@@ -4,16 +4,17 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { moduleFile } from "../../node/command/module_file.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { printResult } from "../../node/command/result.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
-import { APPLICATION, BOTS, type Project } from "./init_projects.ts";
+import { APPLICATION, BOTS, type Project, ROLLUP } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
+type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true };
 
 /** In the package, the compiled project lies in `dist/`. */
 const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
@@ -38,8 +39,9 @@ export function addInit(program: Command): void {
     .helpGroup(HELP_GROUPS.develop)
     .description("create a project with an application of your own")
     .option("--bots", "write a market maker and a backstop for perpetuals instead")
-    .action((directory: string | undefined, { json, bots }: { readonly json?: boolean; readonly bots?: true }) => {
-      const result = initProject(directory ?? ".", bots === true ? BOTS : APPLICATION);
+    .addOption(new Option("--rollup", "write a rollup that follows a namespace instead").conflicts("bots"))
+    .action((directory: string | undefined, { json, bots, rollup }: InitChoice) => {
+      const result = initProject(directory ?? ".", (bots && BOTS) ?? (rollup && ROLLUP) ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text, pipe: "text" });
     });

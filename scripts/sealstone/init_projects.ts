@@ -61,3 +61,27 @@ On another chain, set \`SEALSTONE_NODE\` and \`SEALSTONE_SEED\`, and leave out \
 account of its own. Neither strategy is meant to make money as it is.
 `,
 };
+
+export const ROLLUP: Project = {
+  examples: { "rollup.ts": "rollup.ts" },
+  scripts: {
+    check: "tsc",
+    testnet: "sealstone testnet up --module namespaces && sealstone namespace open points --from 0",
+    rollup: "node rollup.ts points",
+  },
+  first: ["testnet", "rollup"],
+  readme: `# A rollup on a Sealstone namespace
+
+\`rollup.ts\` keeps balances of points. The chain orders its transactions, and each copy of the
+program verifies and executes them. It needs Node 24 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm run testnet\` | starts validators and opens the namespace \`points\`, until \`npx sealstone testnet down\` |
+| \`npm run rollup\` | follows the namespace, and resumes from \`points.rollup.json\` |
+| \`npx sealstone namespace send points '{"to":"ACCOUNT","points":5}' --from 1\` | pays 5 points |
+| \`npm run check\` | checks the types |
+
+The guide is \`node_modules/sealstone/docs/build/namespaces.md\`.
+`,
+};

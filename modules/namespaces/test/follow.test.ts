@@ -14,13 +14,14 @@ import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../testnet/parameters.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
+import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { namespaces as api } from "../api.ts";
 import { ENTRY_FILE, EntryFile } from "../node/entry_file.ts";
 import { readPage } from "../node/index.ts";
 import { startRecorder } from "../node/recorder.ts";
 import { createLiar, LIES } from "../sim/liar.ts";
 
-t.setTimeout(240_000);
+t.setTimeout(120_000);
 
 const textsOf = (entries) => entries.map(({ data }) => new TextDecoder().decode(data));
 
@@ -34,7 +35,7 @@ t.test("a validator with namespaces", async (t) => {
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
   const plan = async () => ({ name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(api, { deposit: 5n })] });
   const network = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, plan };
-  const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 100 };
+  const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 100, sealingSuite: SEALING_SUITES.tdh2Ristretto255 };
   const files = await writeNetworkFiles({ directory: temporary(t), ...network, parameters, bls, sealing });
   const { configPath } = files.validators[0];
   let node = await startLocal(t, configPath);
@@ -73,7 +74,7 @@ t.test("a validator with namespaces", async (t) => {
     for (const [name, lie] of Object.entries(LIES)) {
       const liar = createLiar((url) => url.startsWith(other), [lie], toNode);
       const readerOf = (url) => connect({ url, fetch: liar.fetch }).namespace;
-      await t.rejects(readerOf(other).follow("a").next(), { reason: "wrongEntries" }, name);
+      await t.rejects(readerOf(other).follow("a", { isLive: false }).next(), { reason: "wrongEntries" }, name);
       t.same([textsOf(await readAll("a", {}, readerOf([other, honest]))), liar.told], [["sealed", "", "open"], 2], name);
     }
   });
