@@ -82,6 +82,6 @@ program verifies and executes them. It needs Node 24 or later.
 | \`npx sealstone namespace send points '{"to":"ACCOUNT","points":5}' --from 1\` | pays 5 points |
 | \`npm run check\` | checks the types |
 
-The guide is \`node_modules/sealstone/docs/build/namespaces.md\`.
+Anybody can append anything, so treat an invalid entry as void. Compute only from the entries.
 `,
 };

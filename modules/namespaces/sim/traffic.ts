@@ -9,6 +9,7 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { ANYBODY } from "../../../types/namespaces/namespaces.ts";
 import { encodeParts } from "../../../types/namespaces/parts.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { namespaces } from "../api.ts";
 import { BundleTally } from "./bundle_tally.ts";
@@ -36,6 +37,8 @@ export function startNamespaceTraffic(context: TrafficContext): ModuleTraffic {
   const writers = writersOf(context);
   const tally = new BundleTally();
   const readers = { liesTold: 0 };
+  // With congestion fees, the fixed fee is soon too low.
+  const offerFactor = namesModule(scenario, "fees") ? 20 : 1;
   let isRead = false;
 
   function later(afterUs: number, act: (atUs: number) => void): void {
@@ -64,14 +67,10 @@ export function startNamespaceTraffic(context: TrafficContext): ModuleTraffic {
     const onDone = (done: Outcome): void => {
       if (done.type === "final") noteResult({ isAppended: done.operationCodes[0] === 0 });
     };
-    if (sealed?.key === undefined || stream.chance(0.7)) simulatedClient.send({ client, ...compose(traffic, actor, slots), onDone }, atUs);
-    else
-      sealOperations(
-        sealed,
-        slots,
-        { client, actor, fee: feeOf(slots.length), atUs, validator: simulatedClient.pickValidator(atUs) },
-        onDone,
-      );
+    const fee = offerFactor * feeOf(slots.length);
+    if (sealed?.key === undefined || stream.chance(0.7))
+      simulatedClient.send({ client, ...compose(traffic, actor, slots, { feeMax: BigInt(fee) }), onDone }, atUs);
+    else sealOperations(sealed, slots, { client, actor, fee, atUs, validator: simulatedClient.pickValidator(atUs) }, onDone);
   }
 
   for (const name of NAMES) later(0, (atUs) => open(name, atUs));
