@@ -17,7 +17,15 @@ export function scenarioJsonSchema(): string {
       if (required.length > 0) jsonSchema.required = required;
     },
   });
-  return `${layOut(JSON.parse(JSON.stringify({ title: "Sealstone scenario", ...schema }, forEditors)), "")}\n`;
+  const file = JSON.parse(JSON.stringify({ title: "Sealstone scenario", ...schema }, forEditors)) as FileSchema;
+  // A further cluster has the keys of the top level, so it refers to them.
+  const ofCluster = file.properties.clusters.items.properties;
+  for (const key of Object.keys(ofCluster)) ofCluster[key] = { $ref: `#/properties/${key}` };
+  return `${layOut(file, "")}\n`;
+}
+
+interface FileSchema {
+  readonly properties: { readonly clusters: { readonly items: { readonly properties: Record<string, unknown> } } };
 }
 
 /** Editors complete the values of an `enum`, so it keeps only the suggested spelling of each name. A pattern accepts the others. */

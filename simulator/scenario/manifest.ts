@@ -62,6 +62,37 @@ export interface Scenario {
   readonly expect: "pass" | "stall" | "break";
   /** The run fails unless each of these validators completes a state sync. */
   readonly expectStateSync?: readonly number[];
+  /** SC9: clusters 1, 2, ... beside the one that the other fields describe. Drivers read them with `clustersOf`. */
+  readonly clusters?: readonly ClusterPlan[];
+  /** A bridge between clusters 0 and 1, with its clients and relayers. */
+  readonly bridge?: BridgePlan;
+  /** The cluster's number, from 1, in what `clustersOf` returns. No file has it. */
+  readonly cluster?: number;
+}
+
+export type ClusterPlan = Omit<Scenario, "version" | "name" | "seed" | "phases" | "ties" | "clusters" | "bridge" | "cluster">;
+
+/** Cluster 0 is the home of the route's asset, and cluster 1 has its vouchers. */
+export interface BridgePlan {
+  /** Packets per second, both ways together, once the route is open. */
+  readonly perSecond: number;
+  /** Relative shares. `pledge` includes releases. */
+  readonly mix: Readonly<Record<"transfer" | "call" | "pledge", number>>;
+  /** A packet's deadline lies this long after it is sent. */
+  readonly validMs: number;
+  /** The size of the token bucket at each end, in transfers of the greatest amount that the clients send. */
+  readonly bucket: number;
+  readonly relayers: readonly RelayerPlan[];
+  /** From this time a quorum of cluster 1 also signs a second chain, whose packets pay out of home's escrow. */
+  readonly forkAtMs?: number;
+}
+
+export const RELAYER_STRATEGIES = ["honest", "lying"] as const;
+
+export interface RelayerPlan {
+  readonly strategy: (typeof RELAYER_STRATEGIES)[number];
+  /** It is dead for this time, and until the heal at most. */
+  readonly down?: { readonly atMs: number; readonly forMs: number };
 }
 
 /** One-way delays. In `regions`, half the round trip between the validators' regions, plus up to `jitter` of it. */

@@ -5,7 +5,9 @@ import * as z from "zod";
 import { pathText } from "../../node/config/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { modulesSchema } from "../modules/scenario_schema.ts";
+import { bridgeSchema } from "./bridge_schema.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
+import { CLUSTERS_MAX, clusterMistakes, clustersOf } from "./clusters.ts";
 import {
   DEFAULT_BUILDER,
   DEFAULT_MARKETS,
@@ -27,7 +29,9 @@ import { either, integer, listOf, oneOf, real, renamed, strict, tag, text, valid
 import { loadMatrix, ROUND_TRIP_MS_MAX, type TextReader } from "./latency.ts";
 import {
   BUILDER_STRATEGIES,
+  type ClusterPlan,
   type Fault,
+  type Phases,
   type Scenario,
   SEALED_KINDS,
   type SealedKind,
@@ -57,26 +61,46 @@ export function parseScenario(value: unknown, readText?: TextReader): ParsedScen
     return { ok: false, mistakes: parsed.error.issues.map(({ path, message }) => ({ path: pathText(path), message })) };
   }
   const scenario = scenarioOf(parsed.data);
-  const { faults: written = [] } = value as { readonly faults?: readonly unknown[] };
-  const roleEntries = parsed.data.byzantine.flatMap((entry, index) => rolesOf(entry).map(() => index));
-  const mistakes = scenarioMistakes(scenario).flatMap((mistake) => asWritten(mistake, { written, roleEntries }));
+  const entries = [parsed.data, ...(parsed.data.clusters ?? [])];
+  const given = [value as Written, ...((value as Written).clusters ?? [])];
+  const ofClusters = clustersOf(scenario).flatMap((cluster, at) => {
+    const roleEntries = entries[at]?.byzantine.flatMap((entry, index) => rolesOf(entry).map(() => index)) ?? [];
+    return scenarioMistakes(cluster)
+      .flatMap((mistake) => asWritten(mistake, { written: given[at]?.faults ?? [], roleEntries }))
+      .map(({ path, message }) => ({ path: at === 0 ? path : `clusters[${at - 1}].${path}`, message }));
+  });
+  const mistakes = [...ofClusters, ...clusterMistakes(scenario)];
   return mistakes.length === 0 ? { ok: true, scenario } : { ok: false, mistakes };
 }
 
-type CheckedFile = z.output<ReturnType<typeof fileSchema>>;
+interface Written {
+  readonly faults?: readonly unknown[];
+  readonly clusters?: readonly Written[];
+}
 
-function scenarioOf({ $schema: _, validators, weights, protocol, phases: givenPhases, faults, byzantine, ...rest }: CheckedFile): Scenario {
-  const all = weights ?? Array.from({ length: validators ?? DEFAULT_VALIDATORS }, () => 1);
-  const phases = { ...defaultPhases(all.length), ...definedOf(givenPhases) };
-  const byEntry = faults.map((entry) => faultsOf(entry, { validators: all.length, faultsMs: phases.faultsMs }));
+type CheckedFile = z.output<ReturnType<typeof fileSchema>>;
+type CheckedCluster = NonNullable<CheckedFile["clusters"]>[number];
+
+function scenarioOf({ $schema: _, version, name, seed, ties, phases: givenPhases, clusters, bridge, ...first }: CheckedFile): Scenario {
+  const phases = { ...defaultPhases(weightsOf(first).length), ...definedOf(givenPhases) };
+  const others = clusters && { clusters: clusters.map((cluster) => clusterOf(cluster, phases)) };
+  return { version, name, seed, ...clusterOf(first, phases), phases, ties, ...others, ...(bridge && { bridge }) };
+}
+
+const weightsOf = ({ weights, validators }: CheckedCluster): readonly number[] =>
+  weights ?? Array.from({ length: validators ?? DEFAULT_VALIDATORS }, () => 1);
+
+function clusterOf(cluster: CheckedCluster, { faultsMs }: Phases): ClusterPlan {
+  const { validators: _, weights: __, protocol, faults, byzantine, ...rest } = cluster;
+  const weights = weightsOf(cluster);
+  const byEntry = faults.map((entry) => faultsOf(entry, { validators: weights.length, faultsMs }));
   return {
     ...rest,
     // The second directions of `bothWays` come last, so that each fault keeps the index that it has in the file.
     faults: [...byEntry.flatMap((each) => each.slice(0, 1)), ...byEntry.flatMap((each) => each.slice(1))],
     byzantine: byzantine.flatMap(rolesOf),
-    weights: all,
+    weights,
     protocol: { ...DEFAULT_PROTOCOL, ...definedOf(protocol) },
-    phases,
   };
 }
 
@@ -262,57 +286,74 @@ function topologySchema(readText: TextReader) {
   ]);
 }
 
-function fileSchema(readText: TextReader) {
-  return strict(
-    {
-      version: z.literal(1, { error: "must be 1, the version of this format, without quotes" }),
-      name: text(200).default(DEFAULT_NAME).describe("The name in reports."),
-      seed: integer(0, SEED_MAX).default(DEFAULT_SEED).describe("Seeds every random choice of the run."),
-      validators: integer(1, VALIDATORS_MAX).optional().describe("The number of validators, each with weight 1. Default: 4."),
-      weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX })
-        .optional()
-        .describe('The voting weight of each validator, instead of "validators".'),
-      topology: topologySchema(readText)
-        .default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] })
-        .describe("The network delay between validators. Default: 5ms to 15ms."),
-      protocol: protocolSchema
-        .default({})
-        .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax, heartbeatMs and the keys of state sync."),
-      application: z
-        .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
-        .default("ledger")
-        .describe('"null" only orders opaque bytes.'),
-      sealing: sealingSchema.exactOptional().describe("Enables the encrypted mempool. {} gives the defaults."),
-      builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
-        .exactOptional()
-        .describe("Block builders. Faults name them by the indices after those of the validators."),
-      markets: marketsSchema.exactOptional().describe("Opens two order books with four traders."),
-      members: membersSchema.exactOptional().describe("Lets the validator set change."),
-      modules: modulesSchema.exactOptional().describe("Declared modules and their upgrade plans."),
-      workload: workloadSchema.prefault({}).describe("The transactions that clients send."),
-      faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]).describe("What goes wrong, and when."),
-      byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })
-        .default([])
-        .describe("Validators that misbehave for the whole run."),
-      phases: phasesSchema.default({}).describe("How long faults last, and how soon the cluster must recover."),
-      ties: oneOf(["fifo", "shuffle"]).default("fifo").describe("The order of simulated events at the same time."),
-      expect: oneOf(["pass", "stall", "break"])
-        .default("pass")
-        .describe(
-          "pass: all invariants hold. stall: nothing becomes final during the faults. break: agreement breaks, and the offenders are identified.",
-        ),
-      expectStateSync: listOf(integer(0, VALIDATORS_MAX - 1), { what: "validators", min: 1, max: VALIDATORS_MAX })
-        .exactOptional()
-        .describe("The run fails unless each of these validators loads a snapshot from its peers and starts from it."),
-      $schema: z.string({ error: "must be the path of the JSON Schema" }).optional(),
-    },
-    ["$schema"],
-  )
+/** The keys that each cluster has. */
+function clusterShape(readText: TextReader) {
+  return {
+    validators: integer(1, VALIDATORS_MAX).optional().describe("The number of validators, each with weight 1. Default: 4."),
+    weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX })
+      .optional()
+      .describe('The voting weight of each validator, instead of "validators".'),
+    topology: topologySchema(readText)
+      .default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] })
+      .describe("The network delay between validators. Default: 5ms to 15ms."),
+    protocol: protocolSchema
+      .default({})
+      .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax, heartbeatMs and the keys of state sync."),
+    application: z
+      .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
+      .default("ledger")
+      .describe('"null" only orders opaque bytes.'),
+    sealing: sealingSchema.exactOptional().describe("Enables the encrypted mempool. {} gives the defaults."),
+    builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
+      .exactOptional()
+      .describe("Block builders. Faults name them by the indices after those of the validators."),
+    markets: marketsSchema.exactOptional().describe("Opens two order books with four traders."),
+    members: membersSchema.exactOptional().describe("Lets the validator set change."),
+    modules: modulesSchema.exactOptional().describe("Declared modules and their upgrade plans."),
+    workload: workloadSchema.prefault({}).describe("The transactions that clients send."),
+    faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]).describe("What goes wrong, and when."),
+    byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })
+      .default([])
+      .describe("Validators that misbehave for the whole run."),
+    expect: oneOf(["pass", "stall", "break"])
+      .default("pass")
+      .describe(
+        "pass: all invariants hold. stall: nothing becomes final during the faults. break: agreement breaks, and the offenders are identified.",
+      ),
+    expectStateSync: listOf(integer(0, VALIDATORS_MAX - 1), { what: "validators", min: 1, max: VALIDATORS_MAX })
+      .exactOptional()
+      .describe("The run fails unless each of these validators loads a snapshot from its peers and starts from it."),
+  };
+}
+
+function withOneSize<Schema extends z.ZodType<{ readonly validators?: unknown; readonly weights?: unknown }>>(schema: Schema): Schema {
+  return schema
     .refine(({ validators, weights }) => validators === undefined || weights === undefined, {
       error: 'give either "validators" or "weights", not both',
       path: ["validators"],
     })
     .meta({ not: { required: ["validators", "weights"] } });
+}
+
+function fileSchema(readText: TextReader) {
+  const ofCluster = clusterShape(readText);
+  const { expect, expectStateSync, ...before } = ofCluster;
+  const shape = {
+    version: z.literal(1, { error: "must be 1, the version of this format, without quotes" }),
+    name: text(200).default(DEFAULT_NAME).describe("The name in reports."),
+    seed: integer(0, SEED_MAX).default(DEFAULT_SEED).describe("Seeds every random choice of the run."),
+    ...before,
+    phases: phasesSchema.default({}).describe("How long faults last, and how soon the cluster must recover."),
+    ties: oneOf(["fifo", "shuffle"]).default("fifo").describe("The order of simulated events at the same time."),
+    expect,
+    expectStateSync,
+    clusters: listOf(withOneSize(strict(ofCluster)), { what: "further clusters", min: 1, max: CLUSTERS_MAX - 1 })
+      .exactOptional()
+      .describe("Clusters 1, 2 and 3, each a chain of its own. The top level describes cluster 0, and all share its seed and phases."),
+    bridge: bridgeSchema.exactOptional().describe("A bridge between clusters 0 and 1, with clients and relayers. {} gives the defaults."),
+    $schema: z.string({ error: "must be the path of the JSON Schema" }).optional(),
+  };
+  return withOneSize(strict(shape, ["$schema"]));
 }
 
 type Defined<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };

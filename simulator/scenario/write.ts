@@ -15,7 +15,7 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
-import type { ByzantineRole, LatencyMatrix, MembersPlan, Scenario, SealingPlan, Topology, Workload } from "./manifest.ts";
+import type { ByzantineRole, ClusterPlan, LatencyMatrix, MembersPlan, Scenario, SealingPlan, Topology, Workload } from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";
 import { writeFault } from "./write_fault.ts";
 
@@ -31,12 +31,25 @@ type Plain = Record<string, unknown>;
 
 /** The scenario as a file has it: keys in the order of the manifest, without defaults. */
 function briefly(scenario: Scenario): Plain {
-  const { weights, protocol, workload, phases } = scenario;
-  const isEqual = weights.every((weight) => weight === 1);
+  const { expect, expectStateSync, ...first } = clusterOf(scenario);
   return defined({
     version: scenario.version,
     name: unless(scenario.name, DEFAULT_NAME),
     seed: scenario.seed,
+    ...first,
+    phases: unlessEmpty(without({ ...scenario.phases }, { ...defaultPhases(scenario.weights.length) })),
+    ties: unless(scenario.ties, "fifo"),
+    expect,
+    expectStateSync,
+    clusters: scenario.clusters?.map(clusterOf),
+    bridge: scenario.bridge,
+  });
+}
+
+function clusterOf(scenario: ClusterPlan): Plain {
+  const { weights, protocol, workload } = scenario;
+  const isEqual = weights.every((weight) => weight === 1);
+  return defined({
     validators: isEqual ? weights.length : undefined,
     weights: isEqual ? undefined : weights,
     topology: unless(topologyOf(scenario.topology), DEFAULT_TOPOLOGY),
@@ -50,8 +63,6 @@ function briefly(scenario: Scenario): Plain {
     workload: unlessEmpty(workloadOf(workload)),
     faults: unlessEmpty(scenario.faults.map((fault) => writeFault(fault, weights.length))),
     byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),
-    phases: unlessEmpty(without({ ...phases }, { ...defaultPhases(weights.length) })),
-    ties: unless(scenario.ties, "fifo"),
     expect: scenario.expect,
     expectStateSync: scenario.expectStateSync,
   });
@@ -113,6 +124,7 @@ function layOut(contents: Node | null): void {
     const section = pair.value;
     const isList = isSeq(section) && section.items.some((item) => isMap(item));
     if (!isList) section.flow = true;
+    else if (String(pair.key) === "clusters") for (const item of section.items) layOut(item as Node);
     else for (const item of section.items) if (isCollection(item)) item.flow = true;
   }
 }
