@@ -1,0 +1,65 @@
+/** BR15 A book: what one party recorded for one account and one asset. Amounts are in the asset's smallest units. */
+
+import type { AccountId } from "../../../types/ids.ts";
+
+export interface Entry {
+  /** Where a person finds it in its book, such as "line 12". */
+  readonly position: string;
+  /** The book's own name for it, which stays when the book is read again. */
+  readonly id?: string | undefined;
+  readonly timeMs: number;
+  /** The book gives only the day, which begins at `timeMs`. */
+  readonly isWholeDay?: boolean | undefined;
+  /** Positive into the account, negative out of it. */
+  readonly amount: bigint;
+  /** From 1 to 2^53 - 1. */
+  readonly reference?: number | undefined;
+  /** The other account on the chain. */
+  readonly counterparty?: AccountId | undefined;
+  /** Free text of the book's owner. */
+  readonly text?: string | undefined;
+  /** JSON that reports carry as it is. */
+  readonly proof?: unknown;
+}
+
+/** A figure that a book states, and that its own entries do not lead to. */
+export interface Discrepancy {
+  /** The figure, such as "the balance in line 12". */
+  readonly what: string;
+  readonly stated: bigint;
+  readonly computed: bigint;
+}
+
+export interface KnownBook {
+  readonly status: "known";
+  /** For people; never holds a password. */
+  readonly name: string;
+  readonly entries: readonly Entry[];
+  readonly opening?: bigint | undefined;
+  readonly closing?: bigint | undefined;
+  /** The book holds every entry from this time on. Undefined if it holds the account's whole history. */
+  readonly fromMs?: number | undefined;
+  /** The book holds every entry up to this time. */
+  readonly cutOffMs: number;
+  /** Found by the reader between `opening` and `closing`. */
+  readonly discrepancies?: readonly Discrepancy[] | undefined;
+  /** What the reader left out or assumed, as sentences. */
+  readonly notes?: readonly string[] | undefined;
+  /** JSON that reports carry as it is. */
+  readonly proof?: unknown;
+}
+
+/** A book that cannot be read or proven. */
+export interface UnknownBook {
+  readonly status: "unknown";
+  readonly name: string;
+  readonly reason: string;
+}
+
+export type Book = KnownBook | UnknownBook;
+
+export const DAY_MS = 86_400_000;
+/** Ten times the largest book that was measured. */
+export const ENTRIES_MAX = 1_000_000;
+
+export const sumOf = (entries: readonly Entry[]): bigint => entries.reduce((sum, { amount }) => sum + amount, 0n);
