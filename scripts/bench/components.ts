@@ -95,6 +95,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./guards_bench.ts")).benchGuards(),
   },
   {
+    name: "reconcile",
+    about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./reconcile_bench.ts")).benchReconcile(),
+  },
+  {
     name: "auctions",
     about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
     relativeTo: "hash64Us",

@@ -3,9 +3,8 @@
 
 import { Buffer } from "node:buffer";
 import { createRequire } from "node:module";
-import { join } from "node:path";
-import process from "node:process";
-import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { findPeer } from "../../node/command/peers.ts";
 import { assert } from "../../types/assert.ts";
 import { frameOf, type Message, parseTime, SOH, type Violation } from "./message.ts";
 
@@ -83,16 +82,7 @@ const FORMATS: Readonly<Record<string, { test(value: string): boolean }>> = {
 };
 
 /** The library's main file, beside this package or the working directory. Undefined if it is not installed. */
-export function findLibrary(): string | undefined {
-  for (const from of [import.meta.url, join(process.cwd(), "package.json")]) {
-    try {
-      return createRequire(from).resolve("jspurefix");
-    } catch (error) {
-      if (systemCodeOf(error) !== "MODULE_NOT_FOUND") throw error;
-    }
-  }
-  return undefined;
-}
+export const findLibrary = (): string | undefined => findPeer("jspurefix");
 
 /** Throws CommandFailure "environment" if the library is not installed. */
 export async function loadCodec(): Promise<Codec> {

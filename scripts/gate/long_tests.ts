@@ -15,6 +15,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/options/test/cluster.test.ts",
   "modules/options/test/model_comparison.test.ts",
   "modules/oracles/test/rules.test.ts",
+  "modules/statements/test/camt.test.ts",
+  "modules/statements/test/postgres.test.ts",
   "test/simulator/modules/command.test.ts",
   "test/simulator/modules/determinism.test.ts",
   "test/simulator/modules/scenarios.test.ts",

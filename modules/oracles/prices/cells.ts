@@ -18,9 +18,15 @@ const NUMBERS: Readonly<Record<DecimalMark, RegExp>> = {
   ",": /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d+)?$/i,
 };
 
-export function numberOf(cell: string, mark: DecimalMark): number | undefined {
+/** The cell's number with all its digits, a point before the decimals, and no marks between thousands. */
+export function numberTextOf(cell: string, mark: DecimalMark): string | undefined {
   const text = bare(cell);
-  return NUMBERS[mark].test(text) ? Number(text.replaceAll(mark === "." ? "," : ".", "").replace(",", ".")) : undefined;
+  return NUMBERS[mark].test(text) ? text.replaceAll(mark === "." ? "," : ".", "").replace(",", ".") : undefined;
+}
+
+export function numberOf(cell: string, mark: DecimalMark): number | undefined {
+  const text = numberTextOf(cell, mark);
+  return text === undefined ? undefined : Number(text);
 }
 
 export const isNumber = (cell: string): boolean => numberOf(cell, ".") !== undefined || numberOf(cell, ",") !== undefined;
@@ -36,9 +42,9 @@ const CLOCK = /(?:^|[T ,]+)(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?))? ?([ap]m)? ?(
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
 
 /** Spreadsheets count days from the end of 1899. */
-const SERIAL_DAYS = { of1970: 25_569, of2100: 73_051 } as const;
+export const SERIAL_DAYS = { of1970: 25_569, of2100: 73_051 } as const;
 
-type DateOrder = "dayFirst" | "monthFirst";
+export type DateOrder = "dayFirst" | "monthFirst";
 
 export const isDateOrClock = (cell: string): boolean => (dateMsOf(cell, "dayFirst") ?? dateMsOf(cell, "monthFirst")) !== undefined;
 
@@ -69,7 +75,8 @@ function countedMsOf(count: number | undefined, name: string): number | undefine
   return Math.round(count * (count < 1e11 ? least : count < 1e14 ? 1 : count < 1e17 ? 1e-3 : 1e-6));
 }
 
-function dateMsOf(cell: string, order: DateOrder): number | undefined {
+/** A date, a time of day, or both. Without a zone it is in UTC. */
+export function dateMsOf(cell: string, order: DateOrder): number | undefined {
   const clock = CLOCK.exec(cell);
   const date = cell.slice(0, clock?.index);
   const dayMs = date === "" && clock !== null ? 0 : dayMsOf(date, order);

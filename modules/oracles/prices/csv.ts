@@ -10,17 +10,24 @@ export interface CsvRow {
 }
 
 /** A comma is last, because it also stands inside numbers. */
-const SEPARATORS = ["\t", ";", "|", ","] as const;
+export const SEPARATORS = ["\t", ";", "|", ","] as const;
 const SPREADSHEET_ERROR = /^(#[A-Z/0]+[!?]|#N\/?[AV]|#{3,})$/;
 const SAMPLE_LINES = 50;
 
-/** Leaves out empty rows and comments. With `keepsErrors`, a row that begins with a spreadsheet's error is no comment. Throws InputError for
- *  a quote that is not closed. */
+export interface CsvOptions {
+  /** A row that begins with a spreadsheet's error is no comment. */
+  readonly keepsErrors?: boolean;
+  /** No row is a comment. */
+  readonly keepsComments?: boolean;
+  /** Default: the one that most lines have. */
+  readonly separator?: (typeof SEPARATORS)[number];
+}
+
+/** Leaves out empty rows and comments. Throws InputError for a quote that is not closed. */
 export function parseCsv(
   text: string,
-  { keepsErrors } = { keepsErrors: false },
+  { keepsErrors = false, keepsComments = false, separator = separatorOf(text) }: CsvOptions = {},
 ): { readonly separator: string; readonly rows: readonly CsvRow[] } {
-  const separator = separatorOf(text);
   const cell = new RegExp(` *(?:=?"([^"]*(?:""[^"]*)*)" *|([^${separator}\\r\\n]*))([${separator}]|\\r\\n?|\\n|$)`, "y");
   const rows: CsvRow[] = [];
   let cells: string[] = [];
@@ -33,7 +40,7 @@ export function parseCsv(
     if (end === separator) continue;
     while (cells.at(-1) === "") cells.pop();
     const isComment = /^(#|sep=)/.test(cells[0] ?? "") && !(keepsErrors && SPREADSHEET_ERROR.test(cells[0] ?? ""));
-    if (cells.length > 0 && !isComment) rows.push({ line: first, cells });
+    if (cells.length > 0 && (keepsComments || !isComment)) rows.push({ line: first, cells });
     cells = [];
     first = ++line;
   }
@@ -41,7 +48,7 @@ export function parseCsv(
 }
 
 /** The first separator that most lines have outside quotes. */
-function separatorOf(text: string): string {
+function separatorOf(text: string): (typeof SEPARATORS)[number] {
   const lines = text
     .split(/[\r\n]+/, SAMPLE_LINES)
     .map((line) => line.replace(/"[^"]*"/g, "x"))

@@ -16,6 +16,8 @@ export interface Entry {
   readonly reference?: number | undefined;
   /** The other account on the chain. */
   readonly counterparty?: AccountId | undefined;
+  /** The bank says that it undoes an earlier entry. */
+  readonly isReversal?: boolean | undefined;
   /** Free text of the book's owner. */
   readonly text?: string | undefined;
   /** JSON that reports carry as it is. */
@@ -59,7 +61,6 @@ export interface UnknownBook {
 export type Book = KnownBook | UnknownBook;
 
 export const DAY_MS = 86_400_000;
-/** Ten times the largest book that was measured. */
 export const ENTRIES_MAX = 1_000_000;
 
 export const sumOf = (entries: readonly Entry[]): bigint => entries.reduce((sum, { amount }) => sum + amount, 0n);

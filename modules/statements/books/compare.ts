@@ -23,6 +23,8 @@ export interface Comparison {
   readonly graceMs: number;
   /** The number of pairs that agree. */
   readonly matched: number;
+  /** The number of outside entries that their own book reversed. They are no differences. */
+  readonly reversed: number;
   /** The numbers of entries without a partner from before the other book begins. They are no differences. */
   readonly earlier: Sides<number>;
   /** In the order of `BREAK_CLASSES`, and then of time. */
@@ -34,9 +36,9 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
   const { chain, outside } = books;
   const earlier = { chain: 0, outside: 0 };
   if (chain.status === "unknown" || outside.status === "unknown")
-    return { status: "unknown", books, graceMs, matched: 0, earlier, breaks: [], timing: [] };
+    return { status: "unknown", books, graceMs, matched: 0, reversed: 0, earlier, breaks: [], timing: [] };
   const known = { chain, outside };
-  const { agreeing, differing, single, repeated } = match(known, graceMs);
+  const { agreeing, differing, reversed, single, repeated } = match(known, graceMs);
   const [breaks, timing]: [Difference[], Difference[]] = [[], []];
   const add = (name: BreakClass, entries: Partial<Sides<Entry>>, { isDue }: { readonly isDue: boolean }): void => {
     if (isDue) breaks.push({ class: name, ...entries });
@@ -70,6 +72,7 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
     books,
     graceMs,
     matched: agreeing.length,
+    reversed,
     earlier,
     breaks: ordered,
     timing,

@@ -9,6 +9,8 @@ export interface Matching {
   readonly agreeing: readonly Sides<Entry>[];
   /** Of one reference and direction, with another amount or counterparty. */
   readonly differing: readonly Sides<Entry>[];
+  /** The number of outside entries that were reversed, where the chain has neither them nor their reversals. */
+  readonly reversed: number;
   /** In order of time. */
   readonly single: Sides<readonly Entry[]>;
   /** Those of `single` that repeat the reference and the amount of another entry of their book. */
@@ -45,7 +47,27 @@ export function match(books: Sides<KnownBook>, graceMs: number): Matching {
       const byAmount = only((entry, side) => (entry.reference !== undefined) === (side === referenced))(({ amount }) => `${amount}`);
       for (const keyOf of withCounterparty(byAmount)) pass(agreeing, isOpen(keyOf), apartMsMax);
     }
-  return { agreeing, differing, single, repeated: repeatedOf(single, [...agreeing, ...differing], { amongSingle: true }) };
+  const outside = withoutReversed(single.outside);
+  const reversed = (single.outside.length - outside.length) / 2;
+  single = { ...single, outside };
+  const repeated = repeatedOf(single, [...agreeing, ...differing], { amongSingle: true });
+  return { agreeing, differing, reversed, single, repeated };
+}
+
+/** Leaves out each reversal together with the latest entry before it that has its reference and the opposite amount. */
+function withoutReversed(entries: readonly Entry[]): readonly Entry[] {
+  if (!entries.some(({ isReversal }) => isReversal)) return entries;
+  const originals = new Map<string, Entry[]>();
+  const undone = new Set<Entry>();
+  for (const entry of entries) {
+    const key = `${entry.reference} ${entry.isReversal === true ? -entry.amount : entry.amount}`;
+    const stack = originals.get(key) ?? [];
+    originals.set(key, stack);
+    const original = entry.isReversal === true ? stack.pop() : undefined;
+    if (original !== undefined) undone.add(original).add(entry);
+    else if (entry.isReversal !== true) stack.push(entry);
+  }
+  return entries.filter((entry) => !undone.has(entry));
 }
 
 /** The direction belongs to the key: a reversal has the reference of its original, and a stranger may pay in with any reference. */

@@ -1,0 +1,15 @@
+/** Loads the optional peer dependencies of the readers. */
+
+import { createRequire } from "node:module";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import { findPeer } from "../../../../node/command/peers.ts";
+
+const USES = { pg: "a PostgreSQL view", "fast-xml-parser": "camt.053" } as const;
+
+/** Throws CommandFailure "environment" if the library is not installed. */
+export function loadLibrary(name: keyof typeof USES): unknown {
+  const file = findPeer(name);
+  if (file === undefined)
+    throw new CommandFailure("environment", `reading ${USES[name]} needs ${name}. Install it with: npm install ${name}`);
+  return createRequire(file)(file);
+}
