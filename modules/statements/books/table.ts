@@ -46,7 +46,8 @@ export function readTable(table: Table, options: ReadOptions): Omit<BookContent,
   const { columns } = table;
   const cell: Cell = ({ cells, position }, role) => {
     const text = cells[columns[role] ?? cells.length] ?? "";
-    return { text: role !== "direction" && isMissing(text) ? "" : text, position };
+    const isNeeded = role === "time" || role === "amount" || role === "direction";
+    return { text: !isNeeded && isMissing(text) ? "" : text, position };
   };
   const booked = table.rows.filter((row) => !NOT_BOOKED.test(cell(row, "status").text));
   const rows = chosenOf(booked, options, (row) => {
