@@ -67,6 +67,13 @@ export function hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
   return sha256(concatBytes([left, right]));
 }
 
+/** The next level of a Merkle tree, above an even number of nodes. */
+export function parentsOf(nodes: Uint8Array): Uint8Array {
+  const parents = new Uint8Array(nodes.length / 2);
+  hashPairs(nodes, parents);
+  return parents;
+}
+
 function sha256Hex<T extends string>(bytes: Uint8Array): T {
   if (native !== undefined && bytes.length >= NATIVE_BYTES_MIN) return native.sha256Hex(bytes) as T;
   return toHex<T>(digest(bytes));

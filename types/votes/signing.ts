@@ -44,6 +44,7 @@ export const TAGS = {
   upgradePlan: tag("sls/upgrade/1"),
   addresses: tag("sls/addresses/1"),
   batch: tag("sls/batch/1"),
+  blob: tag("sls/blob/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

@@ -1,0 +1,75 @@
+/** DA2, DA3: the announcement of a blob, what validators sign for it, and the certificate. */
+
+import { concatBytes, fromHex } from "../bytes.ts";
+import type { ChainId } from "../ids.ts";
+import { SIGNERS_BYTES } from "../limits.ts";
+import type { Values } from "../modules/declaration.ts";
+import { createLayout } from "../modules/layout.ts";
+import { NAME_BYTES_MAX } from "../namespaces/parts.ts";
+import { t } from "../schema/index.ts";
+import { TAGS } from "../votes/signing.ts";
+import { type ValidatorSet, validatorSetCodec } from "../votes/validator_set.ts";
+
+/** `name` is the namespace, and `validators` the hash of the epoch's validator set. */
+export const ANNOUNCED = {
+  name: t.text(NAME_BYTES_MAX),
+  sender: t.account,
+  root: t.hash,
+  size: t.u32,
+  pieces: t.u16,
+  epoch: t.u64,
+  validators: t.hash,
+};
+
+const layout = createLayout("announcement", 0, { number: t.u64, ...ANNOUNCED });
+
+export type Announcement = Values<typeof ANNOUNCED> & { readonly number: number };
+
+/** In a namespace, the entry of a blob has this bundle hash, which no `sequence` can give. */
+export const BLOB_BUNDLE_HASH = "0".repeat(64);
+
+export function encodeAnnouncement({ number, name, sender, root, size, pieces, epoch, validators }: Announcement): Uint8Array {
+  const bytes = new Uint8Array(layout.bytes);
+  layout.encode({ number, name, sender, root, size, pieces, epoch, validators }, bytes, 0);
+  return bytes;
+}
+
+/** The certified blob that an entry of a namespace stands for. Undefined for any other entry, whatever its data looks like. */
+export const blobOfEntry = ({ bundleHash, data }: { readonly bundleHash: string; readonly data: Uint8Array }): Announcement | undefined =>
+  bundleHash === BLOB_BUNDLE_HASH ? layout.decode(data, 0) : undefined;
+
+/** What a validator signs with BLS once its pieces are on disk. */
+export const blobSigningBytes = (chainId: ChainId, announcement: Announcement): Uint8Array =>
+  concatBytes([TAGS.blob, fromHex(chainId), encodeAnnouncement(announcement)]);
+
+export interface BlobCertificate {
+  /** `blobSigningBytes`. */
+  readonly message: Uint8Array;
+  readonly signers: Uint8Array;
+  readonly signature: Uint8Array;
+  readonly set: ValidatorSet;
+}
+
+export const SIGNATURE_BYTES = 96;
+const ANNOUNCEMENT_AT = TAGS.blob.length + 32;
+const SIGNERS_AT = ANNOUNCEMENT_AT + layout.bytes;
+const SIGNATURE_AT = SIGNERS_AT + SIGNERS_BYTES;
+const SET_AT = SIGNATURE_AT + SIGNATURE_BYTES;
+export const CERTIFICATE_BYTES_MAX = SET_AT + validatorSetCodec.bytesMax;
+
+export const encodeCertificate = ({ message, signers, signature, set }: BlobCertificate): Uint8Array =>
+  concatBytes([message, signers, signature, validatorSetCodec.encode(set)]);
+
+/** Checks neither the signature nor the tag and chain of the message. `number` is that of the blob which the message names. */
+export function decodeCertificate(bytes: Uint8Array): (BlobCertificate & { readonly number: number }) | undefined {
+  const number = t.u64.decode(bytes, ANNOUNCEMENT_AT);
+  const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+  if (number === undefined || !set.ok) return undefined;
+  return {
+    number,
+    message: bytes.subarray(0, SIGNERS_AT),
+    signers: bytes.subarray(SIGNERS_AT, SIGNATURE_AT),
+    signature: bytes.subarray(SIGNATURE_AT, SET_AT),
+    set: set.value,
+  };
+}
