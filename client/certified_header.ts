@@ -5,12 +5,12 @@
 import "./codecs.ts";
 
 import { createNobleSuite } from "../crypto/bls_noble.ts";
+import { type CertificateError, checkCertificate } from "../crypto/certificate.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
-import { type ChainId, View } from "../types/ids.ts";
+import type { ChainId } from "../types/ids.ts";
 import type { BlsSuite } from "../types/suites.ts";
-import { ballotSigningBytes } from "../types/votes/signing.ts";
-import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 
 /** Computes a block's hash, for callers that display a proven header. */
@@ -25,9 +25,7 @@ export interface ChainTrust {
   readonly bls?: Pick<BlsSuite, "verifyAggregate"> | undefined;
 }
 
-/** otherBlock: the certificate is for another header. notCommit: it is not a commit certificate. wrongEpoch: it is from another validator
- *  set. noQuorum, badSignature: it is invalid. */
-export type CertificateError = "notCommit" | "otherBlock" | "wrongEpoch" | "noQuorum" | "badSignature";
+export type { CertificateError };
 
 /** Decodes a header and its commit certificate, and returns the header if the certificate proves it final. */
 export function verifyHeader(
@@ -41,21 +39,8 @@ export function verifyHeader(
   return findCertificateError(certificate.value, header.value, trust) ?? header.value;
 }
 
-export function findCertificateError(
-  { ballot, signers, signature }: Certificate,
-  header: BlockHeader,
-  { chainId, validators, bls }: ChainTrust,
-): CertificateError | undefined {
-  if (ballot.kind !== "commit") return "notCommit";
-  const isOfHeader = ballot.blockHash === hashHeader(header) && ballot.height === header.height && ballot.view === header.view;
-  if (!isOfHeader || ballot.view === View.ZERO) return "otherBlock";
-  const { epoch, validators: members } = validators.set;
-  if (ballot.epoch !== epoch || header.epoch !== epoch) return "wrongEpoch";
-  if (!Signers.areWithin(signers, members.length)) return "noQuorum";
-  if (!isQuorum(weightOfSigners(validators.set, signers), validators.totalWeight)) return "noQuorum";
-  const publicKeys = Signers.indices(signers).map((index) => members[index]?.blsPublicKey ?? new Uint8Array(0));
-  const message = ballotSigningBytes({ chainId, epoch, validatorSetHash: validators.hash }, ballot);
-  return (bls ?? nobleBls()).verifyAggregate(publicKeys, message, signature) ? undefined : "badSignature";
+export function findCertificateError(certificate: Certificate, header: BlockHeader, trust: ChainTrust): CertificateError | undefined {
+  return checkCertificate(certificate, header, { ...trust, bls: trust.bls ?? nobleBls() });
 }
 
 let noble: BlsSuite | undefined;
