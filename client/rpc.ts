@@ -38,7 +38,7 @@ import { type HistoryPage, historyPageOf } from "./history.ts";
 import type { Answer, RequestBody } from "./http.ts";
 import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
-import { callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
+import { type CallRoute, callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
 import { gatherSubmissions } from "./submissions.ts";
 
 export type { RpcOptions };
@@ -74,6 +74,8 @@ export interface Rpc extends MarketRpc {
   fees(options?: CallOptions): Promise<Answer<FeeQuote>>;
   /** The node's forecast of load, unverified. `series` defaults to "transaction". */
   forecast(options?: CallOptions & { readonly series?: ForecastSeries | undefined }): Promise<Answer<ForecastResponse>>;
+  /** Any declared route, such as one of a module. The response is checked against the route's schema, and is unverified. */
+  readonly call: CallRoute;
   status(options?: CallOptions): Promise<Answer<NodeStatus>>;
   /** Compare the chain id, which is the hash of the genesis, with the one that you trust. */
   genesis(options?: CallOptions): Promise<Answer<GenesisAnswer>>;
@@ -125,6 +127,7 @@ export function createRpc(options: RpcOptions): Rpc {
     catalog: (options) => fetchCatalog(call, options),
     fees: ({ signal } = {}) => call(feesRoute, {}, { signal }),
     forecast: ({ series, signal } = {}) => call(forecastRoute, { series }, { signal }),
+    call,
     status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height }, { read: certifiedBlockOf, signal }),
