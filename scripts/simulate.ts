@@ -16,6 +16,7 @@ import { describeFact } from "../simulator/report/describe_fact.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
 import { runScenario, ScenarioError } from "../simulator/run.ts";
+import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
@@ -103,8 +104,9 @@ function readScenarioOrFail(file: string, modules: readonly SimulatedModule[]): 
 
 function emitRun(options: SimulateOptions, { name, seed }: SweepCase, result: ReturnType<typeof runScenario>): void {
   if (!options.json) return;
-  const { verdict, violation, traceHash, events, simulatedMs, finalHeight } = result;
-  process.stdout.write(`${JSON.stringify({ type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight })}\n`);
+  const { verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights } = result;
+  const run = { type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights };
+  process.stdout.write(`${JSON.stringify(run)}\n`);
 }
 
 function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say): void {
@@ -171,8 +173,9 @@ function finish(end: {
 
 /** Repeats the run with full recording. It is deterministic, so it is the same run. */
 function writeReport(options: SimulateOptions, file: string, shown: SweepCase): void {
-  const facts: Fact[] = [];
-  const result = runScenario(shown.scenario, { ...options, observers: [(fact) => facts.push(fact)] });
+  const byCluster = clustersOf(shown.scenario).map((): Fact[] => []);
+  const result = runScenario(shown.scenario, { ...options, observersOf: (cluster) => [(fact) => byCluster[cluster]?.push(fact)] });
+  const [facts = [], ...otherFacts] = byCluster;
   const { verdict, violations, violatingFact, traceHash, coverage } = result;
   const replay = replayCommand(options, shown);
   writeOrFail(
@@ -180,6 +183,7 @@ function writeReport(options: SimulateOptions, file: string, shown: SweepCase): 
     renderHtmlReport({
       scenario: shown.scenario,
       facts,
+      otherFacts,
       result: { verdict, violations, violatingFact, traceHash, coverage, replayCommand: replay, seed: shown.seed },
     }),
   );

@@ -2,6 +2,8 @@
  *  SIM8 The simulator imports no module. It receives the list as an argument and calls each module's hooks in list order. */
 
 import type { ModuleState } from "../ledger/modules/interface.ts";
+import type { Scheduler } from "./cluster/scheduler.ts";
+import type { World } from "./cluster/world.ts";
 import { kernelSimsOf } from "./modules/kernel_sim.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
 import type { ScenarioHooks } from "./scenario/corpus.ts";
@@ -10,7 +12,19 @@ import type { ModelHooks } from "./workload/module_model.ts";
 import type { TrafficHooks } from "./workload/module_traffic.ts";
 
 /** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
-export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScenarioHooks, MutationHooks<SimulatedModule> {}
+export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
+  /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the
+   *  module's own in this run. Real processes do not call it. */
+  connectClusters?(run: ConnectedClusters): readonly ClusterHooks[] | undefined;
+}
+
+export interface ConnectedClusters {
+  /** From cluster 0 on. */
+  readonly worlds: readonly World[];
+  readonly scheduler: Pick<Scheduler, "nowUs" | "after">;
+}
+
+export type ClusterHooks = Pick<ModuleSim, "startTraffic" | "createFollower">;
 
 /** The part of an entry of the module list that the simulator needs. */
 export interface SimulatorModuleEntry {

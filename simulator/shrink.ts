@@ -7,7 +7,8 @@ import type { SignatureTier } from "./cluster/world.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
 import { type RunResult, runScenario } from "./run.ts";
-import type { Fault, Scenario } from "./scenario/manifest.ts";
+import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
+import type { ClusterPlan, Fault, Scenario } from "./scenario/manifest.ts";
 import { withoutValidator } from "./shrink_validators.ts";
 
 export interface Shrunk {
@@ -29,16 +30,18 @@ export interface ShrinkOptions {
   readonly run?: (scenario: Scenario) => Pick<RunResult, "violation">;
 }
 
-/** One thing that a scenario does to the cluster. */
-type Action =
+/** One thing that a scenario does to a cluster. */
+type Action = { readonly cluster: number } & (
   | { readonly type: "fault"; readonly fault: Fault }
-  | { readonly type: "act"; readonly byzantineValidator: number; readonly view: number | undefined };
+  | { readonly type: "act"; readonly byzantineValidator: number; readonly view: number | undefined }
+);
 
 export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
   const search = createSearch(options);
   // Without its faults nobody uses state sync, so that expectation would pass for the failure that is sought.
-  const { expectStateSync, ...unexpecting } = scenario;
-  const plain = search.minimize(expectStateSync === undefined ? scenario : search.keepIfFailing(scenario, unexpecting));
+  const unexpecting = mapClusters(scenario, ({ expectStateSync: _, ...plan }) => plan);
+  const expectsStateSync = clustersOf(scenario).some(({ expectStateSync }) => expectStateSync !== undefined);
+  const plain = search.minimize(expectsStateSync ? search.keepIfFailing(scenario, unexpecting) : scenario);
   const data = search.keepIfFailing(plain, realise(plain, options));
   // One bad link can expand to hundreds of explicit messages, so the explicit form wins only if few of them matter.
   const realised = data === plain ? plain : search.minimize(data);
@@ -119,12 +122,12 @@ function createSearch(options: ShrinkOptions): Search {
     let smallest = scenario;
     for (const share of [0.1, 0.25, 0.5, 0.75, 0.9]) {
       const faultsMs = Math.max(100, Math.round(scenario.phases.faultsMs * share));
-      const candidate = {
-        ...smallest,
-        phases: { ...smallest.phases, faultsMs },
-        faults: smallest.faults.filter((fault) => beginsBefore(fault, faultsMs)),
-      };
-      const isAllAsked = smallest.members?.changes.every(({ atMs }) => atMs < faultsMs) ?? true;
+      const candidate = mapClusters({ ...smallest, phases: { ...smallest.phases, faultsMs } }, (plan) => ({
+        ...plan,
+        faults: plan.faults.filter((fault) => beginsBefore(fault, faultsMs)),
+      }));
+      const changes = clustersOf(candidate).flatMap(({ members }) => members?.changes ?? []);
+      const isAllAsked = changes.every(({ atMs }) => atMs < faultsMs) && clusterMistakes(candidate).length === 0;
       if (faultsMs < smallest.phases.faultsMs && isAllAsked) smallest = keepIfFailing(smallest, candidate);
     }
     return smallest;
@@ -152,15 +155,24 @@ const simplifications: readonly ((scenario: Scenario) => Scenario)[] = [
 ];
 
 function actionsOf(scenario: Scenario): readonly Action[] {
-  const acts = scenario.byzantine.flatMap(({ views }, byzantineValidator): Action[] =>
-    views === undefined
-      ? [{ type: "act", byzantineValidator, view: undefined }]
-      : views.map((view) => ({ type: "act", byzantineValidator, view })),
-  );
-  return [...acts, ...scenario.faults.map((fault): Action => ({ type: "fault", fault }))];
+  return [scenario, ...(scenario.clusters ?? [])].flatMap(({ byzantine, faults }, cluster) => [
+    ...byzantine.flatMap(({ views = [undefined] }, byzantineValidator) =>
+      views.map((view): Action => ({ type: "act", cluster, byzantineValidator, view })),
+    ),
+    ...faults.map((fault): Action => ({ type: "fault", cluster, fault })),
+  ]);
 }
 
 function withActions(scenario: Scenario, actions: readonly Action[]): Scenario {
+  return mapClusters(scenario, (plan, cluster) =>
+    withOwnActions(
+      plan,
+      actions.filter((action) => action.cluster === cluster),
+    ),
+  );
+}
+
+function withOwnActions(scenario: ClusterPlan, actions: readonly Action[]): ClusterPlan {
   const byzantine = scenario.byzantine.flatMap((byzantineValidator, index) => {
     const mine = actions.filter((action) => action.type === "act" && action.byzantineValidator === index);
     if (mine.length === 0) return [];

@@ -43,6 +43,8 @@ export interface Violation {
   /** Decides the exit code: crash 127, liveness 128, safety 129. */
   readonly kind: "safety" | "liveness" | "crash";
   readonly atUs: number;
+  /** Absent if the scenario has only one. */
+  readonly cluster?: number;
   /** The validators involved. */
   readonly validators: readonly number[];
   /** Two honest validators, or two CCs, hold different blocks of one height as final. */

@@ -56,6 +56,8 @@ export interface ClusterOptions {
   readonly world: World;
   readonly observers: readonly Observer[];
   readonly isShuffled: boolean;
+  /** The clock that it shares with other clusters, in place of one of its own. */
+  readonly scheduler?: Scheduler;
   readonly onActs: (act: ByzantineAct) => void;
   /** Called when a builder's node learns of a block that it may bid for. If omitted, nobody bids. */
   readonly onBuildable?: (node: number, opportunity: Opportunity) => void;
@@ -72,7 +74,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const count = scenario.weights.length;
   /** Validators, then builders. */
   const nodeCount = nodeCountOf(scenario);
-  const scheduler = createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
+  const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
   const network = createSimulatedNetwork({ seed: scenario.seed, count: nodeCount, topology: scenario.topology });
   const transactions = createTransactionChecker(world);
   const peers = Array.from({ length: nodeCount }, (_, index) => (index < count ? `v${index}` : `b${index}`) as PeerKey);

@@ -28,7 +28,7 @@ import type { CheckedCluster } from "../checks/checker.ts";
 import type { SimulatedModule } from "../module_sim.ts";
 import { statesOf } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
@@ -87,24 +87,25 @@ const REAL_SEALING = await loadSealingSuite();
 export interface WorldOptions {
   readonly modules: readonly SimulatedModule[];
   readonly tier: SignatureTier;
+  /** Another cluster's suite. A fast one can verify only the keys that it has seen, and a bridge verifies those of its peer. */
+  readonly bls?: BlsSuite | undefined;
   /** Left out: the configuration activates the members of the scenario. */
   readonly switches?: Switches | undefined;
   /** Edits genesis, for tests that fund accounts of their own. */
   readonly change?: ((genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis) | undefined;
 }
 
-export function createWorld(scenario: Scenario, { modules, tier, switches, change = (same) => same }: WorldOptions): World {
+export function createWorld(scenario: Scenario, options: WorldOptions): World {
+  const { modules, tier, switches, change = (same) => same } = options;
   // Y1: as a node does at its start.
   useNativeBytes();
-  const bls: BlsSuite = tier === "fast" ? createFastBls() : createBlstSuite();
+  const bls: BlsSuite = options.bls ?? (tier === "fast" ? createFastBls() : createBlstSuite());
   const ed25519 = tier === "fast" ? createFastEd25519() : REAL_ED25519;
-  const blsSecretKeys = scenario.weights.map((_, index) => bls.deriveSecretKey(sha256(asciiBytes(`sealstone/simulator/bls/${index}`))));
+  const blsSecretKeys = keySeedsOf(scenario, "bls").map((seed) => bls.deriveSecretKey(seed));
   const ed25519SecretKeys = validatorKeysOf(scenario);
   const builderSecretKeys = builderKeysOf(scenario);
   const suite = tier === "fast" ? createFastSealing() : REAL_SEALING;
-  const sealingSecretKeys = scenario.weights.map((_, index) =>
-    suite.deriveSecretKey(sha256(asciiBytes(`sealstone/simulator/sealing/${index}`))),
-  );
+  const sealingSecretKeys = keySeedsOf(scenario, "sealing").map((seed) => suite.deriveSecretKey(seed));
   const nodes: Validator[] = scenario.weights.map((weight, index) => ({
     blsPublicKey: bls.publicKeyOf(blsSecretKeys[index] as Uint8Array),
     blsPossession: bls.provePossession(blsSecretKeys[index] as Uint8Array),
@@ -253,7 +254,7 @@ type FixedGenesis = Omit<Genesis, "assets" | "balances">;
 
 function genesisOf(scenario: Scenario, validators: readonly Validator[]): FixedGenesis {
   return {
-    name: "simulation",
+    name: scenario.cluster === undefined ? "simulation" : `simulation-${scenario.cluster}`,
     application: scenario.application,
     timeMs: TimestampMs.of(GENESIS_TIME_MS),
     epoch: Epoch.ZERO,

@@ -8,16 +8,20 @@ import { COVERAGE_POINTS, type CoveragePoint } from "../trace/coverage.ts";
 import type { Fact } from "../trace/facts.ts";
 import { describeFact } from "./describe_fact.ts";
 import { escapeMarkup, scriptJson } from "./escape.ts";
-import { hiddenKindsOf, pageData, rolesOf } from "./page_data.ts";
+import { buildJoinedTimeline, lanesOf } from "./joined_timeline.ts";
+import type { LaneTotals } from "./lanes.ts";
+import { hiddenKindsOf, pageData } from "./page_data.ts";
 import { pageScript, pageStyle } from "./page_files.ts";
 import { renderPicture } from "./picture.ts";
-import { buildTimeline, TIMELINE_LIMITS, type Timeline, type TimelineLimits } from "./timeline.ts";
-import { describeMoment, nameOf, namesOf } from "./words.ts";
+import { TIMELINE_LIMITS, type Timeline, type TimelineLimits } from "./timeline.ts";
+import { describeMoment, namesOf } from "./words.ts";
 
 export interface ReportedRun {
   readonly scenario: Scenario;
   /** In order; iterated once. */
   readonly facts: Iterable<Fact>;
+  /** Those of clusters 1, 2 and so on. */
+  readonly otherFacts?: readonly Iterable<Fact>[];
   readonly result: ReportedResult;
   /** TIMELINE_LIMITS unless given. */
   readonly limits?: TimelineLimits;
@@ -36,9 +40,9 @@ export interface ReportedResult {
 }
 
 /** The whole page. */
-export function renderHtmlReport({ scenario, facts, result, limits = TIMELINE_LIMITS }: ReportedRun): string {
+export function renderHtmlReport({ scenario, facts, otherFacts = [], result, limits = TIMELINE_LIMITS }: ReportedRun): string {
   const [first] = result.violations;
-  const timeline = buildTimeline(scenario, facts, { violationUs: first?.atUs, limits });
+  const timeline = buildJoinedTimeline(scenario, [facts, ...otherFacts], { violationUs: first?.atUs, limits });
   const seed = `seed ${result.seed}`;
   const title = scenario.name.includes(seed) ? scenario.name : `${scenario.name} · ${seed}`;
   return `<!doctype html>
@@ -102,7 +106,8 @@ function headline(isPassed: boolean, first: Violation | undefined, expect: Scena
 }
 
 function meta(scenario: Scenario, { endUs, facts }: Timeline, { traceHash }: ReportedResult): string {
-  const text = `${scenario.weights.length} validators · ${describeMoment(endUs)} simulated · ${facts} events · trace ${traceHash}`;
+  const sizes = [scenario, ...(scenario.clusters ?? [])].map(({ weights }) => weights.length);
+  const text = `${sizes.join(" + ")} validators · ${describeMoment(endUs)} simulated · ${facts} events · trace ${traceHash}`;
   return `<p class="meta">${escapeMarkup(text)}</p>
 <details><summary>All options of the scenario</summary><p class="note"><code>${escapeMarkup(describeScenario(scenario))}</code></p></details>`;
 }
@@ -136,7 +141,8 @@ const VALIDATOR_COLUMNS = [
 ] as const;
 
 function validatorTable(scenario: Scenario, { totals }: Timeline): string {
-  const rows = totals.map((lane, validator) => {
+  const rows = lanesOf(scenario).map(({ name, weight, roles }, at) => {
+    const lane = totals[at] as LaneTotals;
     const { finalHeight, highestView, viewsEntered, viewsLost, sent, lost, received, restarts, downUs, misbehaviours } = lane;
     const numbers = [
       finalHeight,
@@ -151,8 +157,8 @@ function validatorTable(scenario: Scenario, { totals }: Timeline): string {
       misbehaviours,
     ];
     const cells = numbers.map((number) => `<td class="number">${number}</td>`).join("");
-    const role = escapeMarkup(rolesOf(scenario, validator) || "honest");
-    return `<tr><th scope="row">${nameOf(validator)}</th><td class="number">${scenario.weights[validator]}</td><td>${role}</td>${cells}</tr>`;
+    const role = escapeMarkup(roles || "honest");
+    return `<tr><th scope="row">${name}</th><td class="number">${weight}</td><td>${role}</td>${cells}</tr>`;
   });
   const heads = VALIDATOR_COLUMNS.map((name) => `<th scope="col" class="number">${name}</th>`).join("");
   return `<h2>Validators</h2>

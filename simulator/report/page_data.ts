@@ -2,9 +2,10 @@
 
 import type { Violation } from "../checks/checker.ts";
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
+import { lanesOf } from "./joined_timeline.ts";
 import type { ViewEnd } from "./lanes.ts";
 import { ENTRY_KINDS, type PhaseBand, type Timeline } from "./timeline.ts";
-import { nameOf, namesOf } from "./words.ts";
+import { namesOf } from "./words.ts";
 
 const VIEW_ENDS: readonly ViewEnd[] = ["QC", "CC", "TC", "stop", "end"];
 
@@ -18,11 +19,7 @@ export function hiddenKindsOf(scenario: Scenario): readonly MessageKind[] {
 export function pageData(scenario: Scenario, timeline: Timeline, violations: readonly Violation[]): unknown {
   return {
     endUs: timeline.endUs,
-    lanes: [...scenario.weights, ...(scenario.builders ?? []).map(() => 0)].map((weight, lane) => ({
-      name: nameOf(lane),
-      weight,
-      roles: rolesOf(scenario, lane),
-    })),
+    lanes: lanesOf(scenario),
     phases: timeline.phases.map((band) => ({ phase: band.phase, fromUs: band.fromUs, toUs: band.toUs, text: phaseText(band) })),
     faults: timeline.faults.map(({ fromUs, toUs, validators, group, label, text }) => ({
       fromUs,
@@ -57,14 +54,6 @@ export function pageData(scenario: Scenario, timeline: Timeline, violations: rea
     ]),
     violations: violations.map(({ atUs, invariant, detail }) => ({ atUs, invariant, detail })),
   };
-}
-
-export function rolesOf({ byzantine, weights, builders = [] }: Scenario, validator: number): string {
-  const builder = builders[validator - weights.length];
-  if (builder !== undefined) return `builder, ${builder.strategy}`;
-  return [
-    ...new Set(byzantine.filter((byzantineValidator) => byzantineValidator.validator === validator).map(({ strategy }) => strategy)),
-  ].join(", ");
 }
 
 function phaseText({ phase, core }: PhaseBand): string {

@@ -2,10 +2,10 @@
 
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
 import { escapeMarkup } from "./escape.ts";
-import { nameOf } from "./words.ts";
+import { lanesOf } from "./joined_timeline.ts";
 
 export function renderPicture(
-  { weights }: Scenario,
+  scenario: Scenario,
   {
     hiddenKinds,
     notes,
@@ -15,7 +15,9 @@ export function renderPicture(
   const kinds = MESSAGE_KINDS.map((kind) =>
     box({ data: `kind="${kind}"`, text: kind, isOn: !hiddenKinds.includes(kind), look: `data-look="${kind}"` }),
   );
-  const lanes = weights.map((_, lane) => box({ data: `lane="${lane}"`, text: nameOf(lane), isOn: true, look: "" }));
+  const lanes = lanesOf(scenario).map(({ name, weight }, lane) =>
+    weight === 0 ? "" : box({ data: `lane="${lane}"`, text: name, isOn: true, look: "" }),
+  );
   return `<section aria-labelledby="over-time">
 <h2 id="over-time">Validators over time</h2>
 <div class="bar" role="group" aria-label="Window of time">

@@ -3,7 +3,7 @@
 
 import type { Mistake } from "./check.ts";
 import { defaultPhases } from "./defaults.ts";
-import type { Scenario } from "./manifest.ts";
+import type { ClusterPlan, Scenario } from "./manifest.ts";
 
 export const CLUSTERS_MAX = 4;
 
@@ -20,6 +20,13 @@ export function clustersOf({ clusters = [], ...first }: Scenario): readonly Scen
     return { ...plan, ...own, version, name, ties, ...(bridge && { bridge }) };
   });
   return [first, ...others];
+}
+
+/** The scenario with each cluster's own fields changed. */
+export function mapClusters(scenario: Scenario, change: (plan: ClusterPlan, cluster: number) => ClusterPlan): Scenario {
+  const { version, name, seed, phases, ties, clusters, bridge, ...first } = scenario;
+  const others = clusters && { clusters: clusters.map((plan, at) => change(plan, at + 1)) };
+  return { version, name, seed, ...change(first, 0), phases, ties, ...others, ...(bridge && { bridge }) };
 }
 
 /** The mistakes that involve more than one cluster. */

@@ -2,6 +2,7 @@
  *  parsed. */
 
 import { unreachable } from "../../types/assert.ts";
+import { clustersOf } from "./clusters.ts";
 import type {
   BuilderPlan,
   ByzantineRole,
@@ -64,7 +65,11 @@ export function describeScenario(scenario: Scenario): string {
     ["settleMsMax", phases.settleMsMax],
     ["ties", scenario.ties],
   ];
-  return pairs.map(([key, value]) => `${key}=${value}`).join(" ");
+  const own = pairs.map(([key, value]) => `${key}=${value}`).join(" ");
+  if (scenario.clusters === undefined) return own;
+  const bridge = scenario.bridge === undefined ? "" : ` bridge=${JSON.stringify(scenario.bridge).replaceAll('"', "")}`;
+  const others = clustersOf(scenario).slice(1);
+  return [own + bridge, ...others.map((each) => `cluster=${each.cluster} ${describeScenario(each)}`)].join(" | ");
 }
 
 /** One fault, as `crash(2,lost)@save(2,vote,after,#3)+500ms`. */

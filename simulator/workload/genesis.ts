@@ -168,8 +168,13 @@ export const switchesOf = ({ members }: Scenario): Switches => ({
 });
 
 /** The Ed25519 secret keys of the scenario's validators. */
-export const validatorKeysOf = ({ weights }: Scenario): readonly Uint8Array[] =>
-  weights.map((_, index) => sha256(asciiBytes(`sealstone/simulator/ed25519/${index}`)));
+export const validatorKeysOf = (scenario: Scenario): readonly Uint8Array[] => keySeedsOf(scenario, "ed25519");
+
+/** A secret for each validator. No two clusters of a scenario share one. */
+export function keySeedsOf({ weights, cluster }: Scenario, use: "bls" | "ed25519" | "sealing"): readonly Uint8Array[] {
+  const prefix = cluster === undefined ? "sealstone/simulator" : `sealstone/simulator/cluster-${cluster}`;
+  return weights.map((_, index) => sha256(asciiBytes(`${prefix}/${use}/${index}`)));
+}
 
 /** The secret keys of the scenario's builders. */
 export function builderKeysOf({ seed, builders = [] }: Scenario): readonly Uint8Array[] {

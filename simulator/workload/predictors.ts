@@ -18,7 +18,7 @@ import { ReplayPredictor } from "./replay_predictor.ts";
 export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
   const { chainId } = run.cluster;
   if (genesis.application === "null") return nullPredictor(chainId);
-  if ([needsLegacy, hasMovingPrices, hasPrivileged].some((test) => test(run.scenario, modules)))
+  if (run.scenario.bridge !== undefined || [needsLegacy, hasMovingPrices, hasPrivileged].some((test) => test(run.scenario, modules)))
     return new ReplayPredictor(genesis, modules, run);
   return ledgerPredictor(new LedgerModel({ genesis, chainId, limits: LEDGER_LIMITS, modules, run }));
 }

@@ -1,9 +1,13 @@
 /** Several clusters in one scenario: the file format, and runs under one clock. */
 
 import t from "tap";
+import { renderHtmlReport } from "../../simulator/report/html_report.ts";
+import { runScenario } from "../../simulator/run.ts";
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { mistakesText, readScenario } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
+import { shrink } from "../../simulator/shrink.ts";
+import { modules } from "../support/simulator.ts";
 
 const read = (text: string) => readScenario(`version: 1\n${text}`, { format: "yaml" });
 
@@ -53,4 +57,77 @@ t.test("SC9: a mistake in a further cluster or in the bridge is named by its pat
     const result = read(text);
     t.match(result.ok ? "" : mistakesText(result.mistakes), expected);
   }
+});
+
+const THREE = `
+phases: { faultsMs: 1500ms }
+clusters:
+  - validators: 5
+    members: { seats: 4, changes: [{ type: rotate, validator: 1, to: 4, at: 200ms }] }
+    byzantine: [{ validator: 3, strategy: doubleVote }]
+  - { faults: [{ type: partition, groups: [[0, 1], [2, 3]] }], expect: stall }`;
+
+t.test("SIM9: three chains with their own keys, sets and faults run under one clock, repeat exactly, and share one report", async (t) => {
+  const scenario = scenarioOf(THREE);
+  const facts = [[], [], []];
+  const [times, worlds] = [[], []];
+  const observersOf = (cluster: number) => [(fact) => facts[cluster].push(fact) && times.push(fact.atUs)];
+  const spy = { name: "spy", connectClusters: (run) => void worlds.push(...run.worlds) };
+  const result = runScenario(scenario, { modules: [...modules, spy], observersOf });
+  t.equal(result.violation, undefined);
+  t.ok(times.every((atUs, at) => at === 0 || atUs >= times[at - 1]));
+  t.equal(new Set(worlds.map(({ chainId }) => chainId)).size, 3);
+  t.equal(new Set(worlds.flatMap(({ storeKeys }) => storeKeys)).size, 13);
+  const has = (test) => facts.map((own) => own.some(test));
+  t.same(
+    has(({ type, domain }) => type === "epochBegan" && domain.epoch === 1),
+    [false, true, false],
+  );
+  t.same(
+    has(({ type }) => type === "byzantineAct"),
+    [false, true, false],
+  );
+  t.same(
+    has(({ type, atUs }) => type === "finalized" && atUs < 1_500_000),
+    [true, true, false],
+  );
+  t.ok(result.finalHeights.every((height) => height > 0));
+  t.same(runScenario(scenario, { modules }), result);
+  t.not(runScenario({ ...scenario, seed: 2 }, { modules }).traceHash, result.traceHash);
+
+  const page = renderHtmlReport({
+    scenario,
+    facts: facts[0],
+    otherFacts: facts.slice(1),
+    result: { ...result, replayCommand: "", seed: 1 },
+  });
+  const data = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)[1]);
+  t.match([data.lanes.length, data.lanes[7], data.faults], [13, { name: "C1 V3", roles: "doubleVote" }, [{ lanes: [9, 10, 11, 12] }]]);
+  const clusterOf = (lane: number) => data.lanes[lane].name.slice(0, 2);
+  t.same(new Set(data.arrows.map(([from, to]) => clusterOf(from) + clusterOf(to))), new Set(["C0C0", "C1C1", "C2C2"]));
+});
+
+t.test("SIM9: a violation in a further cluster fails the run and names it, and the shrinker keeps only its cause", async (t) => {
+  const scenario = scenarioOf(`
+phases: { faultsMs: 1s }
+faults: [{ type: pause, validator: 1, at: 100ms }]
+clusters: [{ faults: [{ type: pause, validator: 2, at: 100ms }, { type: kill, validator: 0, at: 300ms }] }]`);
+  // No validator of cluster 1 can do what this client waits for once it has seen a crash.
+  function startTraffic({ scenario: { cluster } }) {
+    const waiting = [];
+    return { observe: ({ type }) => cluster === 1 && type === "stopped" && waiting.push("a miracle"), outstanding: () => waiting };
+  }
+  const options = { modules: [...modules, { name: "waiting", startTraffic }], signatures: "fast" } as const;
+  const short = { ...scenario, phases: { ...scenario.phases, settleMsMax: 3_000 } };
+  t.match(runScenario(short, options).violation, { invariant: "progress", cluster: 1, detail: /^Cluster 1: .*Still due: a miracle/ });
+  const shrunk = shrink(short, {
+    ...options,
+    invariant: "progress",
+    isTimeOver: () => false,
+    run: (each) => ({
+      violation: each.clusters[0].faults.some(({ action }) => action.type === "crash") ? { invariant: "progress" } : undefined,
+    }),
+  });
+  t.match([shrunk.actions, shrunk.scenario.faults.length, shrunk.scenario.clusters[0].faults], [1, 0, [{ action: { type: "crash" } }]]);
+  t.ok(readScenario(writeScenario(shrunk.scenario), { format: "yaml" }).ok);
 });

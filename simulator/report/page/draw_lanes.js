@@ -137,6 +137,6 @@ const END_WORDS = {
 };
 
 function viewText(scene, lane, { view, leader, fromUs, toUs, end }) {
-  const led = leader === lane ? "led by itself" : `led by V${leader}`;
+  const led = leader === lane ? "led by itself" : `led by ${scene.data.lanes[leader]?.name}`;
   return `${scene.data.lanes[lane].name} in view ${view}, ${led}\n${timeText(fromUs, 100)} to ${timeText(toUs, 100)}: ${((toUs - fromUs) / 1_000).toFixed(1)} ms, ${END_WORDS[end]}`;
 }

@@ -1,0 +1,301 @@
+/** One cluster of a run, with its faults, clients and checkers. run.ts owns the clock and takes it through the phases (SIM5). */
+
+import { createCheckers } from "./checks/all.ts";
+import type { Checker, Violation } from "./checks/checker.ts";
+import { createDispatcher } from "./checks/dispatcher.ts";
+import { isQuorumOf } from "./checks/quorum.ts";
+import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
+import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
+import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
+import { createFaultController, type FaultController } from "./cluster/faults.ts";
+import type { Scheduler } from "./cluster/scheduler.ts";
+import type { World } from "./cluster/world.ts";
+import type { SimulatedModule } from "./module_sim.ts";
+import type { Tally } from "./modules/tally.ts";
+import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
+import type { Scenario } from "./scenario/manifest.ts";
+import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
+import { type Fact, isOfBuilders, type Observer, type Phase } from "./trace/facts.ts";
+import { createTraceHash } from "./trace/hash.ts";
+import { createStream } from "./trace/streams.ts";
+import { createAuditor } from "./workload/auditor.ts";
+import { changeOf } from "./workload/key_change.ts";
+import { createSealedTruths } from "./workload/sealed_truths.ts";
+import { createSearchers, type Searchers } from "./workload/searchers.ts";
+import { createWorkload, type Workload } from "./workload/workload.ts";
+
+export interface ClusterRunOptions {
+  readonly modules: readonly SimulatedModule[];
+  readonly scheduler: Scheduler;
+  readonly tally: Tally | undefined;
+  readonly observers: readonly Observer[];
+  readonly onActs: ((act: ByzantineAct) => void) | undefined;
+  /** `fact` revealed the violation; undefined if no single one did. */
+  report(violation: Violation, fact: Fact | undefined): void;
+}
+
+/** What a cluster must reach in a phase. */
+export interface Goal {
+  readonly forMs: number;
+  isReached(): boolean;
+  /** Reports that so much time was not enough. */
+  fail(forMs: number): void;
+}
+
+export interface ClusterResult {
+  readonly traceHash: string;
+  readonly facts: number;
+  /** Highest final height of an honest validator. */
+  readonly finalHeight: number;
+  readonly coverage: ReadonlyMap<CoveragePoint, number>;
+}
+
+/** The scenario's expectation cannot be checked; the message says why. */
+export class ScenarioError extends Error {
+  override readonly name = "ScenarioError";
+}
+
+/** How often the run checks whether a phase is over. */
+export const POLL_US = 20_000;
+/** Slack factor on the core's time per height, since crashed or Byzantine leaders cost views. */
+const CORE_SLACK = 3;
+
+export class ClusterRun {
+  readonly #options: ClusterRunOptions;
+  readonly #scenario: Scenario;
+  readonly #world: World;
+  readonly #cluster: SimulatedCluster;
+  readonly #faults: FaultController;
+  readonly #workload: Workload;
+  readonly #searchers: Searchers;
+  readonly #desks: readonly BuilderDesk[];
+  readonly #checkers: readonly Checker[];
+  readonly #fired = new Set<Checker>();
+  readonly #heights: number[];
+  readonly #trace = createTraceHash();
+  readonly #coverage: Coverage;
+  /** The fact that the checkers are processing; undefined at the end of the run. */
+  #fact: Fact | undefined;
+  #core: readonly number[] = [];
+
+  constructor(world: World, options: ClusterRunOptions) {
+    const { scenario } = world;
+    this.#options = options;
+    this.#scenario = scenario;
+    this.#coverage = createCoverage(scenario.weights.length);
+    const { modules } = options;
+    this.#world = world;
+    const count = scenario.weights.length;
+    this.#heights = new Array<number>(nodeCountOf(scenario)).fill(0);
+    const { chainId, genesis, ed25519, checked } = world;
+    const truths = createSealedTruths();
+    const sealing = { suite: world.suite, liar: world.liar, truths };
+    const keyChangeOf = changeOf.bind(undefined, world);
+    this.#workload = createWorkload({
+      scenario,
+      chainId,
+      stream: createStream(scenario.seed, "workload"),
+      ed25519,
+      modules,
+      sealing,
+      keyChangeOf,
+    });
+    this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
+    const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);
+    this.#checkers = [
+      ...createCheckers({ cluster: checked, scenario }),
+      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }),
+    ];
+    const dispatch = createDispatcher(this.#checkers, {
+      validators: count,
+      report: (checker, violation) => this.#note(checker, violation),
+    });
+    const check: Observer = (fact) => {
+      this.#fact = fact;
+      dispatch(fact);
+    };
+    const observers: Observer[] = [
+      this.#trace.observe,
+      ...options.observers,
+      (fact) => {
+        if (isOfBuilders(fact, count)) return;
+        this.#faults.observe(fact);
+        this.#workload.observe(fact);
+      },
+      (fact) => this.#follow(fact),
+      check,
+      (fact) => {
+        for (const desk of this.#desks) desk.observe(fact);
+      },
+      this.#coverage.observe,
+    ];
+    this.#cluster = createSimulatedCluster({
+      world,
+      observers,
+      isShuffled: scenario.ties === "shuffle",
+      scheduler: options.scheduler,
+      onActs: options.onActs ?? (() => undefined),
+      onBuildable: (node, opportunity) => this.#desks[node - count]?.onBuildable(opportunity),
+    });
+    this.#desks = (scenario.builders ?? []).map((plan, index) => {
+      const secretKey = world.builderSecretKeys[index] as Uint8Array;
+      return createBuilderDesk({ cluster: () => this.#cluster, world, index: count + index, plan, secretKey });
+    });
+    this.#faults = createFaultController(this.#cluster, scenario);
+    this.#cluster.onSave = (validator, durable, edge) => this.#faults.onSave(validator, durable, edge);
+  }
+
+  /** Starts the validators, the faults and the clients. */
+  begin(): void {
+    if (this.#scenario.expect === "pass") this.#core = this.#chooseCore();
+    this.#enter("faults", this.#core);
+    this.#faults.begin();
+    this.#submitDue();
+    this.#searchDue();
+  }
+
+  /** Undefined unless the cluster must make progress under faults. */
+  healCore(): Goal | undefined {
+    if (this.#scenario.expect !== "pass") return undefined;
+    const core = this.#core;
+    const target = Math.max(...this.#heights) + this.#scenario.phases.coreHeights;
+    this.#enter("core", core);
+    this.#faults.healCore(core);
+    return {
+      forMs: this.#coreMsMax(),
+      isReached: () => core.every((validator) => (this.#heights[validator] as number) >= target),
+      fail: (forMs) => this.#failProgress(`The core ${core.join(", ")} did not reach height ${target} within ${forMs} ms.`, core),
+    };
+  }
+
+  healAll(): Goal {
+    this.#enter("heal", []);
+    this.#faults.healAll();
+    const target = Math.max(...this.#heights) + 1;
+    const following = [...this.#world.checked.honest];
+    const what = `After all faults were healed, not all honest validators came level above height ${target - 1} with every client answered`;
+    return {
+      forMs: this.#scenario.phases.settleMsMax,
+      isReached: () => {
+        const running = following.filter((validator) => this.#cluster.nodes[validator]?.state === "up");
+        const heights = running.map((validator) => this.#heights[validator] as number);
+        const isLevel = heights.every((height) => height >= target && height === heights[0]);
+        const isFollowed = this.#heights.slice(this.#scenario.weights.length).every((height) => height >= target);
+        const isServed = this.#workload.isSettled && this.#workload.outstanding.length === 0;
+        return isLevel && isFollowed && isServed && running.every((validator) => this.#hasKey(validator));
+      },
+      fail: (forMs) => this.#failProgress(`${what} within ${forMs} ms.`, following),
+    };
+  }
+
+  /** `isCutShort`: a violation has ended the run, so what can be checked only at its end is not. */
+  finish({ isCutShort }: { readonly isCutShort: () => boolean }): ClusterResult {
+    const { nowUs } = this.#cluster.scheduler;
+    this.#enter("end", this.#core);
+    this.#fact = undefined;
+    if (!isCutShort() || this.#scenario.expect === "break")
+      for (const checker of this.#checkers) this.#note(checker, checker.finish?.(nowUs));
+    return {
+      traceHash: this.#trace.digest,
+      facts: this.#trace.count,
+      finalHeight: Math.max(...this.#heights.slice(0, this.#scenario.weights.length)),
+      coverage: this.#coverage.counts(),
+    };
+  }
+
+  #follow(fact: Fact): void {
+    if (fact.type === "finalized") this.#heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
+    else if (fact.type === "started") this.#heights[fact.validator] = fact.finalHeight;
+    else if (fact.type === "saved")
+      this.#heights[fact.validator] = fact.durable.finality.at(-1)?.height ?? (this.#heights[fact.validator] as number);
+  }
+
+  /** Reports only the first violation of each checker. */
+  #note(checker: Checker, violation: Violation | undefined): void {
+    if (violation === undefined || this.#fired.has(checker)) return;
+    this.#fired.add(checker);
+    this.#options.report(violation, this.#fact);
+  }
+
+  #enter(phase: Phase, core: readonly number[]): void {
+    this.#cluster.emit({ type: "phase", atUs: this.#cluster.scheduler.nowUs, phase, core });
+  }
+
+  #submitDue(): void {
+    const { scheduler, nodes } = this.#cluster;
+    const { nowUs } = scheduler;
+    const due = this.#workload.due(nowUs);
+    let request: Uint8Array[] = [];
+    for (const [index, { client, validator, bytes }] of due.entries()) {
+      const parsed = this.#cluster.parse(bytes);
+      this.#cluster.emit({
+        type: "submitted",
+        atUs: nowUs,
+        validator,
+        client,
+        bytes,
+        hash: parsed.ok ? parsed.transaction.hash : undefined,
+      });
+      request.push(bytes);
+      const next = due[index + 1];
+      if (request.length < (this.#scenario.workload.request?.count ?? 1) && next?.client === client && next.validator === validator)
+        continue;
+      if (nodes[validator]?.state === "up") nodes[validator]?.submit(request, client);
+      request = [];
+    }
+    const next = this.#workload.nextDueUs;
+    const waitUs = next === undefined ? POLL_US : Math.max(1_000, next - nowUs);
+    // A bridge's clients also act on what happens in the other cluster, which this one's plans do not foresee.
+    scheduler.after(this.#scenario.bridge === undefined ? waitUs : Math.min(waitUs, POLL_US), () => this.#submitDue());
+  }
+
+  #searchDue(): void {
+    const { scheduler } = this.#cluster;
+    const { nowUs } = scheduler;
+    const finalHeight = Math.max(...this.#heights);
+    for (const { builders, open, ...group } of this.#searchers.due(nowUs, finalHeight)) {
+      if (open !== undefined) this.#workload.follow(open, nowUs);
+      for (const builder of builders) this.#desks[builder]?.submit(group);
+    }
+    const next = this.#searchers.nextDueUs;
+    if (next !== undefined) scheduler.after(Math.max(1, next - nowUs), () => this.#searchDue());
+  }
+
+  /** Picks honest validators that no fault removes permanently, in random order: either all of them, or enough for a quorum of any set. */
+  #chooseCore(): readonly number[] {
+    const { weights, seed, members } = this.#scenario;
+    const lasting = lastingHonest(this.#scenario);
+    const stream = createStream(seed, "core");
+    const candidates = stream.shuffled([...this.#world.checked.honest].filter((validator) => lasting.includes(validator)));
+    const isAll = stream.chance(0.5);
+    const core: number[] = [];
+    const isEnough = (): boolean =>
+      members === undefined ? isQuorumOf(core, weights) : weights.length - core.length <= sparedByEverySet(members);
+    for (const candidate of candidates) {
+      if (!isAll && isEnough()) break;
+      core.push(candidate);
+    }
+    if (!isEnough()) {
+      throw new ScenarioError('no quorum of honest validators survives the faults, so progress cannot be expected: use expect: "stall"');
+    }
+    return core.sort((left, right) => left - right);
+  }
+
+  /** Allows each height one failed view, one heartbeat and the resending of lost messages, each at its slowest. */
+  #coreMsMax(): number {
+    const { protocol, phases } = this.#scenario;
+    return CORE_SLACK * (phases.coreHeights + 1) * (3 * protocol.deltaMsMax + protocol.heartbeatMs + 8 * protocol.resendMs);
+  }
+
+  /** A chain with an encrypted mempool must have a sealing key by the end of the run. */
+  #hasKey(validator: number): boolean {
+    return this.#scenario.sealing === undefined || this.#cluster.nodes[validator]?.replica?.sealingKey !== undefined;
+  }
+
+  #failProgress(what: string, validators: readonly number[]): void {
+    const heights = this.#heights.map((height, validator) => `${validator}: ${height} (${this.#cluster.nodes[validator]?.state})`);
+    const owed = this.#workload.outstanding.map((each) => ` Still due: ${each}.`);
+    const detail = `${what} Final heights by validator: ${heights.join(", ")}.${owed.join("")}`;
+    this.#options.report({ invariant: "progress", kind: "liveness", atUs: this.#cluster.scheduler.nowUs, validators, detail }, undefined);
+  }
+}
