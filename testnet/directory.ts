@@ -129,7 +129,12 @@ function removeOwn(path: string, created: string | undefined): void {
   removeTree(join(path, "accounts.json"));
   removeTree(join(path, APPLICATION_FILE));
   for (const name of readdirSync(path)) if (isNodeFolder(name) || name === LOCK) removeTree(join(path, name));
-  if (created === undefined) return;
+  removeCreated(path, created);
+}
+
+/** Removes the empty directories from `path` up to `created`. */
+export function removeCreated(path: string, created: string | undefined): void {
+  if (created === undefined || !existsSync(path)) return;
   for (let made = path; readdirSync(made).length === 0; made = dirname(made)) {
     rmdirSync(made);
     if (made === resolve(created)) return;
@@ -140,7 +145,8 @@ function removeTree(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: TRIES_WHILE_BUSY });
 }
 
-function attempt<T>(path: string, action: () => T): T {
+/** Reports an error of the file system as a CommandFailure. */
+export function attempt<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {

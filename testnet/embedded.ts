@@ -15,8 +15,9 @@ import type { FaultInput } from "../simulator/scenario/vocabulary.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import { meantHint } from "../types/near.ts";
+import { hostClusters } from "./clusters/hosted.ts";
 import { claimDirectory, removeDirectory, testnetDirectoryOf } from "./control/directories.ts";
-import { type HostedTestnet, hostTestnet } from "./control/hosted_testnet.ts";
+import type { HostedTestnet, StartedTestnet } from "./control/hosted_testnet.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { type HostPlan, hostPlanOf, upOptionsOf } from "./control/up_options.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./control/words.ts";
@@ -32,6 +33,8 @@ export interface EmbeddedOptions {
   readonly port?: number | undefined;
   /** The number of validators, 1 to 64. Defaults to 4. */
   readonly validators?: number | undefined;
+  /** The number of chains, 1 to 8, each with its own validators and all other options. Defaults to 1. */
+  readonly clusters?: number | undefined;
   /** The number of registered builders. Defaults to 0. */
   readonly builders?: number | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */
@@ -63,9 +66,8 @@ export interface ActiveFault {
   end(): Promise<void>;
 }
 
-export interface Testnet extends AsyncDisposable {
-  /** The name by which commands find it: `sealstone testnet status --name NAME`. */
-  readonly name: string;
+/** One chain of a testnet. */
+export interface TestnetCluster {
   /** The RPC and the faucet. Requests go to a healthy validator for as long as there is one. */
   readonly url: string;
   /** The validators' own RPC URLs, by index. */
@@ -95,6 +97,14 @@ export interface Testnet extends AsyncDisposable {
   resume(validator: number): Promise<void>;
   /** Restarts a killed validator, and resolves when it serves again. */
   restart(validator: number): Promise<void>;
+}
+
+/** What it has of a cluster is that of cluster 0. */
+export interface Testnet extends TestnetCluster, AsyncDisposable {
+  /** The name by which commands find it: `sealstone testnet status --name NAME`. */
+  readonly name: string;
+  /** All clusters, by index. */
+  readonly clusters: readonly TestnetCluster[];
   /** Shuts all processes down and removes their files. */
   stop(): Promise<void>;
 }
@@ -104,38 +114,41 @@ let started = 0;
 /** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure, and then leaves nothing behind (TN25). */
 export async function startEmbedded(options: EmbeddedOptions, modules: readonly TestnetModule[]): Promise<Testnet> {
   const plan = embeddedPlanOf(options, modules);
-  const directory = testnetDirectoryOf(plan.name);
-  claimDirectory(directory);
-  const removeAtExit = (): void => removeDirectory(directory);
+  claimDirectory(testnetDirectoryOf(plan.name));
+  const directories = Array.from({ length: plan.clusters ?? 1 }, (_, cluster) => testnetDirectoryOf(plan.name, cluster));
+  const removeAtExit = (): void => {
+    for (const directory of directories) removeDirectory(directory);
+  };
   let ending: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     ending ??= hosted.end().finally(() => process.off("exit", removeAtExit));
     return ending;
   };
   const { onProgress = () => undefined } = options;
-  const hosted = await hostTestnet(plan, { modules, isPublished: false, onProgress, onDown: () => void stop() });
+  const hosted = await hostClusters(plan, { modules, isPublished: false, onProgress, onDown: () => void stop() });
   // This runs after the handler that kills the processes, if the program exits without `stop`.
   process.on("exit", removeAtExit);
   try {
-    const { access, files } = await hosted.start();
-    return {
-      name: plan.name,
-      url: access.url,
-      urls: hosted.testnet.serving.map(({ rpc }) => rpc),
-      builderUrls: access.builderUrls,
-      chainId: access.chainId,
-      accounts: (files.devAccounts ?? []).map(({ account, seed }) => ({ id: account, seed, sign: createEd25519Signer(seed) })),
-      faucet: hosted.faucet,
-      openDashboard: async () => hosted.dashboard,
-      logs: async (validator) => readLogTail(join(directory.network, `v${validatorOf(String(validator), plan.validators)}`, "log")),
-      ...controlsOf(hosted, plan),
-      stop,
-      [Symbol.asyncDispose]: stop,
-    };
+    const clusters = (await hosted.start()).map((each, cluster) => clusterOf(hosted.clusters[cluster] as HostedTestnet, each, plan));
+    return { ...(clusters[0] as TestnetCluster), name: plan.name, clusters, stop, [Symbol.asyncDispose]: stop };
   } catch (error) {
     await stop();
     throw error;
   }
+}
+
+function clusterOf(hosted: HostedTestnet, { access, files }: StartedTestnet, plan: HostPlan): TestnetCluster {
+  return {
+    url: access.url,
+    urls: hosted.testnet.serving.map(({ rpc }) => rpc),
+    builderUrls: access.builderUrls,
+    chainId: access.chainId,
+    accounts: (files.devAccounts ?? []).map(({ account, seed }) => ({ id: account, seed, sign: createEd25519Signer(seed) })),
+    faucet: hosted.faucet,
+    openDashboard: async () => hosted.dashboard,
+    logs: async (validator) => readLogTail(join(files.directory, `v${validatorOf(String(validator), plan.validators)}`, "log")),
+    ...controlsOf(hosted, plan),
+  };
 }
 
 function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: HostPlan) {

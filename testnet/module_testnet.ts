@@ -5,6 +5,9 @@ import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
+import type { Cluster } from "./cluster.ts";
+import type { ClusterGroup } from "./clusters/group.ts";
+import type { ClustersChoice } from "./clusters/options.ts";
 import type { KeptNetwork } from "./directory.ts";
 import { FLOOD_NAME, FLOOD_OPTIONS, planFlood } from "./flood/options.ts";
 import type { NetworkFiles } from "./network_files.ts";
@@ -25,11 +28,24 @@ export interface ModuleTestnet<Settings = unknown> {
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** Resolves when the traffic runs. Called after the first final block. */
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
+  /** TN35: in place of `start`, for traffic between clusters. Called once, when all have a final block, with each one's context. */
+  startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
+  /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
+  readonly service?: ModuleService;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
   plantBug?(bug: number): Promise<void>;
 }
 
-export interface PlannedNetwork {
+export interface ModuleService {
+  /** A noun, for the names of units and containers. */
+  readonly name: string;
+  /** The arguments of `sealstone`. `nodes` are the RPC URLs of the two clusters, on both of which the seed's account is funded. */
+  argumentsOf(given: { readonly nodes: readonly string[]; readonly seedFile: string }): readonly string[];
+}
+
+export interface PlannedNetwork extends ClustersChoice {
+  /** Set by `up` and `startTestnet`. */
+  readonly staysUp?: true;
   readonly application: "ledger" | "null";
   /** The existing network that the testnet resumes, if any. */
   readonly kept: KeptNetwork | undefined;
@@ -72,6 +88,10 @@ export interface RunningChain {
   readonly say: (text: string) => void;
   /** False on a testnet that stays up, where nobody calls `conclude`. */
   readonly isMeasured: boolean;
+  /** Set if other clusters run beside this one. */
+  readonly group?: ClusterGroup | undefined;
+  /** In a measured run, for traffic that shows what happens while this chain is down. It must resume what it has paused. */
+  readonly cluster?: Pick<Cluster, "size" | "pause" | "resume">;
 }
 
 export interface ModuleContext extends RunningChain {
@@ -81,15 +101,15 @@ export interface ModuleContext extends RunningChain {
 }
 
 export interface ModuleRun {
-  /** Open transactions that the module has had accepted. They are not counted as load. */
-  openTransactions(): number;
+  /** Open transactions that the module has had accepted. They are not counted as load. Traffic between clusters is asked for each. */
+  openTransactions(cluster?: number): number;
   stop(): Promise<void>;
   /** Runs the module's final checks. Called once, after `stop`. */
   conclude(): Promise<ModuleReport>;
 }
 
 export interface ModuleReport {
-  /** Appears in the JSON summary under the module's name. */
+  /** Appears in the JSON summary under the module's name. A report without it is left out. */
   readonly summary: unknown;
   /** The line in the summary for people. */
   readonly text: string;
@@ -160,12 +180,39 @@ export async function* startModules(
   from += spammers.length;
   for (const plan of plans.filter((each) => each !== flood)) {
     const module = modules.find(({ name }) => name === plan.name);
-    assert(module?.start !== undefined, `the module ${plan.name} can start the traffic that it plans`);
-    const run = await module.start(plan.settings, { ...chain, earlier, accounts: accounts.slice(from, from + plan.accounts) });
+    const context = { ...chain, earlier, accounts: accounts.slice(from, from + plan.accounts) };
+    const run = await (module?.start?.(plan.settings, context) ?? startAcross(module, plan, context));
     earlier.set(plan.name, run);
     yield [plan.name, run];
     from += plan.accounts;
   }
   // It begins last, since the modules set themselves up with ordinary transactions.
   if (flood !== undefined) yield [FLOOD_NAME, (await import("./flood/flood.ts")).startFlood({ ...chain, accounts: spammers })];
+}
+
+/** TN35: cluster 0 starts the traffic. Every cluster waits for its one end and conclusion, so none shuts down while it is still read. */
+async function startAcross(module: TestnetModule | undefined, { name, settings }: ModulePlan, context: ModuleContext): Promise<ModuleRun> {
+  const { group } = context;
+  assert(module?.startAcross !== undefined, `the module ${name} can start the traffic that it plans`);
+  assert(group !== undefined, "traffic between clusters is planned only for several");
+  const contexts = await group.gather(`contexts of ${name}`, context);
+  const own = group.index === 0 ? await module.startAcross(settings, contexts) : undefined;
+  const [shared] = await group.gather(
+    `run of ${name}`,
+    own && { run: own, stop: once(() => own.stop()), conclude: once(() => own.conclude()) },
+  );
+  assert(shared !== undefined, "cluster 0 has started it");
+  return {
+    openTransactions: () => shared.run.openTransactions(group.index),
+    stop: shared.stop,
+    conclude: () => shared.conclude().then((report) => (group.index === 0 ? report : { summary: undefined, text: "" })),
+  };
+}
+
+function once<Value>(work: () => Promise<Value>): () => Promise<Value> {
+  let result: Promise<Value> | undefined;
+  return () => {
+    result ??= work();
+    return result;
+  };
 }

@@ -5,6 +5,8 @@ import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
+import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
+import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/options.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
@@ -12,7 +14,7 @@ import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
-export interface TestnetOptions extends SignaturesChoice {
+export interface TestnetOptions extends SignaturesChoice, ClustersChoice {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -72,6 +74,7 @@ const KILL_ONE_VALIDATORS_MIN = 4;
 
 const TRAFFIC_OPTIONS = {
   validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
+  ...CLUSTERS_OPTION,
   load: { type: "string", value: "N", about: "transactions per second to submit; 0 for none (20)" },
   sealed: {
     type: "string",
@@ -158,9 +161,9 @@ export const usageOf = (modules: readonly TestnetModule[]): string =>
 export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): ParsedOptions {
   const values = readOptions(args, testnetOptionsOf(modules), ["up", "export"]);
   if (values.help === true) return { type: "help" };
-  const kept = values.data === undefined || values.data === "" ? undefined : keptNetworkIn(values.data);
+  const { kept, ...clusters } = networksOf(values);
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
-  const modulePlans = planModules(modules, values, { application, kept });
+  const modulePlans = planModules(modules, values, { application, kept, ...clusters });
   const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: modulePlans.length === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
   const options: TestnetOptions = {
@@ -180,6 +183,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
     modulePlans,
+    ...clusters,
     ...signaturesOf(values),
     receipts: receiptsOf(values, { application, kept }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
@@ -213,6 +217,17 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
 }
 
 type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
+
+/** The number of clusters, and the first one's network if the run resumes it. */
+function networksOf(values: Values): ClustersChoice & { readonly kept: KeptNetwork | undefined } {
+  const { data = "" } = values;
+  const count = data === "" ? 0 : keptClustersIn(data);
+  const choice = clustersOf(values, Math.max(1, count));
+  if (count === 0) return { ...choice, kept: undefined };
+  if ((choice.clusters ?? 1) === count) return { ...choice, kept: keptNetworkIn(count === 1 ? data : clusterFolderOf(data, 0)) };
+  const what = `--clusters ${values.clusters} (it has ${count}) contradicts the network that ${data} keeps`;
+  throw new CommandFailure("usage", `${what}; leave that out to go on with it, or name a new directory`);
+}
 
 /** Refuses options that contradict the genesis of a resumed network. Running fewer builders is allowed. */
 function requireKept(options: TestnetOptions, kept: KeptNetwork): void {

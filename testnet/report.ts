@@ -1,6 +1,6 @@
 /** The text and JSON events that a run prints at its start, after the first final block, and at its end. */
 
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import process from "node:process";
 import type { Output } from "../node/command/output.ts";
 import type { Cluster } from "./cluster.ts";
@@ -61,7 +61,8 @@ export function announceEnd(
   if (directory === undefined || (!options.keep && directory.kept === undefined)) return;
   const config = relative(process.cwd(), join(directory.path, "v0", "config.json"));
   const application = options.applicationFile === undefined ? "" : ` --application ${options.applicationFile}`;
-  output.say(`kept: ${directory.path} (${validators} validators; the logs are v*/log); go on with --data ${directory.path}`);
+  const data = options.clusters === undefined ? directory.path : dirname(directory.path);
+  output.say(`kept: ${directory.path} (${validators} validators; the logs are v*/log); go on with --data ${data}`);
   output.say(`run one by hand: SEALSTONE_PASSPHRASE=${TESTNET_PASSPHRASE} npm run validator -- --config ${config}${application}`);
   output.event({ type: "kept", directory: directory.path });
 }

@@ -5,6 +5,9 @@ import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
 import { type BuildersContext, type BuildersRun, beginBuilders, killBuildersHalfway, withBids } from "./builders_run.ts";
 import { type Cluster, createCluster } from "./cluster.ts";
+import type { ClusterGroup } from "./clusters/group.ts";
+import { labelled } from "./clusters/output.ts";
+import { compareUpTo } from "./compare_heights.ts";
 import { type Dashboard, openDashboard } from "./dashboard/server.ts";
 import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
@@ -30,9 +33,6 @@ import { type Watch, watchCluster } from "./watch.ts";
 const FIRST_FINAL_DEADLINE_MS = 90_000;
 const FIRST_POLL_INTERVAL_MS = 20;
 const SEALED_AHEAD_INTERVAL_MS = 50;
-/** How long the slowest validator has to report the blocks that the others have. */
-const COMPARE_DEADLINE_MS = 60_000;
-const COMPARE_INTERVAL_MS = 100;
 
 export interface RunContext {
   readonly options: TestnetOptions;
@@ -42,6 +42,8 @@ export interface RunContext {
   readonly ending: AbortController;
   /** Milliseconds since this process started, excluding time in which it was suspended (TN15). */
   readonly nowMs: () => number;
+  /** Set if other clusters run beside this one. They share `ending`. */
+  readonly group?: ClusterGroup | undefined;
 }
 
 /** What the run has created so far. Shutdown and the exit handler clean up whatever exists. */
@@ -147,18 +149,18 @@ async function stopTraffic({ sealed, builders, moduleRuns }: Parts): Promise<voi
 }
 
 /** Records the failure and ends whatever still waits. */
-function fail(context: RunContext, parts: Parts, failure: CommandFailure): void {
-  parts.failure ??= failure;
-  context.ending.abort();
+function fail({ group, ending }: RunContext, parts: Parts, failure: CommandFailure): void {
+  parts.failure ??= group === undefined ? failure : new CommandFailure(failure.code, labelled(group.index, failure.message));
+  ending.abort(parts.failure);
 }
 
 async function perform(context: RunContext, parts: Parts): Promise<void> {
-  const { options } = context;
+  const { options, group, ending } = context;
   const onFailure = (failure: CommandFailure): void => fail(context, parts, failure);
   const rpcOf = (validator: number) => parts.cluster?.serving().find((each) => each.validator === validator)?.rpc;
   // Scripts take the first printed URL as a sign that the chain runs, so their requests wait until it does.
   const { promise: started, resolve: onStarted } = Promise.withResolvers<void>();
-  parts.dashboard = await openDashboard({ validators: options.validators, rpcOf, started, lend: () => parts.idleAccounts.pop() });
+  parts.dashboard = await openDashboard({ validators: options.validators, group, rpcOf, started, lend: () => parts.idleAccounts.pop() });
   announceDashboard(context.output, parts.dashboard.address);
   announceStart(context);
   parts.directory = prepareDirectory(options.dataDirectory);
@@ -207,6 +209,8 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     // A failed start must end the wait for the first block, and vice versa.
     if (parts.firstFinalMs === undefined) context.ending.abort();
   }
+  // TN33: another cluster's failure is this one's too.
+  if (ending.signal.reason instanceof CommandFailure) parts.failure ??= ending.signal.reason;
   if (parts.failure === undefined && parts.firstFinalMs !== undefined) await conclude(context, parts, cluster, monitor);
 }
 
@@ -245,11 +249,11 @@ async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor
 }
 
 async function beginModules(context: RunContext, parts: Parts, network: RunningNetwork): Promise<void> {
-  const { options, modules, output } = context;
+  const { options, modules, output, group } = context;
   const { accounts } = network.files;
   const { open, guests } = accountRangesOf(options, accounts.length);
   parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) => accounts.slice(from, from + count));
-  const chain = { ...sealedContext(context, parts, network), say: output.say, isMeasured: true };
+  const chain = { ...sealedContext(context, parts, network), say: output.say, isMeasured: true, group, cluster: network.cluster };
   for await (const [name, run] of startModules(modules, options.modulePlans, chain)) parts.moduleRuns.set(name, run);
 }
 
@@ -363,6 +367,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
   });
   for (const [name, run] of parts.moduleRuns) {
     const report = await run.conclude();
+    if (report.summary === undefined) continue;
     for (const [field, each] of Object.entries({ [name]: report, ...report.others })) parts.moduleReports.set(field, each);
   }
   const { finalHeight } = await monitor.sample();
@@ -378,20 +383,3 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
 /** Open transactions that do not belong to the load. */
 const otherOpenOf = ({ builders, moduleRuns }: Parts): number =>
   [...moduleRuns.values()].reduce((sum, run) => sum + run.openTransactions(), builders?.registrations ?? 0);
-
-/** Every validator that is up must show every height up to `height`. */
-async function compareUpTo(context: RunContext, cluster: Cluster, monitor: Monitor, height: number): Promise<void> {
-  const untilMs = context.nowMs() + COMPARE_DEADLINE_MS;
-  for (;;) {
-    await monitor.takeBlocks();
-    requireAgreement(monitor.agreement);
-    const behind = cluster.serving().filter(({ validator }) => monitor.agreement.nextHeightOf(validator) <= height);
-    if (behind.length === 0) return;
-    if (context.nowMs() > untilMs) {
-      const heights = behind.map(({ validator }) => `validator ${validator} shows ${monitor.agreement.nextHeightOf(validator) - 1}`);
-      const head = `final height ${height}, but not on all validators: ${heights.join(", ")}`;
-      throw new CommandFailure("liveness", [head, ...describeWaiting(await monitor.sample())].join("\n  "));
-    }
-    await new Promise((resolve) => setTimeout(resolve, COMPARE_INTERVAL_MS));
-  }
-}

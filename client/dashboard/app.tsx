@@ -32,6 +32,7 @@ export function App({ feed, panels }: { readonly feed: Feed; readonly panels: re
           <Icon name="final" /> Sealstone
         </a>
         <ChainName feed={feed} />
+        <Clusters feed={feed} />
         <nav aria-label="Sections">
           {parts.map((part) => (
             <a key={part.name} href={`#/${part.pages[0]}`} aria-current={part === open ? "page" : undefined}>
@@ -67,6 +68,24 @@ function useTitle(feed: Feed): void {
   useEffect(() => {
     document.title = `${verdict.word} – Sealstone`;
   }, [verdict.word]);
+}
+
+function Clusters({ feed }: { readonly feed: Feed }) {
+  const { clusters, cluster, token } = feed.site;
+  if (clusters.length === 0) return null;
+  return (
+    <nav class="clusters" aria-label="Clusters">
+      {clusters.map((url, index) => (
+        <a
+          key={url}
+          href={index === cluster ? "#/" : `${url}/${token === undefined ? "" : `#token=${token}`}`}
+          aria-current={index === cluster ? "true" : undefined}
+        >
+          Cluster {index}
+        </a>
+      ))}
+    </nav>
+  );
 }
 
 function ChainName({ feed }: { readonly feed: Feed }) {

@@ -14,6 +14,9 @@ export interface Site {
   readonly token: string | undefined;
   /** The strategies that the testnet's Byzantine validators support. */
   readonly strategies: readonly string[];
+  /** The dashboards of all clusters of a testnet that has several, and the index of this one. */
+  readonly clusters: readonly string[];
+  readonly cluster: number | undefined;
 }
 
 const NODES_MAX = 1_024;
@@ -40,6 +43,9 @@ export async function readSite(): Promise<Site> {
     nodes,
     testnet,
     strategies,
+    // The links carry the token, so they lead only to this machine.
+    clusters: (listOf(json?.clusters, textOf, NODES_MAX) ?? []).filter((url) => /^http:\/\/127\.0\.0\.1:\d+$/.test(url)),
+    cluster: integerOf(json?.cluster),
     hasFaucet: json?.faucet === true,
     startedMs: integerOf(json?.startedMs),
     token: testnet === "live" ? token : undefined,

@@ -51,6 +51,15 @@ export async function defaultNodeUrl(): Promise<string> {
   return loopbackUrl(oldest === port || ports.includes(port) || (await isNodeAt(port)) ? port : oldest);
 }
 
+/** The addresses of the other clusters of the testnet at `url`, in their order. Empty if no testnet of this user is there. */
+export function peerUrlsOf(url: string): readonly string[] {
+  const { hostname, port } = URL.parse(url) ?? {};
+  const addresses = readAddresses();
+  const own = hostname === "127.0.0.1" || hostname === "localhost" ? addresses.find((each) => String(each.port) === port) : undefined;
+  // One process serves all clusters of a testnet.
+  return addresses.filter((each) => each !== own && each.pid === own?.pid).map((each) => loopbackUrl(each.port));
+}
+
 /** False if a real node has the default port. Commands must not turn to the testnet at `port` while that node restarts. */
 export async function mayPublish(port: number): Promise<boolean> {
   return [port, ...publishedPorts()].includes(defaultPort()) || !(await isNodeAt(defaultPort()));
@@ -75,7 +84,11 @@ const publishedPorts = (): readonly number[] =>
 function readAddresses(): PublishedAddress[] {
   try {
     const root = registryPath();
-    return isPrivateDirectory(root) ? readdirSync(root).flatMap((name) => readAddress(join(root, name, ADDRESS_FILE)) ?? []) : [];
+    return isPrivateDirectory(root)
+      ? readdirSync(root)
+          .sort()
+          .flatMap((name) => readAddress(join(root, name, ADDRESS_FILE)) ?? [])
+      : [];
   } catch {
     // No testnet has run on this machine, or the user has no account entry, as in some containers.
     return [];

@@ -16,6 +16,9 @@ export interface Site {
   readonly faucet?: boolean;
   /** Tells a testnet from an earlier one with the same chain id. */
   readonly startedMs?: number;
+  /** The addresses of all clusters of a testnet that has several, and the index of this one. */
+  readonly clusters?: readonly string[];
+  readonly cluster?: number;
 }
 
 export interface PageResponse {

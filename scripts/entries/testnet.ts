@@ -5,7 +5,7 @@ import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 
 export type { FaultInput as Fault } from "../../simulator/scenario/vocabulary.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
-export type { ActiveFault, Testnet, TestnetAccount } from "../../testnet/embedded.ts";
+export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";
 
 /** The options of `sealstone testnet up`. */
 export interface TestnetOptions extends EmbeddedOptions {

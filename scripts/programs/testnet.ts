@@ -19,7 +19,7 @@ const SECOND_INTERRUPT_AFTER_MS = 2_000;
 async function main(args: readonly string[]): Promise<number> {
   const modules = await loadTestnetModules(MODULES);
   if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args, modules);
-  if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1));
+  if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1), modules);
   refuseNearCommand(args[0]);
   const parsed = parseOptions(args, OWN_RUNTIME, modules);
   if (parsed.type === "help") {
@@ -36,7 +36,8 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[]): 
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
-  const started = startRun({ options, modules, output, ending, nowMs });
+  const start = options.clusters === undefined ? startRun : (await import("../../testnet/clusters/run.ts")).startClustersRun;
+  const started = start({ options, modules, output, ending, nowMs });
   process.on("exit", () => started.abandon());
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());

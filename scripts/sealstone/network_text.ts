@@ -60,7 +60,7 @@ function startSteps(network: NetworkSummary, { directory, deploy, application }:
   const { validators } = network;
   const commands = validators.map(({ validator, host }) => {
     const path = (file: string): string =>
-      quoted(join(isLocal(network) ? directory : "", folderOf(host), nameOfValidator(validator), file));
+      quoted(join(isLocal(network) ? directory : "", folderOf(host), nameOfValidator({ validator }), file));
     const more = application === undefined ? "" : ` --application ${quoted(application)}`;
     return `validator --config ${path("config.json")} --passphrase-file ${path("passphrase")}${more}`;
   });

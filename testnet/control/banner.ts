@@ -3,6 +3,7 @@
 import { TESTNET_ACCOUNTS } from "../../client/testnet.ts";
 import { formatTable } from "../../node/command/result.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
+import { describeStatus, type LiveStatus } from "./status.ts";
 
 export interface TestnetAccess {
   /** The RPC and the faucet. */
@@ -21,7 +22,20 @@ export interface TestnetAccess {
 
 export const ACCOUNTS_SHOWN = 5;
 
-export function describeAccess({ url, dashboard, chainId, builderUrls, accounts, funds }: TestnetAccess): string {
+/** The testnet of a chaos scenario has no addresses to show, and neither has one that is still starting. */
+export type ShownCluster = LiveStatus & { readonly ended?: readonly string[] } & (TestnetAccess | { readonly url?: undefined });
+
+/** All clusters fund the same accounts, so these are shown once, at the end. */
+export function describeClusters(clusters: readonly ShownCluster[]): string {
+  const parts = clusters.flatMap((cluster, index) => [
+    `${clusters.length === 1 ? "" : `Cluster ${index}\n`}${describeStatus(cluster)}`,
+    ...(cluster.ended ?? []),
+    ...(cluster.url === undefined ? [] : [describeAccess(index === clusters.length - 1 ? cluster : { ...cluster, accounts: [] })]),
+  ]);
+  return parts.join("\n\n");
+}
+
+function describeAccess({ url, dashboard, chainId, builderUrls, accounts, funds }: TestnetAccess): string {
   const builders = builderUrls.map((rpc, index) => [`Builder ${index}`, rpc]);
   const addresses = formatTable([["RPC", url], ["Dashboard", dashboard], ...builders, ["Chain id", chainId]]);
   if (accounts.length === 0) return addresses;

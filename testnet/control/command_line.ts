@@ -3,13 +3,14 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { helpOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
+import { helpOf, integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
 import type { TestnetModule } from "../module_testnet.ts";
-import { describeAccess, type TestnetAccess } from "./banner.ts";
+import { describeClusters, type ShownCluster } from "./banner.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 import {
-  clear,
+  clearClusters,
+  findClusters,
   findNames,
   findProcesses,
   isBeginning,
@@ -20,13 +21,13 @@ import {
 } from "./directories.ts";
 import { FAULT_HELP } from "./fault_commands.ts";
 import { printLogs } from "./logs.ts";
-import { describeStatus, type LiveStatus } from "./status.ts";
 import { up } from "./up.ts";
 import { hostPlanOf, type UP_OPTIONS, upOptionsOf } from "./up_options.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./words.ts";
 
 const COMMON_OPTIONS = {
+  cluster: { type: "string", value: "N", about: "the cluster that a command is for, counted from 0 (0; status shows all)" },
   follow: { type: "boolean", short: "f", about: "with logs: keep printing new lines until Ctrl-C or the end of the testnet" },
   json: { type: "boolean", about: "print JSON, one object on each line" },
   help: { type: "boolean", short: "h", about: "this text" },
@@ -41,7 +42,7 @@ export const liveUsageOf = (modules: readonly TestnetModule[]): string =>
     usage: "sealstone testnet COMMAND [words] [options]",
     about:
       "Keeps a testnet running in the background, and controls it from any terminal.\n" +
-      "The options are those of up, except --name, --follow and --json. --name is needed only if several testnets run.",
+      "The options are those of up, except --name, --cluster, --follow and --json. --name is needed only if several testnets run.",
     examples: ["sealstone testnet up", "sealstone testnet up --name demo --validators 7 --markets 2", "sealstone testnet logs -f"],
     notes: `Commands:
   up          start a testnet, and print its addresses and funded accounts
@@ -85,6 +86,8 @@ export async function runLiveCommand(args: readonly string[], modules: readonly 
 async function perform(words: readonly string[], values: Values, output: Output, modules: readonly TestnetModule[]): Promise<void> {
   const [command = "", ...rest] = words;
   if (values.follow === true && command !== "logs") throw usage("--follow goes with logs: logs -f");
+  if (values.cluster !== undefined && (command === "up" || command === "down"))
+    throw usage(`${command} is for all clusters and takes no --cluster; "up --clusters 2" starts two`);
   if (command === "up") {
     if (rest.length > 0) throw usage(`up takes options only, not ${JSON.stringify(rest[0])}: up --name demo --validators 7`);
     if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
@@ -92,20 +95,24 @@ async function perform(words: readonly string[], values: Values, output: Output,
   }
   const misplaced = Object.keys(upOptionsOf(modules)).find((option) => option !== "name" && option in values);
   if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "up --help"`);
-  const place = await chooseDirectory(values.name, { skipsCrashed: command !== "down" });
-  if (command === "down") return down(rest, place, output);
+  const first = await chooseDirectory(values.name, { skipsCrashed: command !== "down" });
+  if (command === "down") return down(rest, first, output);
+  const clusters = findClusters(first.name);
+  const place = testnetDirectoryOf(
+    first.name,
+    integerOf(values.cluster, { name: "--cluster", min: 0, max: clusters.length - 1, fallback: 0 }),
+  );
   const state = stateOf(place);
   if (command === "logs") return logs(rest, { place, state, isFollowing: values.follow === true }, output);
   const live = typedCommandOf(words, values, state.validators);
-  const result = await askOrExplain(place, state, live);
   if (live.type === "status") {
-    // The testnet of a chaos scenario has no banner, and neither has one that is still starting.
-    const status = result as LiveStatus & { readonly ended: readonly string[] } & (TestnetAccess | { readonly url?: undefined });
-    output.say([describeStatus(status), ...status.ended, ...(status.url === undefined ? [] : [describeAccess(status)])].join("\n\n"));
-    output.event({ type: "status", ...status });
+    const asked = values.cluster === undefined ? clusters : [place];
+    const shown = (await Promise.all(asked.map((each) => askOrExplain(each, stateOf(each), live)))) as ShownCluster[];
+    output.say(describeClusters(shown));
+    output.event({ type: "status", ...shown[0], ...(shown.length > 1 && { clusters: shown }) });
     return;
   }
-  const { done } = result as { readonly done: string };
+  const { done } = (await askOrExplain(place, state, live)) as { readonly done: string };
   output.say(done);
   output.event({ type: command, name: place.name, done });
 }
@@ -120,7 +127,7 @@ async function down(words: readonly string[], place: TestnetDirectory, output: O
     await ask({ path: place.socket, token: state.token }, { type: "down" }, DOWN_MS_MAX);
   } catch (error) {
     if (!(error instanceof NoAnswer)) throw error;
-    const count = await clear(place);
+    const count = await clearClusters(place.name);
     done = `${place.name} had ended without its own end: removed ${place.path}, and ended ${count} of its processes that were left`;
   }
   output.say(done);
@@ -187,7 +194,7 @@ function crashed(place: TestnetDirectory, cause?: Error): CommandFailure {
   const log = existsSync(place.log) ? ` Its log is in ${place.log};` : "";
   return new CommandFailure(
     "crash",
-    `"${place.name}" gives no answer${cause === undefined ? "" : ` (${cause.message})`}: it has left ${place.path}${processes}.${log} "down --name ${place.name}" removes all of it`,
+    `"${place.name}" gives no answer${cause === undefined ? "" : ` (${cause.message})`}: it has left ${place.path}${processes}.${log} "down --name ${place.name.split(".")[0]}" removes all of it`,
     { cause },
   );
 }

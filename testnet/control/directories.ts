@@ -10,6 +10,7 @@ import process from "node:process";
 import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
+import { CLUSTERS_MAX } from "../clusters/options.ts";
 import { runningMs } from "../running_time.ts";
 
 export interface TestnetDirectory {
@@ -42,16 +43,18 @@ const BEGIN_MS_MAX = 30_000;
 const GONE_MS_MAX = 10_000;
 const LOOK_INTERVAL_MS = 50;
 
-/** Throws CommandFailure "usage" for an invalid name. */
-export function testnetDirectoryOf(name: string): TestnetDirectory {
+/** TN34: a cluster after the first has the directory NAME.INDEX, which is no testnet's name. Throws CommandFailure "usage" for an invalid
+ *  name. */
+export function testnetDirectoryOf(name: string, cluster = 0): TestnetDirectory {
   if (!NAME.test(name)) {
     throw new CommandFailure(
       "usage",
       `--name must be up to 32 small letters, digits and hyphens, such as "demo", not ${JSON.stringify(name)}`,
     );
   }
-  const path = join(rootDirectory(), name);
-  return { name, path, socket: join(path, "control"), network: join(path, "network"), log: join(path, "log") };
+  const own = cluster === 0 ? name : `${name}.${cluster}`;
+  const path = join(rootDirectory(), own);
+  return { name: own, path, socket: join(path, "control"), network: join(path, "network"), log: join(path, "log") };
 }
 
 /** Creates the directory of a new testnet. Throws CommandFailure if one of that name exists, running or not. */
@@ -75,6 +78,19 @@ export function findNames(): readonly string[] {
   return readdirSync(rootDirectory())
     .filter((name) => NAME.test(name))
     .sort();
+}
+
+/** The directories of a testnet's clusters, in order. Cluster 0 is always among them. */
+export function findClusters(name: string): readonly TestnetDirectory[] {
+  const all = Array.from({ length: CLUSTERS_MAX }, (_, cluster) => testnetDirectoryOf(name, cluster));
+  return all.filter(({ path }, cluster) => cluster === 0 || existsSync(path));
+}
+
+/** `clear` for all clusters of a testnet. */
+export async function clearClusters(name: string): Promise<number> {
+  let count = 0;
+  for (const directory of findClusters(name).toReversed()) count += await clear(directory);
+  return count;
 }
 
 export function writeState(directory: TestnetDirectory, state: TestnetState): void {

@@ -4,25 +4,26 @@
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
 import { END_SIGNALS } from "../../node/command/run.ts";
+import { type HostedClusters, hostClusters } from "../clusters/hosted.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";
-import { type HostedTestnet, hostTestnet } from "./hosted_testnet.ts";
 import type { HostPlan } from "./up_options.ts";
 
-/** The arguments are the plan, and the testnet's directory, by which its processes are found (TN9). */
+/** The arguments are the plan, and the directories of the testnet's clusters, by which its processes are found (TN9). */
 export async function runHost([text = ""]: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
   const plan = JSON.parse(text) as HostPlan;
   const ending = Promise.withResolvers<void>();
   for (const signal of END_SIGNALS) process.on(signal, () => ending.resolve());
   const abandoned = untilAbandoned();
-  let hosted: HostedTestnet | undefined;
+  let hosted: HostedClusters | undefined;
   try {
     const onProgress = (progress: string): void => notify({ type: "progress", text: progress });
-    hosted = await hostTestnet(plan, { modules, isPublished: true, onProgress, onDown: () => ending.resolve() });
-    notify({ type: "dashboard", address: hosted.dashboard, notice: hosted.notice });
+    hosted = await hostClusters(plan, { modules, isPublished: true, onProgress, onDown: () => ending.resolve() });
+    const [{ dashboard: address, notice }] = hosted.clusters;
+    notify({ type: "dashboard", address, notice });
     const started = await Promise.race([hosted.start(), abandoned, ending.promise]);
     if (started === undefined) throw new CommandFailure("usage", `${plan.name} was ended before it was up`);
-    notify({ type: "up", status: started.status, access: started.access });
+    notify({ type: "up", clusters: started.map(({ status, access }) => ({ status, access })) });
     await Promise.race([ending.promise, abandoned]);
     return EXIT_CODES.ok;
   } catch (error) {

@@ -8,7 +8,7 @@ import type { LiveStatus } from "./status.ts";
 export type HostUpdate =
   | { readonly type: "dashboard"; readonly address: string; readonly notice: string | undefined }
   | { readonly type: "progress"; readonly text: string }
-  | { readonly type: "up"; readonly status: LiveStatus; readonly access: TestnetAccess }
+  | { readonly type: "up"; readonly clusters: readonly { readonly status: LiveStatus; readonly access: TestnetAccess }[] }
   | { readonly type: "failed"; readonly code: FailureCode; readonly message: string };
 
 /** Sent by `up` to acknowledge that the testnet is up. */

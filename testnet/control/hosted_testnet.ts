@@ -12,6 +12,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { mayPublish, publishAddress } from "../../node/command/testnet_registry.ts";
 import { toHex } from "../../types/bytes.ts";
+import type { ClusterGroup } from "../clusters/group.ts";
 import { choosePorts } from "../dashboard/ports.ts";
 import { createFaucet, type Faucet } from "../faucet.ts";
 import type { TestnetModule } from "../module_testnet.ts";
@@ -33,6 +34,13 @@ export interface HostOptions {
   readonly onProgress: (text: string) => void;
   /** Called when `down` is requested. The caller then calls `end`. */
   readonly onDown: () => void;
+  readonly group?: ClusterGroup | undefined;
+}
+
+export interface StartedTestnet {
+  readonly status: LiveStatus;
+  readonly access: TestnetAccess;
+  readonly files: NetworkFiles;
 }
 
 export interface HostedTestnet {
@@ -44,7 +52,7 @@ export interface HostedTestnet {
   /** Throws FaucetError. */
   readonly faucet: Faucet;
   /** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure, after which the caller calls `end`. */
-  start(): Promise<{ readonly status: LiveStatus; readonly access: TestnetAccess; readonly files: NetworkFiles }>;
+  start(): Promise<StartedTestnet>;
   end(): Promise<void>;
 }
 
@@ -71,7 +79,8 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
     const { origin: url, port } = new URL(dashboard);
     const [wanted = 0] = ports.tried;
     const hasMoved = wanted !== 0 && wanted !== Number(port);
-    if (isPublished && (await mayPublish(Number(port)))) publishAddress(testnetDirectoryOf(plan.name).path, Number(port));
+    if (isPublished && (await mayPublish(Number(port))))
+      publishAddress(testnetDirectoryOf(plan.name, options.group?.index).path, Number(port));
     return {
       testnet,
       dashboard,

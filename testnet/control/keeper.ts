@@ -34,7 +34,7 @@ const ANSWER_MS = 100;
 
 /** The directory must have been claimed. Nothing starts before `testnet.start`. TN25: if this throws, the directory is gone. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
-  const directory = testnetDirectoryOf(options.name);
+  const directory = testnetDirectoryOf(options.name, options.group?.index);
   const undo: (() => unknown)[] = [];
   try {
     return await keep(options, directory, undo);
@@ -47,7 +47,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
 
 /** Appends to `undo` whatever ends the things that it has created. */
 async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, undo: (() => unknown)[]): Promise<KeptTestnet> {
-  const { name, validators, onDown } = options;
+  const { name, validators, group, onDown } = options;
   const token = randomBytes(32).toString("hex");
   const processes: number[] = [];
   const gone = Promise.withResolvers<void>();
@@ -56,6 +56,7 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
   const note = (): void => writeState(testnetDirectory, { pid: process.pid, token, validators, processes });
   const testnet = createLiveTestnet({
     ...options,
+    name: testnetDirectory.name,
     onLook(seen) {
       status = seen;
       dashboard?.review();
@@ -100,9 +101,14 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
       dashboard ??= await openDashboard({
         ...more,
         validators,
+        group,
         rpcOf,
         isHealthy: testnet.isHealthy,
-        control: { token: randomBytes(32).toString("hex"), strategies: STRATEGIES.map(typedName), perform: performWords },
+        control: {
+          token: group?.dashboardToken ?? randomBytes(32).toString("hex"),
+          strategies: STRATEGIES.map(typedName),
+          perform: performWords,
+        },
       });
       return dashboard.address;
     },

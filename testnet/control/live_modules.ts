@@ -2,6 +2,7 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
+import type { ClusterGroup } from "../clusters/group.ts";
 import { clusterNeedsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
 import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
@@ -24,13 +25,15 @@ export interface LiveModulesOptions {
   /** What `--module` names. */
   readonly moduleName?: string | undefined;
   readonly modulePlans?: readonly ModulePlan[];
+  /** Set if other clusters run beside this one. */
+  readonly group?: ClusterGroup | undefined;
   /** Reports the progress of the start. */
   readonly onProgress: (text: string) => void;
 }
 
 /** `loadMax` is the highest rate of transfers that the testnet may be asked to send. They come from accounts of their own. */
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
-  const { validators, receipts, modules = [], modulePlans = [], onProgress } = options;
+  const { validators, receipts, modules = [], modulePlans = [], group, onProgress } = options;
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
   const activated = withPlannedTraffic(activatedOf(modules, options), { modules, modulePlans });
   const shutdown = new AbortController();
@@ -39,7 +42,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
     genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
-      const running = { ...chain, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
+      const running = { ...chain, group, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
       for await (const [, run] of startModules(modules, modulePlans, running)) {
         if (shutdown.signal.aborted) return run.stop();
         runs.push(run);
@@ -47,7 +50,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
     },
     async stop() {
       shutdown.abort();
-      for (const run of runs) await run.stop();
+      for (const run of runs.splice(0)) await run.stop();
     },
   };
 }

@@ -110,6 +110,8 @@ export interface LiveTestnet {
   /** Stops the load. Resolves with the violations once every transaction has its outcome and all validators report the same blocks, or at
    *  the deadline. */
   conclude(untilMs: number): Promise<readonly Finding[]>;
+  /** Ends the modules' traffic, as `stop` does too. */
+  stopModules(): Promise<void>;
   /** Shuts down all processes and removes the files. */
   stop(): Promise<void>;
   /** Kills all processes synchronously, for exit handlers. */
@@ -292,6 +294,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;
       return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
+    stopModules: modules.stop,
     async stop() {
       shutdown.abort();
       void load?.stop(AbortSignal.abort());

@@ -12,10 +12,9 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { defaultNodeUrl, defaultPort } from "../../node/command/testnet_registry.ts";
 import { assert } from "../../types/assert.ts";
 import { readLogTail } from "../processes.ts";
-import { describeAccess, type TestnetAccess } from "./banner.ts";
-import { claimDirectory, clear, findNames, type TestnetDirectory, testnetDirectoryOf } from "./directories.ts";
+import { describeClusters, type TestnetAccess } from "./banner.ts";
+import { claimDirectory, clearClusters, findNames, type TestnetDirectory, testnetDirectoryOf } from "./directories.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";
-import { describeStatus } from "./status.ts";
 import type { HostPlan } from "./up_options.ts";
 
 /** Throws CommandFailure. */
@@ -26,18 +25,23 @@ export async function up(plan: HostPlan, output: Output): Promise<void> {
   claimDirectory(place);
   const update = await startHost(place, plan, output);
   if (update.type === "failed") throw new CommandFailure(update.code, update.message);
-  const { status, access } = update;
-  output.say([describeStatus(status), describeAccess(access), await describeNextSteps(plan, access)].join("\n\n"));
-  output.event({ type: "up", directory: place.network, ...status, ...access });
+  const clusters = update.clusters.map(({ status, access }, cluster) => {
+    return { directory: testnetDirectoryOf(plan.name, cluster).network, ...status, ...access };
+  });
+  const [first] = clusters;
+  assert(first !== undefined, "a testnet has a cluster");
+  output.say([describeClusters(clusters), await describeNextSteps(plan, first)].join("\n\n"));
+  output.event({ type: "up", ...first, ...(clusters.length > 1 && { clusters }) });
 }
 
-async function describeNextSteps({ name }: HostPlan, { url, accounts }: TestnetAccess): Promise<string> {
+async function describeNextSteps({ name, clusters }: HostPlan, { url, accounts }: TestnetAccess): Promise<string> {
   const asked = process.env.SEALSTONE_NODE || (await defaultNodeUrl());
   const node = asked === url ? "" : ` --node ${url}`;
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
   const steps = [
     ...(accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 --from 0 --to 1${node}`]]),
     ["  Break it", "npx sealstone testnet up --help"],
+    ...(clusters === undefined ? [] : [["  One cluster", `npx sealstone testnet logs --cluster 1${named}`]]),
     ["  Stop it", `npx sealstone testnet down${named}`],
   ];
   const warning = node === "" ? "" : ` Commands ask ${withoutPasswords(asked)} by default, so give them${node}.`;
@@ -50,7 +54,8 @@ async function startHost(
   plan: HostPlan,
   output: Output,
 ): Promise<Extract<HostUpdate, { readonly type: "up" | "failed" }>> {
-  const line = commandLineOf(OWN_RUNTIME, "scripts/programs/host.ts", [JSON.stringify(plan), place.path]);
+  const paths = Array.from({ length: plan.clusters ?? 1 }, (_, cluster) => testnetDirectoryOf(plan.name, cluster).path);
+  const line = commandLineOf(OWN_RUNTIME, "scripts/programs/host.ts", [JSON.stringify(plan), ...paths]);
   const log = openSync(place.log, "a", 0o600);
   const child = spawn(line.command, line.args, {
     cwd: PROJECT_ROOT,
@@ -82,6 +87,6 @@ async function startHost(
   // The host cleans up first, and we remove what it leaves.
   await exited;
   const tail = (await readLogTail(place.log)).join("\n");
-  await clear(place);
+  await clearClusters(plan.name);
   return update ?? { type: "failed", code: "crash", message: `the testnet ended before it was up. ${tail}` };
 }

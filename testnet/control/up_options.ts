@@ -4,6 +4,7 @@ import { usageFailure } from "../../node/command/failure.ts";
 import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
@@ -12,7 +13,7 @@ import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signa
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice, SignaturesChoice {
+export interface HostPlan extends ApplicationChoice, SignaturesChoice, ClustersChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -37,6 +38,7 @@ export const UP_OPTIONS = {
     about: "the port of the RPC, the dashboard and the faucet; 0 for any free one (SEALSTONE_PORT or 8080, or the next free one)",
   },
   validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
+  ...CLUSTERS_OPTION,
   builders: { type: "string", value: "N", about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (0)` },
   load: {
     type: "string",
@@ -63,7 +65,10 @@ export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => (
 /** Throws CommandFailure "usage". */
 export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: readonly TestnetModule[]): HostPlan {
   const choice = applicationChoiceOf(values.application ?? "ledger");
-  const network = { application: choice.application, kept: undefined };
+  const clusters = clustersOf(values);
+  // Each further cluster takes the next port.
+  const portMax = 65_536 - (clusters.clusters ?? 1);
+  const network = { application: choice.application, kept: undefined, staysUp: true, ...clusters } as const;
   const modulePlans = planModules(modules, values, network);
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
@@ -71,8 +76,9 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const isPlain = modulePlans.length === 0 && values.module === undefined && choice.applicationFile === undefined;
   return {
     ...choice,
+    ...clusters,
     name: values.name ?? DEFAULT_NAME,
-    port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: 65_535, fallback: 0 }),
+    port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
     builders,
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),

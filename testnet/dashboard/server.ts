@@ -16,6 +16,7 @@ import { RpcRequest } from "../../node/rpc/http/server.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { faucetRoute } from "../../types/rpc/faucet.ts";
+import type { ClusterGroup } from "../clusters/group.ts";
 import { type Faucet, FaucetError } from "../faucet.ts";
 import { createAllStatuses } from "./all_statuses.ts";
 import { listenOnFirst, type Ports, RUN_PORTS } from "./ports.ts";
@@ -44,6 +45,8 @@ export interface DashboardOptions extends RpcProxyOptions {
   readonly faucet?: Faucet | undefined;
   /** Defaults to the ports of a run. */
   readonly ports?: Ports | undefined;
+  /** The page links to the dashboards of the other clusters. */
+  readonly group?: ClusterGroup | undefined;
 }
 
 export interface Dashboard {
@@ -66,7 +69,7 @@ const COMMAND_BYTES_MAX = 4_096;
 const NO_VALIDATOR = { error: { code: "unreachable", message: "no validator of this testnet runs", canRetry: true } };
 
 export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
-  const { validators, control, faucet, ports = RUN_PORTS } = options;
+  const { validators, control, faucet, group, ports = RUN_PORTS } = options;
   const site: Site = {
     nodes: Array.from({ length: validators }, (_, validator) => `nodes/${validator}`),
     ...(control === undefined ? { testnet: "run" } : { testnet: "live", strategies: control.strategies }),
@@ -88,6 +91,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   const port = await listenOnFirst(main.server, ports.tried);
   // The alias is a convenience, so it does not matter if it is taken.
   if (ports.alias !== undefined) await listenOnFirst(alias.server, [ports.alias]).catch(() => undefined);
+  void group?.gather("dashboards", loopbackUrl(port)).then((clusters) => Object.assign(site, { clusters, cluster: group.index }));
   // A failed accept, for lack of file descriptors, must not stop the server.
   for (const { server } of [main, alias]) server.on("error", () => undefined);
   return {

@@ -3,11 +3,19 @@
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import { validatorFromJson } from "../../node/config/genesis_file.ts";
 import { assert } from "../../types/assert.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
+import { withTestnetSymbols } from "../dev_chain.ts";
+import type { ModuleService, TestnetModule } from "../module_testnet.ts";
+import { activatedOf, activationPlanOf } from "../modules/activation.ts";
 import { accountsJson, deriveAccounts } from "../network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, parametersFor } from "../parameters.ts";
 import { type NewNetwork, startAdvice, writeDeployment } from "./deployment.ts";
@@ -16,7 +24,7 @@ import { EXPORT_USAGE, type ExportOptions, parseExportOptions } from "./options.
 const ACCOUNTS = 16;
 
 /** Takes the arguments after `export`, and resolves to the exit code. */
-export async function runExport(args: readonly string[]): Promise<number> {
+export async function runExport(args: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
   const parsed = parseExportOptions(args);
   if (parsed.type === "help") {
     process.stdout.write(`${EXPORT_USAGE}\n`);
@@ -24,27 +32,52 @@ export async function runExport(args: readonly string[]): Promise<number> {
   }
   const { options } = parsed;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const { directory, files } = await writeDeployment(options, testnetOf(options));
-  output.say(`${options.validators} validators in ${options.directory}. Next: ${startAdvice(options.engine, options.directory)}`);
-  output.event({ type: "exported", engine: options.engine, directory, files });
+  const network = await testnetOf(options, modules);
+  const { directory, files, geneses } = await writeDeployment(options, network);
+  const services = network.services?.map(({ name }) => name) ?? [];
+  const several = options.clusters && { chainIds: geneses.map(chainIdOf), services };
+  const what = [`${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`, ...services].join(", ");
+  output.say(`${what} in ${options.directory}. Next: ${startAdvice(options.engine, options.directory)}`);
+  output.event({ type: "exported", engine: options.engine, directory, files, ...several });
   return EXIT_CODES.ok;
 }
 
-function testnetOf({ application }: ExportOptions): NewNetwork {
+/** All clusters fund the same accounts. TN36: where a module has a service, they activate it, and the issuer is their venue. */
+async function testnetOf({ application, clusters = 1 }: ExportOptions, modules: readonly TestnetModule[]): Promise<NewNetwork> {
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), ACCOUNTS + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");
   const isLedger = application === "ledger";
-  return {
-    accountFiles: [{ path: "accounts.json", text: accountsJson(issuer, accounts) }],
-    genesisOf: async (validators) => ({
-      name: "sealstone-testnet",
-      application,
-      timeMs: TimestampMs.of(Date.now()),
-      epoch: Epoch.ZERO,
-      parameters: parametersFor(application, 0),
-      validators: validators.map(validatorFromJson),
-      assets: isLedger ? [{ asset: FEE_ASSET, decimals: 6, issuer: issuer.account }] : [],
-      balances: isLedger ? accounts.map(({ account }) => ({ account, asset: FEE_ASSET, amount: PREFUNDED_AMOUNT })) : [],
-    }),
+  const served = isLedger && clusters > 1 ? modules.filter(({ service }) => service !== undefined) : [];
+  const activated = [...new Set(served.flatMap(({ name }) => activatedOf(modules, { moduleName: name, application })))];
+  const plan = await activationPlanOf(activated, {}, issuer.account);
+  const services = served.flatMap(({ service }) => (service === undefined ? [] : servicesOf(service, clusters)));
+  const funded = [...accounts, ...(plan === undefined ? [] : [issuer]), ...services];
+  const assets = isLedger ? [{ asset: FEE_ASSET, decimals: 6, issuer: issuer.account }] : [];
+  const withModules = (genesis: Genesis): Genesis => {
+    if (plan === undefined) return genesis;
+    const markets = { ...DEFAULT_MARKET_FIGURES, venue: issuer.account, subaccountFee: 1_000n };
+    return withLatestMarkets({ ...genesis, markets, plan: withTestnetSymbols(plan, { assets, registrar: issuer.account }) });
   };
+  return {
+    services,
+    accountFiles: [{ path: "accounts.json", text: accountsJson(issuer, accounts) }],
+    genesisOf: async (validators) =>
+      withModules({
+        name: "sealstone-testnet",
+        application,
+        timeMs: TimestampMs.of(Date.now()),
+        epoch: Epoch.ZERO,
+        parameters: parametersFor(application, 0),
+        validators: validators.map(validatorFromJson),
+        assets,
+        balances: isLedger ? funded.map(({ account }) => ({ account, asset: FEE_ASSET, amount: PREFUNDED_AMOUNT })) : [],
+      }),
+  };
+}
+
+/** One for each cluster after the first, with an account of its own. */
+function servicesOf({ name, argumentsOf }: ModuleService, clusters: number) {
+  return deriveAccounts(randomBytes(32), clusters - 1).map(({ account, seed }, index) => {
+    return { name: `${name}-c${index + 1}`, peer: index + 1, account, seed: toHex(seed), argumentsOf };
+  });
 }

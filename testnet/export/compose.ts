@@ -1,7 +1,16 @@
 /** Docker Compose: a folder for each machine, with a service for each of its validators. */
 
 import { stringify } from "yaml";
-import { configurationOf, type Engine, hostFiles, hostsOf, type NetworkParts, nameOfValidator } from "./parts.ts";
+import {
+  configurationOf,
+  type Engine,
+  genesisFileOf,
+  hostFiles,
+  hostsOf,
+  type NetworkParts,
+  nameOfValidator,
+  type PlacedService,
+} from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
 
 /** The path inside the container. */
@@ -17,25 +26,38 @@ export const composeFiles: Engine = (parts) => {
   return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, paths))];
 };
 
-function composeOf(own: readonly PlacedValidator[], { usesIpv6 }: NetworkParts): unknown {
+function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [] }: NetworkParts): unknown {
+  const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service)]);
   return {
     name: "sealstone",
-    services: Object.fromEntries(own.map((placed) => [nameOfValidator(placed.validator), serviceOf(placed)])),
-    volumes: Object.fromEntries(own.map(({ validator }) => [nameOfValidator(validator), {}])),
+    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed)]), ...commands]),
+    volumes: Object.fromEntries(own.map((placed) => [nameOfValidator(placed), {}])),
     // Without it a container cannot dial an IPv6 address.
     ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
   };
 }
 
-function serviceOf({ validator, port, rpcPort }: PlacedValidator): unknown {
-  const name = nameOfValidator(validator);
+function commandOf({ name, nodes, argumentsOf }: PlacedService): unknown {
+  const urls = nodes.map((placed) => `http://${nameOfValidator(placed)}:${placed.rpcPort}`);
+  return {
+    image: "sealstone",
+    entrypoint: ["node", "scripts/sealstone.ts"],
+    command: argumentsOf({ nodes: urls, seedFile: `${SETTINGS}/${name}/seed` }),
+    volumes: [`./${name}:${SETTINGS}/${name}:ro`],
+    restart: "unless-stopped",
+  };
+}
+
+function serviceOf(placed: PlacedValidator): unknown {
+  const { port, rpcPort } = placed;
+  const name = nameOfValidator(placed);
   const settings = `${SETTINGS}/${name}`;
   const look = `fetch("http://127.0.0.1:${rpcPort}/v1/status").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   return {
     image: "sealstone",
     command: ["--config", `${settings}/config.json`, "--passphrase-file", `${settings}/passphrase`],
     ports: [`${port}:${port}`, `127.0.0.1:${rpcPort}:${rpcPort}`],
-    volumes: [`./genesis.json:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],
+    volumes: [`./${genesisFileOf(placed)}:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],
     restart: "unless-stopped",
     stop_grace_period: "30s",
     healthcheck: { test: ["CMD", "node", "-e", look], interval: "10s", timeout: "5s", start_period: "60s" },

@@ -16,8 +16,8 @@ import type { SignaturesChoice } from "../signatures_option.ts";
 import { composeFiles } from "./compose.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
-import { type Engine, type ExportedFile, jsonText } from "./parts.ts";
-import { type PlacedValidator, placeValidators } from "./placement.ts";
+import { type Engine, type ExportedFile, jsonText, type PlacedService } from "./parts.ts";
+import { type PlacedValidator, perHostOf, placeValidators } from "./placement.ts";
 import { plainFiles } from "./plain.ts";
 import { systemdFiles } from "./systemd.ts";
 
@@ -31,31 +31,45 @@ const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
 const PASSPHRASE_BYTES = 24;
 
 export interface NewNetwork {
+  /** Called for each cluster. */
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
   /** The secrets of accounts, which belong to no host. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
+  /** Each runs between cluster 0 and the cluster `peer`. */
+  readonly services?: readonly (Omit<PlacedService, "nodes"> & { readonly peer: number })[];
 }
 
 export interface Deployment {
   /** Absolute. */
   readonly directory: string;
+  /** Of the first cluster. */
   readonly genesis: Genesis;
+  /** By cluster. */
+  readonly geneses: readonly Genesis[];
   readonly validators: readonly PlacedValidator[];
   /** The hosts' files, relative to the directory. */
   readonly files: readonly string[];
 }
 
 /** Throws CommandFailure. */
-export async function writeDeployment(target: Target & SignaturesChoice, { genesisOf, accountFiles }: NewNetwork): Promise<Deployment> {
+export async function writeDeployment(target: Target & SignaturesChoice, network: NewNetwork): Promise<Deployment> {
+  const { genesisOf, accountFiles, services = [] } = network;
   const directory = resolve(target.directory);
   requireEmpty(directory);
   const validators = placementOf(target);
   const { suite: bls } = await loadBlsSuite();
   const secrets = validators.map(() => ({ keys: newKeys(bls), passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex") }));
-  const genesis = await genesisOf(await Promise.all(secrets.map(({ keys }) => publicPartOf(keys, 1))));
+  const publicParts = await Promise.all(secrets.map(({ keys }) => publicPartOf(keys, 1)));
+  const geneses = await Promise.all(
+    Array.from({ length: target.clusters ?? 1 }, (_, cluster) =>
+      genesisOf(publicParts.filter((_, at) => (validators[at]?.cluster ?? 0) === cluster)),
+    ),
+  );
+  const firstOf = (cluster: number) => validators[cluster * target.validators] as PlacedValidator;
   const files = ENGINES[target.engine]({
     validators,
-    genesis: jsonText(genesisToJson(genesis)),
+    geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
+    services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
     keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost: KEY_FILE_COST_MIN }))),
     passphrases: secrets.map(({ passphrase }) => passphrase),
     source: target.source,
@@ -69,13 +83,18 @@ export async function writeDeployment(target: Target & SignaturesChoice, { genes
   } catch (cause) {
     throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
   }
-  return { directory, genesis, validators, files: files.map(({ path }) => path) };
+  return { directory, genesis: geneses[0] as Genesis, geneses, validators, files: files.map(({ path }) => path) };
 }
 
-/** In Kubernetes a validator is reached by the name of its service. */
-function placementOf({ engine, hosts, validators, firstPorts }: Target): readonly PlacedValidator[] {
-  const names = engine === "k8s" ? Array.from({ length: validators }, (_, validator) => serviceName(validator)) : hosts;
-  return placeValidators(names, validators, firstPorts);
+/** In Kubernetes a validator is reached by the name of its service. Elsewhere every cluster uses all hosts, with the next ports. */
+function placementOf({ engine, hosts, validators, firstPorts, clusters }: Target): readonly PlacedValidator[] {
+  return Array.from({ length: clusters ?? 1 }).flatMap((_, cluster) => {
+    const own = clusters === undefined ? {} : { cluster };
+    const names = engine === "k8s" ? Array.from({ length: validators }, (_, validator) => serviceName({ validator, ...own })) : hosts;
+    const step = engine === "k8s" ? 0 : cluster * perHostOf(hosts, validators);
+    const first = { port: firstPorts.port + step, rpcPort: firstPorts.rpcPort + step };
+    return placeValidators(names, validators, first).map((placed) => ({ ...placed, ...own }));
+  });
 }
 
 function requireEmpty(directory: string): void {

@@ -1,8 +1,8 @@
 /** Kubernetes: what all validators share, and a file for each validator, whose keys no other pod can read. */
 
 import { stringify } from "yaml";
-import { configurationOf, type Engine, type NetworkParts, nameOfValidator } from "./parts.ts";
-import type { PlacedValidator } from "./placement.ts";
+import { configurationOf, type Engine, type NetworkParts, nameOfValidator, type PlacedService, secretsOf } from "./parts.ts";
+import { type PlacedValidator, prefixOf } from "./placement.ts";
 
 const LABEL = "app.kubernetes.io/name";
 const OWN_LABEL = "app.kubernetes.io/instance";
@@ -16,13 +16,27 @@ const VOLUME_GIB = 20;
 const HISTORY_SHARE = 0.7;
 const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
 
-export const serviceName = (validator: number): string => `sealstone-${nameOfValidator(validator)}`;
+const POD_SECURITY = { runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER };
+
+export const serviceName = (placed: Pick<PlacedValidator, "validator" | "cluster">): string => `sealstone-${nameOfValidator(placed)}`;
+
+/** The label of one cluster's validators. */
+const clusterName = (cluster: number | undefined): string => (cluster === undefined ? "sealstone" : `sealstone-c${cluster}`);
+const genesisName = (cluster: number | undefined): string => `sealstone-${prefixOf(cluster)}genesis`;
 
 export const kubernetesFiles: Engine = (parts) => [
-  { path: "network.yaml", text: yamlText(sharedObjects(parts)) },
+  {
+    path: "network.yaml",
+    text: yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))),
+  },
   ...parts.validators.map((placed) => ({
-    path: `${nameOfValidator(placed.validator)}.yaml`,
+    path: `${nameOfValidator(placed)}.yaml`,
     text: yamlText(objectsOf(placed, parts)),
+    isSecret: true as const,
+  })),
+  ...(parts.services ?? []).map((service) => ({
+    path: `${service.name}.yaml`,
+    text: yamlText(commandObjects(service)),
     isSecret: true as const,
   })),
 ];
@@ -30,21 +44,22 @@ export const kubernetesFiles: Engine = (parts) => [
 const yamlText = (objects: readonly unknown[]): string => objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");
 
 /** The disruption budget allows as many validators to be down as the network tolerates. */
-function sharedObjects({ genesis, validators }: NetworkParts): readonly unknown[] {
-  const spare = Math.floor((validators.length - 1) / 3);
+function sharedObjects(cluster: number | undefined, { geneses, validators }: NetworkParts): readonly unknown[] {
+  const spare = Math.floor((validators.length / geneses.length - 1) / 3);
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "sealstone-genesis" }, data: { "genesis.json": genesis } },
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: genesisName(cluster) }, data: { "genesis.json": geneses[cluster ?? 0] } },
     {
-      ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "sealstone" } },
-      spec: { maxUnavailable: spare, selector: { matchLabels: { [LABEL]: "sealstone" } } },
+      ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: clusterName(cluster) } },
+      spec: { maxUnavailable: spare, selector: { matchLabels: { [LABEL]: clusterName(cluster) } } },
     },
   ];
 }
 
 function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unknown[] {
-  const { validator, port, rpcPort } = placed;
-  const name = serviceName(validator);
-  const labels = { [LABEL]: "sealstone", [OWN_LABEL]: name };
+  const { cluster, port, rpcPort } = placed;
+  const { keys, passphrase } = secretsOf(placed, parts);
+  const name = serviceName(placed);
+  const labels = { [LABEL]: clusterName(cluster), [OWN_LABEL]: name };
   const metadata = { name, labels };
   const settings = {
     genesis: `${SETTINGS}/genesis.json`,
@@ -57,7 +72,7 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
     { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts, settings) } },
     {
       ...{ apiVersion: "v1", kind: "Secret", metadata },
-      stringData: { "keys.json": parts.keys[validator] ?? "", passphrase: parts.passphrases[validator] ?? "" },
+      stringData: { "keys.json": keys, passphrase },
     },
     // The name resolves to the pod also while that is not ready: no validator becomes ready before it has reached its peers.
     {
@@ -88,16 +103,16 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   ];
 }
 
-function podOf({ port, rpcPort }: PlacedValidator, name: string): unknown {
-  const sources = [{ configMap: { name: "sealstone-genesis" } }, { configMap: { name } }];
+function podOf({ cluster, port, rpcPort }: PlacedValidator, name: string): unknown {
+  const sources = [{ configMap: { name: genesisName(cluster) } }, { configMap: { name } }];
   return {
     terminationGracePeriodSeconds: 30,
-    securityContext: { runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER },
+    securityContext: POD_SECURITY,
     // Two validators on one machine fail together.
     topologySpreadConstraints: [
       {
         ...{ maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" },
-        labelSelector: { matchLabels: { [LABEL]: "sealstone" } },
+        labelSelector: { matchLabels: { [LABEL]: clusterName(cluster) } },
       },
     ],
     containers: [
@@ -123,4 +138,26 @@ function podOf({ port, rpcPort }: PlacedValidator, name: string): unknown {
       { name: "secrets", secret: { secretName: name, defaultMode: 0o440 } },
     ],
   };
+}
+
+function commandObjects({ name: own, seed, nodes, argumentsOf }: PlacedService): readonly unknown[] {
+  const name = `sealstone-${own}`;
+  const labels = { [OWN_LABEL]: name };
+  const container = {
+    name: own,
+    image: "sealstone",
+    imagePullPolicy: "IfNotPresent",
+    command: ["node", "scripts/sealstone.ts"],
+    args: argumentsOf({ nodes: nodes.map(({ host, rpcPort }) => `http://${host}:${rpcPort}`), seedFile: `${SECRETS}/seed` }),
+    resources: { requests: { cpu: "100m", memory: "256Mi" } },
+    volumeMounts: [{ name: "secrets", mountPath: SECRETS, readOnly: true }],
+  };
+  const volumes = [{ name: "secrets", secret: { secretName: name, defaultMode: 0o440 } }];
+  const template = { metadata: { labels }, spec: { securityContext: POD_SECURITY, containers: [container], volumes } };
+  // Two pods with one account would take each other's nonces.
+  const spec = { replicas: 1, strategy: { type: "Recreate" }, selector: { matchLabels: labels }, template };
+  return [
+    { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { ...labels } }, stringData: { seed } },
+    { apiVersion: "apps/v1", kind: "Deployment", metadata: { name, labels: { ...labels } }, spec },
+  ];
 }

@@ -6,15 +6,16 @@ import { usageFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import type { ApplicationName } from "../network_files.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
-import { FIRST_PORTS, type Ports } from "./placement.ts";
+import { FIRST_PORTS, type Ports, perHostOf } from "./placement.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];
 
 /** Where and how a network runs. */
-export interface Target<Name = EngineName | "plain"> {
+export interface Target<Name = EngineName | "plain"> extends ClustersChoice {
   readonly engine: Name;
   readonly directory: string;
   /** Names or addresses; empty for Kubernetes, which chooses machines itself. */
@@ -52,6 +53,7 @@ export const TARGET_OPTIONS = {
 
 const OPTIONS = {
   ...TARGET_OPTIONS,
+  ...CLUSTERS_OPTION,
   application: { type: "string", value: "ledger|null", about: "the ledger, or an application that only orders bytes (default: ledger)" },
   ...SIGNATURES_OPTION,
   json: JSON_OPTION,
@@ -86,7 +88,7 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
 export function targetOf<Name extends Target["engine"]>(
   engine: Name,
   directory: string,
-  values: OptionValues<typeof TARGET_OPTIONS>,
+  values: OptionValues<typeof TARGET_OPTIONS & typeof CLUSTERS_OPTION>,
 ): Target<Name> {
   const hosts = hostsOf(values.hosts, engine);
   if (values.source !== undefined && engine !== "systemd") throw usageFailure("--source goes with systemd only");
@@ -97,14 +99,15 @@ export function targetOf<Name extends Target["engine"]>(
     throw usageFailure(`--source: systemd gives %, quotes and backslashes a meaning, so ${source} cannot be used`);
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: VALIDATORS_MAX, fallback });
-  const perHost = engine === "k8s" ? 1 : Math.ceil(validators / hosts.length);
+  const choice = clustersOf(values);
+  const perHost = engine === "k8s" ? 1 : (choice.clusters ?? 1) * perHostOf(hosts, validators);
   const range = { min: 1, max: PORT_MAX + 1 - perHost };
   const port = integerOf(values.port, { ...range, name: "--port", fallback: FIRST_PORTS.port });
   const rpcPort = integerOf(values["rpc-port"], { ...range, name: "--rpc-port", fallback: FIRST_PORTS.rpcPort });
   if (Math.abs(port - rpcPort) < perHost)
     throw usageFailure(`--port and --rpc-port must be at least ${perHost} apart, one for each validator of a host`);
   const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));
-  return { engine, directory, hosts, validators, firstPorts: { port, rpcPort }, source, usesIpv6 };
+  return { engine, directory, hosts, validators, firstPorts: { port, rpcPort }, source, usesIpv6, ...choice };
 }
 
 function hostsOf(text: string | undefined, engine: Target["engine"]): readonly string[] {

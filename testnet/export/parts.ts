@@ -2,20 +2,32 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import type { ModuleService } from "../module_testnet.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
-import { addressOf, folderOf, type PlacedValidator } from "./placement.ts";
+import { addressOf, folderOf, type PlacedValidator, prefixOf } from "./placement.ts";
 
 export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
-  /** The file's text. */
-  readonly genesis: string;
-  /** Key files' texts and their passphrases, by validator. */
+  /** The files' texts, by cluster. */
+  readonly geneses: readonly string[];
+  /** Key files' texts and their passphrases, in the order of `validators`. */
   readonly keys: readonly string[];
   readonly passphrases: readonly string[];
   /** The path of this project on the machines. */
   readonly source: string;
   /** Whether machines reach each other over IPv6, which containers must enable. The peer port listens on IPv6 in any case. */
   readonly usesIpv6: boolean;
+  readonly services?: readonly PlacedService[] | undefined;
+}
+
+/** TN36: a command of `sealstone` that runs between two clusters, such as a relayer. It keeps no data. */
+export interface PlacedService {
+  readonly name: string;
+  /** The seed of its account, in hex. */
+  readonly seed: string;
+  /** The validators whose RPC it uses, one of each cluster. It runs on their machine, since the RPC is not published beyond that. */
+  readonly nodes: readonly [PlacedValidator, PlacedValidator];
+  readonly argumentsOf: ModuleService["argumentsOf"];
 }
 
 export interface ExportedFile {
@@ -48,7 +60,9 @@ export function configurationOf(own: PlacedValidator, { validators: all, signatu
     // A host name may have only an IPv6 address. On a machine without IPv6, libp2p continues with the first address.
     listen: [...(listen ?? [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`])],
     announce: [addressOf(own)],
-    peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
+    peers: all
+      .filter((other) => other !== own && other.cluster === own.cluster)
+      .map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
     rpc: { host: rpcHost, port: own.rpcPort },
     history: historyGb,
     signatures,
@@ -58,20 +72,34 @@ export function configurationOf(own: PlacedValidator, { validators: all, signatu
 
 /** A folder for each host, with the genesis and a subfolder for each of its validators. `configOf` gives the text of a configuration. */
 export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidator) => string): readonly ExportedFile[] {
-  const shared = hostsOf(parts).map((host) => ({ path: `${folderOf(host)}/genesis.json`, text: parts.genesis }));
+  const shared = parts.validators
+    .filter(({ validator }) => validator < hostsOf(parts).length)
+    .map((placed) => ({ path: `${folderOf(placed.host)}/${genesisFileOf(placed)}`, text: parts.geneses[placed.cluster ?? 0] ?? "" }));
   const own = parts.validators.flatMap((placed): readonly ExportedFile[] => {
-    const folder = `${folderOf(placed.host)}/${nameOfValidator(placed.validator)}`;
+    const folder = `${folderOf(placed.host)}/${nameOfValidator(placed)}`;
+    const { keys, passphrase } = secretsOf(placed, parts);
     return [
       { path: `${folder}/config.json`, text: configOf(placed) },
-      { path: `${folder}/keys.json`, text: parts.keys[placed.validator] ?? "", isSecret: true },
-      { path: `${folder}/passphrase`, text: `${parts.passphrases[placed.validator] ?? ""}\n`, isSecret: true },
+      { path: `${folder}/keys.json`, text: keys, isSecret: true },
+      { path: `${folder}/passphrase`, text: `${passphrase}\n`, isSecret: true },
     ];
   });
-  return [...shared, ...own];
+  const seeds = (parts.services ?? []).map(({ name, seed, nodes: [{ host }] }): ExportedFile => {
+    return { path: `${folderOf(host)}/${name}/seed`, text: `${seed}\n`, isSecret: true };
+  });
+  return [...shared, ...own, ...seeds];
+}
+
+export function secretsOf(placed: PlacedValidator, { validators, keys, passphrases }: NetworkParts) {
+  const index = validators.indexOf(placed);
+  return { keys: keys[index] ?? "", passphrase: passphrases[index] ?? "" };
 }
 
 export const hostsOf = ({ validators }: NetworkParts): readonly string[] => [...new Set(validators.map(({ host }) => host))];
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-export const nameOfValidator = (validator: number): string => `v${validator}`;
+export const nameOfValidator = ({ validator, cluster }: Pick<PlacedValidator, "validator" | "cluster">): string =>
+  `${prefixOf(cluster)}v${validator}`;
+
+export const genesisFileOf = ({ cluster }: PlacedValidator): string => `${prefixOf(cluster)}genesis.json`;

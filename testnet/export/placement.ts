@@ -11,6 +11,8 @@ export interface PlacedValidator extends Ports {
   readonly validator: number;
   /** Name or address, as the other machines reach it. */
   readonly host: string;
+  /** Set if the network has several clusters. `validator` counts within its cluster. */
+  readonly cluster?: number;
 }
 
 export const FIRST_PORTS: Ports = { port: 4_001, rpcPort: 8_080 };
@@ -22,6 +24,12 @@ export function placeValidators(hosts: readonly string[], validators: number, fi
     return { validator, host: hosts[validator % hosts.length] ?? "", port: first.port + nth, rpcPort: first.rpcPort + nth };
   });
 }
+
+/** How many validators of one cluster share a machine at most. */
+export const perHostOf = (hosts: readonly string[], validators: number): number => Math.ceil(validators / hosts.length);
+
+/** Tells the files and services of one cluster from those of the others. */
+export const prefixOf = (cluster: number | undefined): string => (cluster === undefined ? "" : `c${cluster}-`);
 
 export function addressOf({ host, port }: Pick<PlacedValidator, "host" | "port">): string {
   const kind = isIPv4(host) ? "ip4" : isIPv6(host) ? "ip6" : "dns";

@@ -11,7 +11,7 @@ import { systemdFiles } from "../../../testnet/export/systemd.ts";
 
 const PARTS: NetworkParts = {
   validators: placeValidators(["a", "b"], 2),
-  genesis: "{}",
+  geneses: ["{}"],
   keys: ["", ""],
   passphrases: ["", ""],
   source: "/opt/sealstone",
