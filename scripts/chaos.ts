@@ -11,6 +11,7 @@ import { scenarioJsonSchema } from "../simulator/scenario/json_schema.ts";
 import { runChaos } from "../testnet/chaos/command.ts";
 import { describeList, type ListedScenario, listScenarios } from "../testnet/chaos/list.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
+import { loadTestnetModules } from "../testnet/module_testnet.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
@@ -34,7 +35,10 @@ async function main(args: readonly string[]): Promise<number> {
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {
-    return await runChaos({ ...parsed.options, ...choice }, { signal: ending.signal, healNow: healing.signal });
+    return await runChaos(
+      { ...parsed.options, ...choice, loadTestnetModules: () => loadTestnetModules(MODULES) },
+      { signal: ending.signal, healNow: healing.signal },
+    );
   } catch (error) {
     if (!ending.signal.aborted) throw error;
     process.stderr.write("ended before the verdict; nothing of it is left\n");

@@ -5,6 +5,7 @@ import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
+import type { AcrossClients, AcrossContext } from "./chaos/across.ts";
 import type { Cluster } from "./cluster.ts";
 import type { ClusterGroup } from "./clusters/group.ts";
 import type { ClustersChoice } from "./clusters/options.ts";
@@ -30,6 +31,8 @@ export interface ModuleTestnet<Settings = unknown> {
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
   /** TN35: in place of `start`, for traffic between clusters. Called once, when all have a final block, with each one's context. */
   startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
+  /** TN37: prepares the clients of a chaos scenario that span its clusters. Undefined if the scenario has none. */
+  prepareChaos?(context: AcrossContext): Promise<AcrossClients | undefined>;
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */

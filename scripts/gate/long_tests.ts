@@ -198,6 +198,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/chaos/end_to_end.test.ts",
   "test/testnet/chaos/members.test.ts",
   "test/testnet/chaos/report/recorders.test.ts",
+  "test/testnet/clusters/end_to_end.test.ts",
   "test/testnet/control/end_to_end.test.ts",
   "test/testnet/dashboard/rpc_proxy.test.ts",
   "test/testnet/embedded.test.ts",

@@ -31,9 +31,9 @@ export async function runChaos(options: ChaosRunOptions, endings: Endings): Prom
   for (const each of cases) {
     output.say(`${each.name}, ${driver}`);
     const startedMs = performance.now();
-    const { result, record } = await runCase(each, options, { output, ...endings });
+    const { result, records: own } = await runCase(each, options, { output, ...endings });
     results.push(result);
-    records.push(record);
+    records.push(...own);
     if (reportFile !== undefined) write(reportFile, renderChaosPage(records));
     output.event({ type: "scenario", ...result });
     output.say(describe(result));

@@ -6,6 +6,7 @@ import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
+import type { TestnetModule } from "../module_testnet.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
@@ -27,7 +28,11 @@ export interface ChaosOptions extends ModuleOptions {
 }
 
 /** What the command line asks for, with the loaded module list. */
-export type ChaosRunOptions = ChaosOptions & LoadedChoice;
+export type ChaosRunOptions = ChaosOptions &
+  LoadedChoice & {
+    /** Called only for a scenario with several clusters. */
+    readonly loadTestnetModules?: () => Promise<readonly TestnetModule[]>;
+  };
 
 export type ParsedChaosOptions =
   | { readonly type: "help" }

@@ -5,6 +5,7 @@
 
 import { stallGraceMs } from "../../simulator/checks/stall.ts";
 import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../../simulator/modules/declared.ts";
+import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
 import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
@@ -47,11 +48,22 @@ export interface PlannedFault extends FaultActs {
 }
 
 export type PlanResult =
-  | { readonly ok: true; readonly plan: ProcessPlan }
+  /** `others` are the plans of the clusters after the first. */
+  | { readonly ok: true; readonly plan: ProcessPlan; readonly others?: readonly ProcessPlan[] }
   /** One line for each thing that cannot be done, as `path: why`. */
   | { readonly ok: false; readonly obstacles: readonly string[] };
 
 export function planProcesses(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
+  const results = clustersOf(scenario).map((each) => planCluster(each, modules));
+  const obstacles = results.flatMap((result, cluster) =>
+    result.ok ? [] : result.obstacles.map((text) => (cluster === 0 ? text : `clusters[${cluster - 1}].${text}`)),
+  );
+  const [plan, ...others] = results.flatMap((result) => (result.ok ? [result.plan] : []));
+  if (plan === undefined || obstacles.length > 0) return { ok: false, obstacles };
+  return { ok: true, plan, ...(others.length > 0 && { others }) };
+}
+
+function planCluster(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
   const { weights, protocol, phases, application, seed } = scenario;
   const faults = scenario.faults.map(plannedFault);
   const [applicationFile, ...otherFiles] = new Set(

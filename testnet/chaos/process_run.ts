@@ -13,13 +13,16 @@ import { probeApplications } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
+import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
-import { claimDirectory, testnetDirectoryOf } from "../control/directories.ts";
+import { claimCluster } from "../control/directories.ts";
 import { keepTestnet } from "../control/keeper.ts";
 import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { createFactReader } from "../facts/fact_reader.ts";
 import { nowUs } from "../facts/now.ts";
+import type { TestnetModule } from "../module_testnet.ts";
+import { prepareAcross } from "./across.ts";
 import { type Audit, createAudit, describeGuilty } from "./audit.ts";
 import { CLIENT_FACTS, type Clients, createClients } from "./clients.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
@@ -50,6 +53,8 @@ export interface ProcessRunOptions {
   readonly signal: AbortSignal;
   /** Aborted to end the faults now and check the run. */
   readonly healNow?: AbortSignal | undefined;
+  /** Set if other clusters run beside this one. */
+  readonly across?: { readonly group: ClusterGroup; readonly modules: readonly TestnetModule[] } | undefined;
 }
 
 export interface ProcessRunResult {
@@ -64,17 +69,20 @@ const SHOWN_MS = 10_000;
 
 /** Throws if the testnet cannot start, or with the signal's reason. */
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
-  const { name, plan, runtime, output, signal } = options;
+  const { name, plan, runtime, output, signal, across } = options;
   const { scenario, validators, application, applicationFile } = plan;
   const impure = probeApplications(scenario, options.modules);
+  // Other clusters would wait for this one.
+  if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
   if (impure !== undefined) return { findings: [impure], finalHeight: 0, transactionsFinal: 0 };
   let weights: readonly number[] | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
-  claimDirectory(testnetDirectoryOf(name));
+  const group = across?.group;
+  await claimCluster(name, group?.index ?? 0);
   const kept = await keepTestnet({
-    ...{ name, validators, application, applicationFile, load: 0, runtime, chaos },
+    ...{ name, validators, application, applicationFile, load: 0, runtime, chaos, group },
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
@@ -85,7 +93,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   let clients: Clients | undefined;
   try {
     const status = await untilAborted(testnet.start(), ended);
-    const directory = testnetDirectoryOf(name).network;
+    const { directory } = testnet.files;
     const genesis = await readGenesis(join(directory, "genesis.json"));
     const directories = factsOf(directory, { validators, builders: scenario.builders?.length ?? 0 });
     const members =
@@ -109,9 +117,11 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       onFact: present.observe,
       tell: audit.tell,
     });
+    const runAcross =
+      across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, output, signal: ended }), ended));
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, output, signal: ended, healNow });
+    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, output, signal: ended, healNow, runAcross });
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
@@ -134,6 +144,7 @@ interface ChaosRunContext {
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;
+  readonly runAcross: (() => Promise<readonly Finding[]>) | undefined;
 }
 
 interface ChaosRun {
@@ -177,6 +188,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     };
     const watcher = watch(testnet, { recovery, onBroken, ...context });
     clients.start();
+    const across = context.runAcross?.().catch((error: unknown) => [crashOf(messageOf(error))]);
     const reported = tell === undefined ? [] : await describeScenario(tell, stageOf(testnet, output, signal));
     if (tell === undefined) await schedule.run();
     audit.reportHeal();
@@ -188,11 +200,10 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
     const waiting = findOwed(context).map(seenNow);
     const dueMs = Date.now();
+    const ofAcross = (await across) ?? [];
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
-    const crashes = [...last.ended, ...failures].map((detail): Finding => {
-      return { invariant: "noCrash", kind: "crash", validators: [], detail };
-    });
+    const crashes = [...last.ended, ...failures].map(crashOf);
     const figures = {
       checkedUntilUs,
       finalHeight: last.finalHeight,
@@ -204,7 +215,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const concluded = await testnet.conclude(Math.max(untilMs, performance.now() + SHOWN_MS));
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
-      findings: [...reported, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
+      findings: [...reported, ...ofAcross, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
       checkedUntilUs,
       finalHeight,
       transactionsFinal,
@@ -219,6 +230,8 @@ export function noRecovery(settleMsMax: number, why: string | null): Finding {
   const detail = `No block became final within ${formatDuration(settleMsMax)} (phases.settleMsMax) after the faults ended.`;
   return { invariant: "progress", kind: "liveness", validators: [], detail: why === null ? detail : `${detail} Reason: ${why}` };
 }
+
+const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
 
 const seenNow = (finding: Finding): Finding => ({ ...finding, timeMs: Date.now() });
 

@@ -11,7 +11,9 @@ import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";
 import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
 import { assert } from "../../types/assert.ts";
-import type { Finding } from "../control/conclusion.ts";
+import { createClusterGroups } from "../clusters/group.ts";
+import { labelled, splitOutput } from "../clusters/output.ts";
+import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
@@ -35,6 +37,8 @@ export interface ScenarioResult {
   readonly memory?: readonly MemoryUse[];
   /** Left out: no declared module ran. */
   readonly operations?: TallySummary;
+  /** On real processes, the result of each cluster if there are several. */
+  readonly clusters?: readonly ScenarioResult[];
 }
 
 export interface Endings {
@@ -50,16 +54,51 @@ interface CaseContext extends Endings {
 
 export interface CaseRun {
   readonly result: ScenarioResult;
-  readonly record: RunRecord;
+  /** One for each cluster. */
+  readonly records: readonly RunRecord[];
 }
 
-export async function runCase(
-  each: Case,
-  { driver, runtime, modules, chosen }: ChaosRunOptions,
-  { output, signal, healNow }: CaseContext,
-): Promise<CaseRun> {
+export async function runCase(each: Case, options: ChaosRunOptions, context: CaseContext): Promise<CaseRun> {
   const tally = createTally();
-  if (each.type === "scenario" && (driver === "simulated" || !each.plan.ok)) return simulate(each, modules, tally);
+  if (each.type === "story") return runCluster(each, options, { ...context, tally });
+  if (options.driver === "simulated" || !each.plan.ok) return simulate(each, options.modules, tally);
+  const { plan, others } = each.plan;
+  if (others === undefined) return runCluster(each, options, { ...context, tally });
+  const cases = [plan, ...others].map((own): ScenarioCase => ({ ...each, scenario: own.scenario, plan: { ok: true, plan: own } }));
+  const runs = await runClusters(cases, options, { ...context, tally });
+  const results = runs.map(({ result }) => result);
+  const violations = gravestFirst(
+    results.flatMap((result, cluster) => result.violations.map((found) => ({ ...found, detail: labelled(cluster, found.detail) }))),
+  );
+  const recoveries = results.flatMap(({ recoveryMs }) => recoveryMs ?? []);
+  const recoveryMs = recoveries.length === 0 ? null : Math.max(...recoveries);
+  return {
+    result: { name: each.name, ok: violations.length === 0, recoveryMs, violations, ...operationsOf(tally), clusters: results },
+    records: runs.flatMap(({ records }, cluster) => records.map((record) => ({ ...record, name: `${record.name}, cluster ${cluster}` }))),
+  };
+}
+
+interface ClusterContext extends CaseContext, Pick<ProcessRunOptions, "across"> {
+  readonly tally: Tally;
+}
+
+/** TN37: a cluster that fails to run ends the others. This settles only when all have ended. */
+async function runClusters(cases: readonly ScenarioCase[], options: ChaosRunOptions, context: ClusterContext): Promise<readonly CaseRun[]> {
+  const modules = (await options.loadTestnetModules?.()) ?? [];
+  const failed = new AbortController();
+  const signal = AbortSignal.any([context.signal, failed.signal]);
+  const outputs = splitOutput(context.output, cases.length);
+  const runs = createClusterGroups(cases.length).map((group, cluster) => {
+    const own = { ...context, signal, output: outputs[cluster] as Output, across: group && { group, modules } };
+    return runCluster(cases[cluster] as ScenarioCase, options, own);
+  });
+  await Promise.all(runs.map((run) => run.catch((error: unknown) => failed.abort(error))));
+  failed.signal.throwIfAborted();
+  return Promise.all(runs);
+}
+
+async function runCluster(each: Case, { runtime, modules, chosen }: ChaosRunOptions, context: ClusterContext): Promise<CaseRun> {
+  const { output, tally } = context;
   const { name, purpose, replayCommand } = each;
   const about =
     each.type === "story"
@@ -82,7 +121,7 @@ export async function runCase(
     const { elapsedMs, faultsInForce } = recorder;
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
-  const run = { name: `chaos-${process.pid}`, runtime, modules, chosen, tally, signal, healNow, output: { ...output, event }, onLook };
+  const run = { ...context, name: `chaos-${process.pid}`, runtime, modules, chosen, output: { ...output, event }, onLook };
   const findings = await runReal(each, run);
   const recorded = recorder.finish();
   const result = {
@@ -91,7 +130,7 @@ export async function runCase(
     recoveryMs: each.type === "story" ? null : (recorded.recoveryMs ?? null),
     violations: findings,
     memory: memoryOf(recorded.looks),
-    ...operationsOf(tally),
+    ...(context.across === undefined && operationsOf(tally)),
   };
   const violations = findings.map((finding) => ({
     ...finding,
@@ -100,7 +139,7 @@ export async function runCase(
     atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
   }));
   const invariants = checkedIn(each);
-  return { result, record: { ...about, ...recorded, driver: "real processes", invariants, violations } };
+  return { result, records: [{ ...about, ...recorded, driver: "real processes", invariants, violations }] };
 }
 
 function operationsOf(tally: Tally): Pick<ScenarioResult, "operations"> {
@@ -145,10 +184,12 @@ function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally
     const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
     return {
       result: { name, ok: violation === undefined, recoveryMs: recorded.recoveryMs ?? null, violations, ...operationsOf(tally) },
-      record: {
-        ...{ ...about, ...recorded, driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
-        violations: violations.map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
-      },
+      records: [
+        {
+          ...{ ...about, ...recorded, driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
+          violations: violations.map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
+        },
+      ],
     };
   } catch (error) {
     throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;

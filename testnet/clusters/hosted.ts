@@ -1,6 +1,6 @@
 /** Hosts all clusters of a testnet that stays up. TN34 Each has its own address and control socket; they start and end together. */
 
-import { claimDirectory, clear, testnetDirectoryOf } from "../control/directories.ts";
+import { claimCluster } from "../control/directories.ts";
 import { type HostedTestnet, type HostOptions, hostTestnet, type StartedTestnet } from "../control/hosted_testnet.ts";
 import type { HostPlan } from "../control/up_options.ts";
 import { createClusterGroups } from "./group.ts";
@@ -40,11 +40,4 @@ export async function hostClusters(plan: HostPlan, options: HostOptions): Promis
     start: () => Promise.all(hosted.map((cluster) => cluster.start())) as Promise<[StartedTestnet]>,
     end,
   };
-}
-
-/** Whoever holds the name also owns what an earlier testnet of that name has left. */
-async function claimCluster(name: string, cluster: number): Promise<void> {
-  const directory = testnetDirectoryOf(name, cluster);
-  await clear(directory);
-  claimDirectory(directory);
 }

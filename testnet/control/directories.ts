@@ -73,6 +73,13 @@ export function claimDirectory(directory: TestnetDirectory): void {
   }
 }
 
+/** `claimDirectory` for a cluster. Whoever has claimed cluster 0 also owns what an earlier testnet of that name has left of the others. */
+export async function claimCluster(name: string, cluster: number): Promise<void> {
+  const directory = testnetDirectoryOf(name, cluster);
+  if (cluster > 0) await clear(directory);
+  claimDirectory(directory);
+}
+
 /** The names of all testnet directories, sorted. */
 export function findNames(): readonly string[] {
   return readdirSync(rootDirectory())

@@ -32,14 +32,18 @@ export async function runExport(args: readonly string[], modules: readonly Testn
   }
   const { options } = parsed;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const network = await testnetOf(options, modules);
-  const { directory, files, geneses } = await writeDeployment(options, network);
-  const services = network.services?.map(({ name }) => name) ?? [];
+  const { directory, files, geneses, services } = await exportTestnet(options, modules);
   const several = options.clusters && { chainIds: geneses.map(chainIdOf), services };
   const what = [`${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`, ...services].join(", ");
   output.say(`${what} in ${options.directory}. Next: ${startAdvice(options.engine, options.directory)}`);
   output.event({ type: "exported", engine: options.engine, directory, files, ...several });
   return EXIT_CODES.ok;
+}
+
+/** Writes the files. Throws CommandFailure. */
+export async function exportTestnet(options: ExportOptions, modules: readonly TestnetModule[]) {
+  const network = await testnetOf(options, modules);
+  return { ...(await writeDeployment(options, network)), services: network.services?.map(({ name }) => name) ?? [] };
 }
 
 /** All clusters fund the same accounts. TN36: where a module has a service, they activate it, and the issuer is their venue. */

@@ -1,5 +1,6 @@
 /** All parts of a scenario, in the order in which their obstacles are named. */
 
+import { bridgePart } from "./bridge.ts";
 import { buildersPart } from "./builders.ts";
 import { byzantinePart } from "./byzantine.ts";
 import { connectionsPart } from "./connections.ts";
@@ -29,4 +30,5 @@ export const PARTS: readonly ScenarioPart[] = [
   disksPart,
   lossesPart,
   topologyPart,
+  bridgePart,
 ];

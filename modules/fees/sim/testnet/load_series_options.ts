@@ -32,7 +32,7 @@ const OPTIONS = {
 } as const;
 
 /** Adds `--load-series` to the module's other options. Either works without the other. */
-export function withLoadSeries<Base>(part: ModuleTestnet<Base>): ModuleTestnet<Settings<Base>> {
+export function withLoadSeries<Base>(part: Omit<ModuleTestnet<Base>, "startAcross">): ModuleTestnet<Settings<Base>> {
   return {
     ...part,
     options: { ...part.options, ...OPTIONS },
