@@ -5,8 +5,7 @@ import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
-import type { AcrossClients, AcrossContext } from "./chaos/across.ts";
-import type { Cluster } from "./cluster.ts";
+import type { AcrossHooks } from "./chaos/across.ts";
 import type { ClusterGroup } from "./clusters/group.ts";
 import type { ClustersChoice } from "./clusters/options.ts";
 import type { KeptNetwork } from "./directory.ts";
@@ -16,7 +15,7 @@ import type { FundedAccount } from "./transactions.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
  *  export any part of this, such as `parameters` alone. */
-export interface ModuleTestnet<Settings = unknown> {
+export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   /** Options of `testnet` and `testnet up`. */
   readonly options: OptionTable;
   /** An example for `testnet --help`. */
@@ -31,8 +30,6 @@ export interface ModuleTestnet<Settings = unknown> {
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
   /** TN35: in place of `start`, for traffic between clusters. Called once, when all have a final block, with each one's context. */
   startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
-  /** TN37: prepares the clients of a chaos scenario that span its clusters. Undefined if the scenario has none. */
-  prepareChaos?(context: AcrossContext): Promise<AcrossClients | undefined>;
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
@@ -94,7 +91,7 @@ export interface RunningChain {
   /** Set if other clusters run beside this one. */
   readonly group?: ClusterGroup | undefined;
   /** In a measured run, for traffic that shows what happens while this chain is down. It must resume what it has paused. */
-  readonly cluster?: Pick<Cluster, "size" | "pause" | "resume">;
+  readonly cluster?: { readonly size: number; pause(validator: number): void; resume(validator: number): void };
 }
 
 export interface ModuleContext extends RunningChain {

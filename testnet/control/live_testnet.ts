@@ -148,8 +148,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       ends.set(exit.index, exit);
     },
   });
-  const runtime = runtimeOf(options.runtime, 0);
-  const launch = { runtime, applicationFile, launcherArguments: modules.genesis.launcherArguments };
+  const launch = { runtime: runtimeOf(options.runtime, 0), applicationFile, launcherArguments: modules.genesis.launcherArguments };
   const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launch });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
