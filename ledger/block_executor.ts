@@ -65,8 +65,9 @@ export class BlockExecutor {
     this.upgrades = new Upgrades({ state, runtime, dispatch });
     const long = new LongExecutor(dispatch.reader, runtime, this.upgrades);
     this.transactions = new TransactionExecutor(state, parameters, dispatch, long, meter);
+    runtime.calls = this.transactions;
     this.urgency = new UrgencyReader(dispatch, long, this.transactions, state.meta);
-    this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
+    this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.priceRises = () => meter.rises;
     dispatch.queries.gasCounter = () => (meter.weights.size === 0 ? undefined : (transaction) => gasOf(transaction, terms));
@@ -118,6 +119,7 @@ export class BlockExecutor {
       ...(bidders.length === 0 ? {} : { bidders }),
       ...(events === undefined ? {} : { events }),
       ...declared,
+      ...(runtime.isHeaderRequested ? { isHeaderRequested: true } : {}),
     };
   }
 

@@ -190,6 +190,8 @@ export interface ExecutionResult {
   readonly moduleEvents?: readonly ModuleEvent[] | undefined;
   /** MK8: for the node's log; absent where there are none. */
   readonly moduleFailures?: readonly ModuleFailure[] | undefined;
+  /** MK31: somebody waits to prove this state, so leaders propose until a header names it. Absent otherwise. */
+  readonly isHeaderRequested?: true | undefined;
 }
 
 /** The state root proves, for each height, the hash of the two roots (X59). */

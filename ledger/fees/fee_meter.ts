@@ -139,6 +139,12 @@ export class FeeMeter {
     return mayRun;
   }
 
+  /** MK30: counts the gas of a call, and returns the price of one unit. */
+  countGas(gas: number): number {
+    this.#counts.gas += USE_SCALE * gas;
+    return (this.#tariff?.prices ?? this.#fixed).gas;
+  }
+
   /** FE14. */
   countStep(module: number): void {
     this.#counts.hookGas += USE_SCALE * (this.#stepWeights.get(module) ?? 0);

@@ -4,7 +4,7 @@
  *  The object form takes and returns decoded values. A call that cannot go on (the table is full, the funds are short, the work is
  *  spent) ends the handler, and the kernel rolls the operation back with that code (MK6). */
 
-import type { AccountId } from "../../types/ids.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 
@@ -152,6 +152,11 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   >;
   readonly block: BlockInfo;
   readonly sender: Sender;
+  readonly chainId: ChainId;
+  /** MK28: the result of the running operation's hook `verify`. It may take milliseconds, so ask after the cheap checks. */
+  readonly isVerified: () => boolean;
+  /** MK29: whether the module that issues this asset has stopped redeeming it. It costs no work. */
+  readonly isSuspended: (asset: number) => boolean;
   /** MK7: the work that the running handler or hook may still do. A loop in a hook stops before it is spent. */
   readonly work: { readonly left: number };
   /** For an index that the module keeps in memory: an action saved here is undone when the operation is rolled back. */

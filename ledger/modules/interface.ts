@@ -4,11 +4,13 @@
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { Urgency } from "../../types/transactions/urgency.ts";
+import type { VerifyHook } from "./certificates.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
 import type { LegacyState } from "./legacy.ts";
 import type { Tenancy } from "./tenancy.ts";
 
+export type { AggregateVerifier, VerifyHook } from "./certificates.ts";
 export type * from "./context.ts";
 export type * from "./reader.ts";
 export type { Urgency };
@@ -22,6 +24,8 @@ export interface ModuleState {
   readonly legacy?: LegacyState | undefined;
   /** MK25: it has an archive, finds `kernel` in its context, and may have `tenancy` among its handlers. */
   readonly isPrivileged?: boolean;
+  /** MK29 to MK31: it finds `remote` in its context. */
+  readonly actsForPeers?: boolean;
 }
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
@@ -87,6 +91,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
    *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
   readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };
+  /** MK28: the operations that carry certificates. A handler learns the result from `isVerified` of its context. */
+  readonly verify?: { readonly [K in keyof A["operations"]]?: VerifyHook };
 } & Section<
     "operations",
     /** The arguments stand from word `at`, at the offsets of the declaration. The kernel has checked that they are canonical. */

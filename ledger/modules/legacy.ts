@@ -22,7 +22,7 @@ export type Switches = Readonly<Record<string, Activation | undefined>>;
 
 /** Signature checks for modules that verify keys. */
 export interface Suites {
-  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession">;
+  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession" | "verifyAggregate">;
   readonly verifyEd25519: VerifyEd25519;
 }
 

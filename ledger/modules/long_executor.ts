@@ -74,6 +74,7 @@ export class LongExecutor {
     const operation = instance.operations[number];
     if (operation === undefined) return MODULE_CODES.unknownOperation;
     if (!this.#isPayloadOf(operation.input, length)) return MODULE_CODES.malformedArguments;
+    if (operation.verify !== undefined && !this.#isAlone(end - first)) return MODULE_CODES.vetoed;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
   }
@@ -105,6 +106,11 @@ export class LongExecutor {
     return this.runtime.hasAdmit && this.admitSlot(at, UNHASHED) !== 0;
   }
 
+  /** MK28: a run of so many slots is all of an open transaction that stands by itself. */
+  #isAlone(slotCount: number): boolean {
+    return slotCount === this.#reader.operationCount && !this.#reader.isSealed && !this.runtime.isInGroup && !this.runtime.isInCall;
+  }
+
   #isPayloadOf(input: LayoutWords, length: number): boolean {
     return length === payloadBytesOf(input.layout, this.#payload) && input.isCanonical(this.#payload);
   }
@@ -127,7 +133,7 @@ export class LongExecutor {
   #submitPlan(length: number, slotCount: number): number {
     const decoded = signedPlanCodec.decode(this.#payload.slice(0, length));
     if (!decoded.ok) return MODULE_CODES.malformedArguments;
-    if (slotCount !== this.#reader.operationCount) return PLAN_CODES.planNotAlone;
+    if (slotCount !== this.#reader.operationCount || this.runtime.isInCall) return PLAN_CODES.planNotAlone;
     const verdict = this.#upgrades.submit(decoded.value);
     return verdict === "ok" ? OPERATION_CODES.ok : PLAN_CODES[verdict];
   }

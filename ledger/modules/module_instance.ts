@@ -1,9 +1,10 @@
 /** A stored module with its handlers: builds the module's context, calls its factory, and checks that no handler is missing. */
 
 import { assert } from "../../types/assert.ts";
-import type { AccountId } from "../../types/ids.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { idText } from "../tables/record_layout.ts";
+import type { VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
 import type { EventLog } from "./event_log.ts";
 import type { Access, Callable } from "./frame.ts";
@@ -24,6 +25,8 @@ export interface Environment extends BankOptions {
   readonly executeFor: (id: number, operation: EncodedOperation) => number;
   /** FE14. */
   readonly countStep: (id: number) => void;
+  readonly isVerified: ModuleContext["isVerified"];
+  readonly isSuspended: ModuleContext["isSuspended"];
 }
 
 export interface ModuleInstance {
@@ -39,6 +42,7 @@ export interface ModuleInstance {
   readonly operations: readonly (Callable<Uint32Array, number> & {
     readonly input: LayoutWords;
     readonly urgent: Callable<Uint32Array, number> | undefined;
+    readonly verify: VerifyHook | undefined;
   })[];
   readonly queries: ReadonlyMap<string, Callable<Values, undefined>>;
   readonly activate: Callable<Migration, undefined> | undefined;
@@ -94,6 +98,7 @@ export function instantiate(
       ...callableOf(handlers.operations, layout.name, "operation", work.operation),
       input: new LayoutWords(layout, layout.name),
       urgent: Object.hasOwn(handlers.urgent ?? {}, layout.name) ? callableOf(handlers.urgent, layout.name, "read", work.urgent) : undefined,
+      verify: Object.hasOwn(handlers.verify ?? {}, layout.name) ? handlers.verify?.[layout.name] : undefined,
     })),
     queries: new Map(Object.keys(api.queries).map((name) => [name, callableOf(handlers.queries, name, "read", work.query)])),
     activate: hookOf("activate", "write"),
@@ -125,6 +130,9 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     // Without a prototype, a handler cannot return "toString" as an error.
     codes: Object.setPrototypeOf({ ...BANK_CODES, ...errors, ok: 0 }, null) as ModuleContext["codes"],
     block,
+    chainId: state.options.chainId as ChainId,
+    isVerified: environment.isVerified,
+    isSuspended: environment.isSuspended,
     sender: {
       get id() {
         return idText<AccountId>(senderWords(), 0);

@@ -17,6 +17,7 @@ import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { Callee, DeclaredModules } from "./callbacks.ts";
+import { createCachedVerifier, type VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation } from "./context.ts";
 import { EventLog, rootOfEvents } from "./event_log.ts";
 import { type Callable, Frame } from "./frame.ts";
@@ -24,6 +25,7 @@ import { FramedCallee } from "./framed_callee.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
+import type { CallRunner, Issuer } from "./remote.ts";
 import type { Tenancy } from "./tenancy.ts";
 
 export class ModuleRuntime implements DeclaredModules {
@@ -35,6 +37,17 @@ export class ModuleRuntime implements DeclaredModules {
   hasAdmit = false;
   /** Told when the active modules change, and of each step that a hook runs (FE14). */
   meter: { install(): void; countStep(module: number): void } | undefined;
+  /** MK30: runs the calls of other chains. */
+  calls: CallRunner | undefined;
+  /** MK28: a bundle's group is running. */
+  isInGroup = false;
+  /** MK30: a call of another chain is running. */
+  isInCall = false;
+  /** MK31. */
+  isHeaderRequested = false;
+  /** MK28: of the running operation. */
+  #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;
+  #issuer: Issuer | undefined;
   readonly #state: LedgerState;
   readonly #reader: TransactionReader;
   #block: BlockInfo;
@@ -58,6 +71,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#state = state;
     this.#reader = reader;
     this.#block = state.meta;
+    const bls = createCachedVerifier(state.options.suites?.bls);
     this.environment = {
       state,
       frame,
@@ -68,6 +82,8 @@ export class ModuleRuntime implements DeclaredModules {
       isWellFormed: (operation) => this.#findMalformed(operation) === 0,
       executeFor: (id, operation) => this.#executeFor(id, operation),
       countStep: (id) => this.meter?.countStep(id),
+      isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
+      isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,
     };
   }
 
@@ -104,6 +120,7 @@ export class ModuleRuntime implements DeclaredModules {
         callee: new FramedCallee(instance, name, this.frame, this.#state.undo),
       })),
     );
+    this.#issuer = this.calleeOf<Issuer>("issuer")?.callbacks;
     this.meter?.install();
   }
 
@@ -120,19 +137,43 @@ export class ModuleRuntime implements DeclaredModules {
   beginBlock(block: BlockInfo): void {
     this.#block = block;
     this.frame.takeFailures();
+    this.isHeaderRequested = false;
   }
 
   /** MK5: runs an operation whose canonical arguments stand at the start of `payload`. */
   runOperation(
     instance: ModuleInstance,
-    operation: Callable<Uint32Array, number>,
+    operation: ModuleInstance["operations"][number],
     payload: Uint32Array,
     transaction: TransactionHash,
   ): number {
     this.#enter(transaction);
+    this.#certified = operation.verify && { verify: operation.verify, payload };
     const code = this.#runInScope(instance, operation, payload);
+    this.#certified = undefined;
     this.frame.transaction = undefined;
     return code;
+  }
+
+  /** MK30: runs operations from within a handler, as if no handler were running. Their errors halt the node, as they would then. */
+  runNested<R>(run: () => R): R {
+    const { frame } = this;
+    frame.spendToWrite(1);
+    const { transaction } = frame;
+    if (transaction === undefined || this.isInCall) throw new TypeError("only an operation of a transaction can run a call");
+    const result = frame.suspend(() => {
+      frame.access = undefined;
+      frame.transaction = undefined;
+      this.isInCall = true;
+      try {
+        return run();
+      } catch (error) {
+        return frame.halt(error);
+      }
+    });
+    this.isInCall = false;
+    this.#enter(transaction);
+    return result;
   }
 
   #runInScope(instance: ModuleInstance, operation: Callable<Uint32Array, number>, payload: Uint32Array): number {
@@ -158,6 +199,7 @@ export class ModuleRuntime implements DeclaredModules {
     if (malformed !== 0) return malformed;
     const { module, operation, payload } = encoded;
     const instance = this.#byId[module] as ModuleInstance;
+    if (instance.operations[operation]?.verify !== undefined) return MODULE_CODES.vetoed;
     const words = new Uint32Array(Math.ceil(payload.length / 4));
     new Uint8Array(words.buffer).set(payload);
     this.environment.sender.set(idWords(moduleAccountOf(id)));

@@ -14,11 +14,18 @@ import type { TransactionExecutor } from "./transaction_executor.ts";
 export class GroupExecutor {
   readonly #state: LedgerState;
   readonly #executor: TransactionExecutor;
+  readonly #runtime: { isInGroup: boolean };
   readonly #feeAsset: number;
 
-  constructor(options: { readonly state: LedgerState; readonly executor: TransactionExecutor; readonly feeAsset: number }) {
+  constructor(options: {
+    readonly state: LedgerState;
+    readonly runtime: { isInGroup: boolean };
+    readonly executor: TransactionExecutor;
+    readonly feeAsset: number;
+  }) {
     this.#state = options.state;
     this.#executor = options.executor;
+    this.#runtime = options.runtime;
     this.#feeAsset = options.feeAsset;
   }
 
@@ -58,7 +65,9 @@ export class GroupExecutor {
     const forgetUse = meter.isOn ? meter.mark() : undefined;
     undo.open();
     for (let position = 0; position < transactions.length; position++) {
+      this.#runtime.isInGroup = true;
       const receipt = this.#executor.execute(transactions[position] as ParsedTransaction);
+      this.#runtime.isInGroup = false;
       if (receipt.code !== TRANSACTION_CODES.ok) {
         forgetUse?.();
         undo.rollBack();

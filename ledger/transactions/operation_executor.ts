@@ -63,14 +63,15 @@ export class OperationExecutor {
   /** Runs the operations of the transaction in the reader; one code for each slot. */
   run(context: BlockContext): Outcome {
     const { tenancy } = this.#runtime;
-    if (tenancy === undefined) return this.#runAll(context);
+    if (tenancy === undefined) return this.runAll(context);
     tenancy.begin();
-    const outcome = this.#runAll(context);
+    const outcome = this.runAll(context);
     tenancy.end(this.#reader);
     return outcome;
   }
 
-  #runAll({ timeMs, rules }: BlockContext): Outcome {
+  /** `run` without the renewal of rent. */
+  runAll({ timeMs, rules }: BlockContext): Outcome {
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;

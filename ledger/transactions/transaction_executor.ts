@@ -51,6 +51,8 @@ export class TransactionExecutor {
   readonly #long: LongExecutor;
   readonly #reader: TransactionReader;
   readonly #operations: OperationExecutor;
+  /** MK30: calls run within an operation, so they have their own executor. */
+  readonly #calls: OperationExecutor;
   readonly #storage: StorageExecutor;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
   readonly #fee = new Uint32Array(AMOUNT_WORDS);
@@ -75,6 +77,7 @@ export class TransactionExecutor {
     this.#reader = dispatch.reader;
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
     this.#operations = new OperationExecutor(state, dispatch, this.#storage, long);
+    this.#calls = new OperationExecutor(state, dispatch, this.#storage, long);
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
@@ -216,6 +219,17 @@ export class TransactionExecutor {
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
     return this.#isSenderOpen() ? this.#operations.run(this.#context) : NOT_RUN.senderClosed;
+  }
+
+  /** MK30: runs the call in the reader, and returns its codes. Undefined: its sender could not send a transaction (L4). */
+  runRemote(): readonly number[] | undefined {
+    const { accounts, nonces } = this.#state;
+    const { words } = this.#reader;
+    const payer = accounts.find(Uint32Array.of(...words.subarray(PAYLOAD.sender, PAYLOAD.sender + ID_WORDS), this.#parameters.feeAsset));
+    if (payer === 0 || payer === this.#feeSlot || payer === this.#storage.depositSlot || this.#isSenderReserved()) return undefined;
+    // L23: a deposit names its payer by the nonce window.
+    if (accounts.senderOf(payer) === 0) accounts.setSender(payer, nonces.add(words, PAYLOAD.sender));
+    return this.#calls.runAll(this.#context).operationCodes;
   }
 
   /** Undefined for the kernel's own kinds. */

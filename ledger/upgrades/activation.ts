@@ -10,6 +10,7 @@ import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
 import { tableReaderOf } from "../modules/module_table.ts";
 import type { StoredModule } from "../modules/module_tree.ts";
+import { remoteAccessOf } from "../modules/remote_access.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { findKnown } from "./known_modules.ts";
 import { canFollow } from "./plan_acceptance.ts";
@@ -112,7 +113,8 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   for (const stored of modules.toSorted((left, right) => positionOf(left) - positionOf(right))) {
     const known = knownOf(stored.planned, state);
     if (known.legacy !== undefined) continue;
-    const run = (): ModuleInstance => instantiate(known, stored, runtime.environment, servicesOf(stored, instances, parts));
+    const run = (): ModuleInstance =>
+      instantiate(known, stored, runtime.environment, { ...servicesOf(stored, instances, parts), ...remoteOf(known, parts) });
     const instance = frame.call({ module: stored.api.name, name: "create", access: "read", workMax: 0, run }, undefined, undefined);
     if (frame.code !== 0 || instance === undefined) return undefined;
     const previous = state.tree.moduleOf(stored.api.id);
@@ -136,6 +138,9 @@ function servicesOf({ api, archive }: StoredModule, earlier: readonly ModuleInst
   if (archive !== undefined) entries.push(["kernel", kernelAccessOf(archive, parts)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
+
+const remoteOf = ({ api, actsForPeers }: ModuleState, { state, runtime, dispatch }: ActivationParts) =>
+  actsForPeers === true ? { remote: remoteAccessOf(api.id, { state, runtime, reader: dispatch.reader }) } : {};
 
 function migrationFrom(previous: StoredModule | undefined, { frame }: ModuleRuntime): Migration {
   const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, frame)] as const) ?? [];

@@ -1,0 +1,76 @@
+/** Implements `remote` of a module's context: its own assets (MK29), calls as another sender (MK30), and requests for a header (MK31). */
+
+import { gasOfSlots } from "../../types/fees/gas.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
+import { OPERATION_BYTES, OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import { writeInteger } from "../bank/amounts.ts";
+import { accountKey } from "../genesis_state.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import { ASSET_DECIMALS_MAX } from "../limits.ts";
+import { idWords, PENDING } from "../tables/record_layout.ts";
+import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { CallRunner, RemoteAccess, RemoteCall } from "./remote.ts";
+import type { ModuleRuntime } from "./runtime.ts";
+
+export interface RemoteParts {
+  readonly state: LedgerState;
+  readonly runtime: ModuleRuntime;
+  readonly reader: TransactionReader;
+}
+
+export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
+  const { state, runtime } = parts;
+  // Modules start before the executor exists.
+  const executor = (): CallRunner => runtime.calls as CallRunner;
+  return {
+    issue({ asset, decimals }) {
+      if (decimals > ASSET_DECIMALS_MAX || state.assets.has(asset) || state.isAssetTableFull || state.isAccountTableFull) return false;
+      const issuer = accountKey(moduleAccountOf(id), asset);
+      state.assets.add({ asset, decimals, issuer, issuerSlot: state.openAccount(issuer, { isIssuer: true }) });
+      return true;
+    },
+    isOpen: (account, asset) => state.accounts.find(accountKey(account, asset)) !== 0,
+    call: (call) => runtime.runNested(() => runCall(call, parts, executor())),
+    gasOf: (slots) => gasOfSlots(slots, 0, slots.length, executor().meter.weights),
+    useGas: (gas) => BigInt(gas) * BigInt(executor().meter.countGas(gas)),
+    requestHeader() {
+      runtime.isHeaderRequested = true;
+    },
+  };
+}
+
+/** Puts the call into the reader as one linked chain, since every executor reads its sender and operations there. */
+function runCall({ sender, nonce, slots }: RemoteCall, { state, reader }: RemoteParts, executor: CallRunner) {
+  const count = slots.length / OPERATION_BYTES;
+  const repeated = findRepeatedPend(state, { sender, nonce, slots });
+  if (repeated >= 0) return { code: MODULE_CODES.vetoed, slot: repeated };
+  const { words, operationCount } = reader;
+  const saved = words.slice(0, PAYLOAD.operations + count * OPERATION.words);
+  words.set(idWords(sender), PAYLOAD.sender);
+  writeInteger(words, PAYLOAD.nonce, nonce);
+  const loaded = new Uint8Array(words.buffer, 4 * PAYLOAD.operations, slots.length);
+  loaded.set(slots);
+  for (let slot = 0, flags = 1; slot < count; slot++, flags += OPERATION_BYTES)
+    loaded[flags] = ((loaded[flags] as number) & ~OPERATION_FLAG_LINKED) | (slot < count - 1 ? OPERATION_FLAG_LINKED : 0);
+  reader.operationCount = count;
+  const codes = executor.runRemote() ?? [CODES.payerNotFound];
+  words.set(saved);
+  reader.operationCount = operationCount;
+  const slot = codes.findIndex((code) => code !== CODES.ok && code !== CODES.linkedOperationFailed);
+  return slot < 0 ? { code: CODES.ok, slot: 0 } : { code: codes[slot] as number, slot };
+}
+
+/** The slot of a `pend` whose id exists already, or -1. No nonce window guards a call, and a thaw can make its number run again. */
+function findRepeatedPend({ pendings }: LedgerState, { sender, nonce, slots }: RemoteCall): number {
+  const key = new Uint32Array(PENDING.keyWords);
+  key.set(idWords(sender), PENDING.payer);
+  writeInteger(key, PENDING.nonce, nonce);
+  for (let slot = 0; slot * OPERATION_BYTES < slots.length; slot++) {
+    key[PENDING.index] = slot;
+    if (slots[slot * OPERATION_BYTES] === OPERATION_KINDS.pend && pendings.find(key) !== 0) return slot;
+  }
+  return -1;
+}
