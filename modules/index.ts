@@ -5,6 +5,7 @@ import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
+import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
@@ -132,5 +133,9 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./namespaces/sim/index.ts"),
     testnet: () => import("./namespaces/sim/testnet/index.ts"),
     commands: () => import("./namespaces/commands.ts"),
+  },
+  {
+    api: bridges,
+    state: () => import("./bridges/state/index.ts"),
   },
 ];

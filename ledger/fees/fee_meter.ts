@@ -139,9 +139,12 @@ export class FeeMeter {
     return mayRun;
   }
 
-  /** MK30: counts the gas of a call, and returns the price of one unit. */
-  countGas(gas: number): number {
+  /** MK30: counts the gas of calls, which their relayer pays at `gasPrice`. */
+  countGas(gas: number): void {
     this.#counts.gas += USE_SCALE * gas;
+  }
+
+  get gasPrice(): number {
     return (this.#tariff?.prices ?? this.#fixed).gas;
   }
 

@@ -18,9 +18,13 @@ export interface RemoteAccess {
   isOpen(account: AccountId, asset: number): boolean;
   /** MK30: runs operations as another sender, all or none. `code` is 0, or the result of the operation at `slot`. */
   call(call: RemoteCall): { readonly code: number; readonly slot: number };
+  /** The hash of the transaction under way; zero in a hook and in a call. */
+  transaction(): string;
   gasOf(slots: Uint8Array): number;
-  /** Counts gas as used by this block, and returns its cost at the block's price. The caller takes that. */
-  useGas(gas: number): bigint;
+  /** Of one unit in this block. */
+  gasPrice(): bigint;
+  /** FE2: counts gas as used by this block. No rollback takes that back. */
+  countGas(gas: number): void;
   /** MK31: asks the leaders for a header that names the state after this block. */
   requestHeader(): void;
 }
@@ -32,6 +36,6 @@ export interface Issuer {
 
 /** The part of the transaction executor that a call needs. */
 export interface CallRunner {
-  readonly meter: { readonly weights: Weights; countGas(gas: number): number };
+  readonly meter: { readonly weights: Weights; readonly gasPrice: number; countGas(gas: number): void };
   runRemote(): readonly number[] | undefined;
 }

@@ -1,6 +1,7 @@
 /** Implements `remote` of a module's context: its own assets (MK29), calls as another sender (MK30), and requests for a header (MK31). */
 
 import { gasOfSlots } from "../../types/fees/gas.ts";
+import { ZERO_HASH } from "../../types/ids.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
@@ -34,8 +35,10 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
     },
     isOpen: (account, asset) => state.accounts.find(accountKey(account, asset)) !== 0,
     call: (call) => runtime.runNested(() => runCall(call, parts, executor())),
+    transaction: () => (runtime.isInCall ? undefined : runtime.frame.transaction) ?? ZERO_HASH,
     gasOf: (slots) => gasOfSlots(slots, 0, slots.length, executor().meter.weights),
-    useGas: (gas) => BigInt(gas) * BigInt(executor().meter.countGas(gas)),
+    gasPrice: () => BigInt(executor().meter.gasPrice),
+    countGas: (gas) => executor().meter.countGas(gas),
     requestHeader() {
       runtime.isHeaderRequested = true;
     },

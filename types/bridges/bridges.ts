@@ -149,6 +149,8 @@ export const bridges = defineModule({
     claims: { key: { bridge: name, claim: t.u64 }, value: claim, depth: 24, ordered: true },
     /** Dispute time as of the block at `timeMs`, and the gas limits of that block's calls. */
     clock: { key: {}, value: { disputeMs: t.u64, timeMs: t.u64, callGas: t.u32 }, depth: 4 },
+    /** BR35: `slot` is the packet's number modulo TICKETS. `transaction` is zero for a packet that a hook or a call has sent. */
+    tickets: { key: { bridge: name, slot: t.u32 }, value: { packet: t.u64, transaction: t.hash }, depth: 19 },
   },
   operations: {
     open: { bridge: name, ...checkpoint },

@@ -9,6 +9,8 @@ export const BRIDGE_NAME_BYTES_MAX = 15;
 export const BRIDGE_ROUTES_MAX = 256;
 /** BR2: the records of one outbox. A packet takes at least one, so no more results than this can be outstanding. */
 export const OUTBOX_RECORDS = 4_096;
+/** BR35: for so many packets the state says which transaction has sent them. */
+export const TICKETS = 2 * OUTBOX_RECORDS;
 export const RELAY_PACKETS_MAX = 350;
 /** BR4: the results in one entry of `results` or `outcomes`. */
 export const PAGE_RESULTS = 92;

@@ -68,6 +68,7 @@ export interface AppliedBlock {
   readonly bundleTransactions: readonly ParsedTransaction[];
   readonly built: BuiltBlock | undefined;
   readonly bundle: readonly BundleGroup[] | undefined;
+  readonly isHeaderRequested: boolean;
   readonly changes: readonly BidderChange[];
 }
 
@@ -115,6 +116,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     built: built && { ...built, value: result.paid ?? built.value },
     bundle: reported,
     changes: result.bidders ?? [],
+    isHeaderRequested: result.isHeaderRequested === true,
   };
 }
 

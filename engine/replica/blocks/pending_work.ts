@@ -34,6 +34,9 @@ export interface PendingWork {
   readonly mayCarry: boolean;
   /** The last view that ended by a TC. */
   noteViewLost(view: View): void;
+  /** MK31: there is work until the tip names a state after this height. A node cannot know which state a header will name, and often
+   *  keeps another one for proofs, so the first header that names this height may be of no use to it. */
+  requestHeader(height: Height): void;
   /** What the blocks from the tip down to the head carry. */
   carriedByTip(finalHash: BlockHash): Carried;
   /** Hashes that the blocks from `tip` down to the head carry: a new block on `tip` must not repeat them. */
@@ -66,6 +69,7 @@ export function createPendingWork(sources: {
   let heads: FinalHeads = { executedHeight: Height.ZERO, finalHeight: Height.ZERO };
   let underWay: UnderWay | undefined;
   let lostView = View.ZERO;
+  let requestedHeight: Height | undefined;
 
   function* bodiesDown(from: BlockHash | undefined, isEnd: (body: Body) => boolean): Generator<Body> {
     for (let blockHash = from; blockHash !== undefined; ) {
@@ -123,7 +127,16 @@ export function createPendingWork(sources: {
     return Math.max(tipHeight, heads.finalHeight) + 1 - heads.executedHeight;
   }
 
+  function isHeaderAwaited(): boolean {
+    if (requestedHeight === undefined) return false;
+    const named = tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight;
+    return (named ?? heads.executedHeight - 1) <= requestedHeight;
+  }
+
   return {
+    requestHeader(height) {
+      requestedHeight = height;
+    },
     setTip(blockHash) {
       tip = blockHash;
       underWay = undefined;
@@ -135,6 +148,7 @@ export function createPendingWork(sources: {
     isAvailable({ open, sealed }) {
       const behind = lag();
       if (behind > EXECUTION_LAG_MAX) return false;
+      if (isHeaderAwaited()) return true;
       underWay ??= survey();
       const { contentView, isEnding } = underWay;
       const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && isMoreThanCarried(underWay, "sealed", sealed);

@@ -29,8 +29,10 @@ export function loadListings({ context, store, listings }: Parts): void {
     const listing = listings.get(key.market);
     if (listing?.watched !== lotValue) store.watch.notePrices();
     const fields = { record, lotValue, watched: lotValue, isLive };
-    if (listing === undefined) listings.set(key.market, { spot: context.markets.market(key.market) as Market, ...fields });
-    else Object.assign(listing, fields);
+    if (listing === undefined) {
+      const spot = context.markets.market(key.market) as Market;
+      listings.set(key.market, { spot, isSuspended: () => context.isSuspended(spot.base), ...fields });
+    } else Object.assign(listing, fields);
   }
 }
 

@@ -68,6 +68,7 @@ export interface WorldOptions {
   /** Modules that need margin. Genesis activates those that have `parameters`. */
   readonly later?: readonly { readonly state: ModuleState; readonly parameters?: Values }[];
   readonly hasher?: Parameters<typeof createLedger>[0]["hasher"];
+  readonly suites?: Parameters<typeof createLedger>[0]["suites"];
 }
 
 /** A transaction: the name of its sender, and its operations. */
@@ -126,9 +127,9 @@ export class MarginWorld {
 
   /** Another ledger of this chain, at its beginning. */
   create(): Ledger {
-    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher, later = [] } = this.#options;
+    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher, suites, later = [] } = this.#options;
     const modules = [marketsState, venueState, oraclesState, state, ...later.map((each) => each.state)];
-    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, ...(hasher && { hasher }) });
+    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, ...(hasher && { hasher }) });
   }
 
   /** Adds a twin that starts from a snapshot, as after a restart or state sync. */
@@ -298,6 +299,6 @@ function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [
     balances: names.flatMap((name) => [USD, COIN].map((asset) => ({ account: idOf(name), asset, amount: 10n ** 18n }))),
     markets,
     listings: { assets: listed, markets: [{ base: COIN, quote: USD, lot: 10_000, tickValue: 100 }] },
-    plan: { name: "genesis", sequence: 0, height: 0, modules },
+    plan: { name: "genesis", sequence: 0, height: 0, modules: modules.toSorted((left, right) => left.id - right.id) },
   };
 }

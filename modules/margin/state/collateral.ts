@@ -8,6 +8,8 @@ export interface CollateralPrice {
   readonly watched: number;
   /** It follows a valid index. */
   readonly isLive: boolean;
+  /** BR13: it is a voucher whose bridge is stopped. */
+  readonly isSuspended: () => boolean;
 }
 
 /** What an account has posted. It has at least one holding. */
@@ -45,10 +47,17 @@ export function collateralValueOf({ holdings }: Collateral, prices: "lotValue" |
   return value;
 }
 
-/** X110: the part of its value that rests on an old index. */
+/** X110, BR13: the part of its value that backs no new risk, because it rests on an old index or cannot be redeemed. */
 export function staleValueOf({ holdings }: Collateral): number {
   let value = 0;
-  for (const { price, lots } of holdings) if (!price.isLive) value += lots * price.lotValue;
+  for (const { price, lots } of holdings) if (!price.isLive || price.isSuspended()) value += lots * price.lotValue;
+  return value;
+}
+
+/** BR13: the part of its value that backs no order either. */
+export function suspendedValueOf({ holdings }: Collateral): number {
+  let value = 0;
+  for (const { price, lots } of holdings) if (price.isSuspended()) value += lots * price.lotValue;
   return value;
 }
 

@@ -7,7 +7,7 @@ import { debtNeedOf } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { debtOf, equityOf, initialOf, initialPpmAt, lotsMaxOf, needOf, reducibleOf, worstOf } from "./valuation.ts";
+import { debtOf, initialOf, initialPpmAt, lotsMaxOf, needOf, orderEquityOf, reducibleOf, worstOf } from "./valuation.ts";
 
 /** X67, X93: 0, or the code of the markets that refuses an order whatever its size. */
 export function refusalOf(account: Account, contract: Contract, flags: number, price: number): number {
@@ -54,7 +54,7 @@ function coveredLots(account: Account, contract: Contract, wanted: number): numb
 }
 
 function spareBeside(account: Account, contract: Contract): number {
-  let spare = equityOf(account);
+  let spare = orderEquityOf(account);
   if (account.rules !== undefined) {
     const own = account.positionIn(contract);
     return spare - initialOf(account) + (own === undefined ? 0 : needOf(contract, worstOf(own)));

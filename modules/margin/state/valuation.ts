@@ -1,7 +1,7 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
-import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf } from "./collateral.ts";
+import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -104,6 +104,10 @@ export function positionsMaintenanceOf(account: Account): number {
 /** X110: without collateral that lacks a valid index. */
 export const liveEquityOf = (account: Account): number =>
   equityOf(account) - (account.collateral === undefined ? 0 : staleValueOf(account.collateral));
+
+/** BR13: what may back an order. */
+export const orderEquityOf = (account: Account): number =>
+  equityOf(account) - (account.collateral === undefined ? 0 : suspendedValueOf(account.collateral));
 
 export const freeMarginOf = (account: Account): number => Math.max(0, liveEquityOf(account) - initialOf(account));
 

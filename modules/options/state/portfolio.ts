@@ -53,7 +53,7 @@ export function coveredLots(account: Account, contract: Contract, { isSell, size
   const position = account.positionIn(contract);
   const held = position?.size ?? 0;
   const others = margin.initialOf(account) - (position === undefined ? 0 : orderMarginOf(position));
-  const available = Math.max(margin.equityOf(account) - others, orderMarginOf({ contract, size: held, buys, sells }));
+  const available = Math.max(margin.orderEquityOf(account) - others, orderMarginOf({ contract, size: held, buys, sells }));
   const adding = Math.min(margin.lotsMaxOf(contract), Math.floor(available / lotMarginOf(contract, isSell)));
   return Math.max(0, Math.min(size, margin.reducibleOf(held, isSell) + adding - (isSell ? sells : buys)));
 }

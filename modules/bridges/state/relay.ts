@@ -1,0 +1,140 @@
+/** The operation `relay` (BR4): checks what it shows of the peer's state, settles our packets, and then runs the peer's. */
+
+import { nextHeadOf } from "../../../crypto/bridges/packets.ts";
+import { sha256 } from "../../../crypto/hashes.ts";
+import { verifyTableProof } from "../../../crypto/table_proof.ts";
+import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
+import type { RelayProofs } from "../../../types/bridges/evidence.ts";
+import { decodePacket, PACKET_RESULTS, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
+import { BLOCK_CALL_GAS_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
+import { toHex } from "../../../types/bytes.ts";
+import type { StateRoot } from "../../../types/ids.ts";
+import type { TableApi, Values } from "../../../types/modules/declaration.ts";
+import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { bridges } from "../api.ts";
+import { type BridgeError, type BridgesContext, clockOf, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
+import { receive, wellFormed } from "./inbox.ts";
+import { accept, evidenceOf, findHeaderError, headerOf, isRetired, noteHighest } from "./light_client.ts";
+import { sentHeadAt, settle } from "./outbox.ts";
+import { hashResults, writeResults } from "./results.ts";
+
+/** A packet that has not run yet, with the head of the peer's packets up to it. `packet` is undefined if it is malformed. */
+interface Fresh {
+  readonly packet: Packet | undefined;
+  readonly head: string;
+}
+
+/** What a relay brings that is new to this end. */
+interface Update {
+  readonly results: Uint8Array;
+  readonly packets: readonly Fresh[];
+  readonly acknowledged: number;
+}
+
+export function relay(context: BridgesContext, { bridge, evidence }: Input<"relay">): Outcome {
+  const end = runningEndOf(context, bridge);
+  if (typeof end === "string") return end;
+  const { finalities: [finality, second] = [], proofs } = evidenceOf(end, evidence) ?? {};
+  if (finality === undefined || second !== undefined || proofs === undefined) return "badEvidence";
+  const header = headerOf(finality);
+  const error = findHeaderError(end, finality) ?? (isRetired(end, header) ? "wrongSet" : undefined);
+  if (error !== undefined) return error;
+  const update = updateOf(end, header.executedRoot, proofs);
+  if (typeof update === "string") return update;
+  if (!context.isVerified()) return "badCertificate";
+  if (!accept(end, finality)) return "ok";
+  noteHighest(end, header);
+  const packets = payForGas(context, update.packets);
+  writeResults(end, "outcomes", end.record.settled, update.results);
+  for (const code of update.results) settle(end, PACKET_RESULTS[code] as PacketResult);
+  end.record.acknowledged = update.acknowledged;
+  runPackets(end, packets);
+  hashResults(end);
+  saveEnd(end);
+  if (packets.length + update.results.length > 0) context.remote.requestHeader();
+  return "ok";
+}
+
+/** Checks the proofs against a root that is not trusted yet, and changes nothing. */
+function updateOf(end: End, root: StateRoot, proofs: RelayProofs): Update | BridgeError {
+  const { context, bridge, record } = end;
+  const peer = provenValueOf(root, bridges.tables.bridges, { bridge }, proofs.record) as BridgeRecord | undefined;
+  if (peer === undefined) return "badProof";
+  if (peer.peerChain !== context.chainId) return "otherPeer";
+  const results = newResultsOf(end, peer, proofs.results);
+  if (typeof results === "string") return results;
+  const acknowledged = Math.max(record.acknowledged, Math.min(peer.settled, record.received));
+  const packets = proofs.packets.length === 0 ? [] : newPacketsOf(end, { root, peer }, proofs);
+  if (typeof packets === "string") return packets;
+  // The outbox of an honest peer holds no more, so the ring keeps every result that it lacks.
+  return record.received + packets.length > acknowledged + OUTBOX_RECORDS ? "badProof" : { results, packets, acknowledged };
+}
+
+function provenValueOf(root: StateRoot, table: TableApi, key: Values, proof: Uint8Array): Values | undefined {
+  const verdict = verifyTableProof({ root, api: bridges, table, key, proof });
+  return verdict.ok ? verdict.value : undefined;
+}
+
+function newResultsOf(end: End, peer: BridgeRecord, shown: Uint8Array): Uint8Array | BridgeError {
+  const { sent, settled } = end.record;
+  if (shown.length !== peer.received - peer.acknowledged || toHex(sha256(shown)) !== peer.resultsHash) return "badProof";
+  if (peer.received <= settled) return shown.subarray(0, 0);
+  // BR31: they must be the results of these very packets.
+  if (peer.received > sent || peer.acknowledged > settled || peer.receivedHead !== sentHeadAt(end, peer.received)) return "badResults";
+  const results = shown.subarray(settled - peer.acknowledged);
+  return results.every((code) => code < PACKET_RESULTS.length) ? results : "badResults";
+}
+
+/** BR31: the packets must hash to a proven head, and continue those that have run. */
+function newPacketsOf(
+  { bridge, record }: End,
+  { root, peer }: { readonly root: StateRoot; readonly peer: BridgeRecord },
+  { first, previous, packets, next }: RelayProofs,
+): readonly Fresh[] | BridgeError {
+  if (first > record.received) return "packetGap";
+  const packet = first + packets.length;
+  if (packet > peer.sent) return "badProof";
+  const proven = packet === peer.sent ? peer.sentHead : provenValueOf(root, bridges.tables.outbox, { bridge, packet }, next)?.previous;
+  const heads = [previous];
+  for (const bytes of packets) heads.push(nextHeadOf(heads.at(-1) as string, bytes));
+  if (heads.at(-1) !== proven) return "badProof";
+  const skipped = record.received - first;
+  if (skipped >= packets.length) return [];
+  if (heads[skipped] !== record.receivedHead) return "badProof";
+  return packets
+    .slice(skipped)
+    .map((bytes, index) => ({ packet: wellFormed(decodePacket(bytes)), head: heads[skipped + index + 1] as string }));
+}
+
+/** BR9: returns the packets whose calls still fit into this block. The relayer pays for their gas before any of them runs. */
+function payForGas(context: BridgesContext, packets: readonly Fresh[]): readonly Fresh[] {
+  const { remote, bank } = context;
+  const clock = clockOf(context);
+  let [count, callGas, used] = [0, clock.callGas, 0];
+  for (const { packet } of packets) {
+    if (callGas + (packet?.gas ?? 0) > BLOCK_CALL_GAS_MAX) break;
+    count++;
+    if (packet?.kind !== "call") continue;
+    callGas += packet.gas;
+    used += Math.min(packet.gas, remote.gasOf(packet.operations));
+  }
+  if (callGas > clock.callGas) {
+    const amount = BigInt(used) * remote.gasPrice();
+    bank.take({ amount });
+    bank.pay({ to: FEE_ACCOUNT, amount });
+    remote.countGas(used);
+    context.tables.clock.put({}, { ...clock, callGas });
+  }
+  return packets.slice(0, count);
+}
+
+function runPackets(end: End, packets: readonly Fresh[]): void {
+  const first = end.record.received;
+  const codes = new Uint8Array(packets.length);
+  for (const [index, { packet, head }] of packets.entries()) {
+    codes[index] = PACKET_RESULTS.indexOf(receive(end, first + index, packet));
+    end.record.received++;
+    end.record.receivedHead = head;
+  }
+  writeResults(end, "results", first, codes);
+}
