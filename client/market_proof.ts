@@ -11,6 +11,7 @@ import type { TransactionHash } from "../types/ids.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../types/markets/market_operation.ts";
 import {
+  HUB_PATH,
   MARKET_FIELDS,
   type MarketEventProof,
   marketEventProofCodec,
@@ -23,6 +24,7 @@ import {
   subaccountProofCodec,
 } from "../types/markets/market_proof.ts";
 import type { OpenOrder, SubaccountId } from "../types/markets/markets.ts";
+import { HUB, SHARDS_MAX } from "../types/shards/limits.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
@@ -92,14 +94,20 @@ export function verifyFill(fill: Fill, shown: CertifiedAccount | undefined, trus
   return isSame ? proven : { ok: false, reason: "otherEvent" };
 }
 
-/** All that a subaccount holds in the markets, by asset. */
+/** All that a subaccount holds in the markets, by asset. On a chain with shards it is what lies on `shard`, by default the hub. */
 export function verifyHoldings(
-  { owner, number, certified }: SubaccountId & { readonly certified: CertifiedAccount | undefined },
+  {
+    owner,
+    number,
+    certified,
+    shard = HUB,
+  }: SubaccountId & { readonly shard?: number | undefined; readonly certified: CertifiedAccount | undefined },
   trust: ChainTrust,
 ): ProvenMarket<readonly ProvenHolding[]> {
   return verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
     const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
-    if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings }, root))) return "wrongRoot";
+    if (shardOf(proof) !== shard) return "wrongSubaccount";
+    if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings, shard }, root))) return "wrongRoot";
     const error = findSubaccountError({ owner, number }, proof, root);
     if (error !== undefined) return error;
     const { record, slot } = proof.subaccount;
@@ -126,6 +134,7 @@ export function verifySlot(
 ): ProvenMarket<{ readonly slot: number; readonly fromHeight?: number }> {
   const proven = verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
     const { slot, record } = proof.subaccount;
+    if (shardOf(proof) !== HUB) return "wrongSubaccount";
     const fromHeight = integerAt(record, AT.fromHeight);
     return findSubaccountError(id, proof, root) ?? (fromHeight === 0 ? { slot } : { slot, fromHeight });
   });
@@ -155,7 +164,7 @@ export function verifyOpenOrder(
 ): ProvenMarket<OpenOrder> {
   return verify<OrderProof, OpenOrder>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
     const { order, orderCount: count, ordersSiblings: siblings } = proof;
-    if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings }, root)) return "wrongRoot";
+    if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings, shard: shardOf(proof) }, root)) return "wrongRoot";
     const error = findSubaccountError(name, proof, root);
     if (error !== undefined) return error;
     const { record } = order;
@@ -179,20 +188,30 @@ function findSubaccountError(
   root: Uint8Array,
 ): MarketProofFlaw | undefined {
   const { subaccount, subaccountCount: count, subaccountsSiblings: siblings } = proof;
-  if (!isInTable(subaccount, { count, field: MARKET_FIELDS.subaccounts, siblings }, root)) return "wrongRoot";
+  if (!isInTable(subaccount, { count, field: MARKET_FIELDS.subaccounts, siblings, shard: shardOf(proof) }, root)) return "wrongRoot";
   const { record } = subaccount;
   const isNamed = bytesEqual(record.subarray(0, 32), fromHex(owner)) && uint32At(record, AT.number) === number;
   return isNamed && uint32At(record, AT.status) === OPEN ? undefined : "wrongSubaccount";
 }
 
+/** SH12: a subaccount's record names its shard, and is then proven at that shard's position. */
+const shardOf = ({ subaccount }: SubaccountProof | OrderProof): number => uint32At(subaccount.record, AT.shard);
+
 /** The codecs have checked the number of siblings. A slot beyond the table would have the same Merkle path as a lower one. */
 function isInTable(
   leaf: ProvenLeaf,
-  { count, field, siblings }: { readonly count: number; readonly field: number; readonly siblings: readonly Uint8Array[] },
+  {
+    count,
+    field,
+    siblings,
+    shard,
+  }: { readonly shard: number; readonly count: number; readonly field: number; readonly siblings: readonly Uint8Array[] },
   root: Uint8Array,
 ): boolean {
   const table = withLength(climb(recordRoot(leaf.record), leaf.slot, leaf.siblings), count);
-  return leaf.slot < count && bytesEqual(climb(table, field + 8 * STATE_FIELDS.markets, siblings), root);
+  if (shard >= SHARDS_MAX || (shard === HUB) !== (siblings.length === HUB_PATH)) return false;
+  const container = shard === HUB ? STATE_FIELDS.markets : shard + SHARDS_MAX * (MARKET_FIELDS.shards + 8 * STATE_FIELDS.markets);
+  return leaf.slot < count && bytesEqual(climb(table, field + 8 * container, siblings), root);
 }
 
 function isInHistory(
@@ -205,7 +224,7 @@ function isInHistory(
 }
 
 /** Byte offsets of the fields of a subaccount record, then of a holding record. */
-const AT = { number: 32, holding: 36, fromHeight: 64, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
+const AT = { number: 32, holding: 36, fromHeight: 64, shard: 116, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
 const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
 const OPEN = 1;
 

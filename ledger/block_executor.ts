@@ -32,6 +32,7 @@ import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
+import { applyFailures } from "./transactions/routing.ts";
 import { type CostTerms, feesOf, gasOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { TransactionReader } from "./transactions/transaction_reader.ts";
@@ -106,6 +107,7 @@ export class BlockExecutor {
     runtime.runHooks("afterBlock");
     executor.meter.endBlock();
     const declared = runtime.finishBlock();
+    applyFailures(outcomes, this.dispatch.routing.router?.failures() ?? []);
     const receipts = receiptsOfBlock(block.transactions, outcomes);
     const events = state.history && this.#appendHistory(pairsOf(receipts, { laneLength: lane.length, bundle }));
     state.assertConserved();
@@ -152,23 +154,33 @@ export class BlockExecutor {
     return lane.map((transaction, index) => {
       const code = charged[index] as TransactionCodeName;
       if (code !== "ok") return NOT_RUN[code];
+      this.#advance(index);
       return executor.executeOpened(transaction, opened[index] as OpenResult);
     });
   }
 
   /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */
-  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[]): readonly Outcome[] {
+  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[]): Outcome[] {
     const executor = this.transactions;
     const outcomes = [...lane];
     const span: Span = { bytes: NO_BYTES, start: 0, end: 0 };
     let hashes: HashColumn | undefined;
     for (let position = lane.length, { length } = transactions; position < length; position++) {
+      this.#advance(position);
       if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
         hashes ??= hashesOf(transactions);
         outcomes.push(executor.executeOpen(span, hashes, position));
       } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
     }
     return outcomes;
+  }
+
+  /** MK35: the transaction at this position runs next. */
+  #advance(position: number): void {
+    const { routing } = this.dispatch;
+    if (routing.router === undefined) return;
+    routing.position = position;
+    routing.router.betweenTransactions();
   }
 
   /** X59: appends the entry of this height. */

@@ -16,6 +16,7 @@ import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
+import type { ShardThreads } from "../types/shards/port.ts";
 import { createCodeNames } from "../types/transactions/result_codes.ts";
 import { BlockExecutor } from "./block_executor.ts";
 import { hasSystemAccounts } from "./genesis_state.ts";
@@ -46,6 +47,8 @@ export interface LedgerOptions {
   readonly hasher?: PairHasher | undefined;
   /** 32 secret random bytes that protect the hash indices against chosen account ids; from the chain id when left out. */
   readonly indexSeed?: Uint8Array | undefined;
+  /** SH3: where the shards beside the hub run. On the ledger's own thread when left out. */
+  readonly shardThreads?: ShardThreads | undefined;
   /** E16: needed where genesis has an origin. Called once. */
   readonly readInheritance?: (() => Inheritance) | undefined;
 }
@@ -83,8 +86,10 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
 
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
-    if (restored === undefined || !hasSystemAccounts(restored)) return false;
-    if (restored.modules.some(({ store }) => store.matchesConfiguration?.() === false)) return false;
+    if (restored === undefined) return false;
+    const isUsable = hasSystemAccounts(restored) && restored.modules.every(({ store }) => store.matchesConfiguration?.() !== false);
+    (isUsable ? state : restored).partitions?.close();
+    if (!isUsable) return false;
     state = restored;
     root = snapshot.root;
     executor = new BlockExecutor(state, parameters);

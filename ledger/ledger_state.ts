@@ -6,6 +6,7 @@ import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
+import type { ShardThreads } from "../types/shards/port.ts";
 import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
 import { AssetStore } from "./bank/asset_store.ts";
@@ -17,6 +18,7 @@ import type { KernelState } from "./modules/kernel_state.ts";
 import type { Activation, PlannedActivation, Suites, Switches } from "./modules/legacy.ts";
 import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
+import type { Partitions } from "./modules/partitions.ts";
 import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
@@ -38,6 +40,7 @@ export interface StateOptions {
   readonly modules: readonly ModuleState[];
   readonly switches?: Switches | undefined;
   readonly suites?: Suites | undefined;
+  readonly shardThreads?: ShardThreads | undefined;
 }
 
 export interface OpenModule {
@@ -122,6 +125,11 @@ export class LedgerState implements KernelState {
     return this.#modules.find(({ api }) => api.legacy?.field === field)?.store;
   }
 
+  /** MK34. */
+  get partitions(): Partitions | undefined {
+    return this.storeIn("markets")?.partitions;
+  }
+
   /** UP9: the genesis as if the chain had begun with the legacy modules that plans have activated. It has another chain id. */
   get upgradedGenesis(): Genesis {
     return this.options.modules.reduce((genesis, module) => this.#withPlanned(genesis, module) ?? genesis, this.options.genesis);
@@ -130,7 +138,7 @@ export class LedgerState implements KernelState {
   /** L28: opens the resident modules, those that a plan has activated (UP9), and those that genesis or the configuration activates at or
    *  below `height`. Returns those that were not open before. */
   openModules(height: number): readonly OpenModule[] {
-    const { genesis, modules, switches, suites } = this.options;
+    const { genesis, modules, switches, suites, shardThreads } = this.options;
     return modules.flatMap((module) => {
       const { api, legacy } = module;
       if (legacy === undefined || this.#modules.some((open) => open.api === api)) return [];
@@ -140,7 +148,7 @@ export class LedgerState implements KernelState {
       const planned = (): PlannedActivation | undefined => this.#plannedActivationOf(module);
       const isDue = legacy.isResident || planned() !== undefined || (configured !== undefined && configured.fromHeight <= height);
       if (!isDue) return [];
-      const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, suites }) };
+      const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, suites, shardThreads }) };
       const all = [...this.#modules, opened];
       this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
       if (api.legacy?.keepsHistory === true) this.startHistory();
@@ -262,10 +270,10 @@ export class LedgerState implements KernelState {
     };
   }
 
-  #rootOfField(store: Pick<ModuleStore, "tables" | "meta"> | undefined): Uint8Array {
+  #rootOfField(store: Pick<ModuleStore, "tables" | "meta" | "partitions"> | undefined): Uint8Array {
     if (store === undefined) return ZERO_ROOTS[0] as Uint8Array;
     const tables = store.tables.map((table) => table.root());
-    return rootOfModuleField(tables, store.meta?.bytes, this.hashPair);
+    return rootOfModuleField(tables, store.meta?.bytes, this.hashPair, store.partitions?.roots());
   }
 
   /** Assets that are closed by now share the first sum, and so do records that are no account's. */

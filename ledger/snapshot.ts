@@ -9,11 +9,13 @@ import { bytesEqual, toHex } from "../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
-import { bytesOfChunk } from "../types/sync/chunk.ts";
+import { SHARDS_MAX } from "../types/shards/limits.ts";
+import { bytesOfChunk, type Chunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
 import { metaFieldOf } from "./modules/module_root.ts";
+import type { PartitionListing } from "./modules/partitions.ts";
 import {
   hashTreeListing,
   listTree,
@@ -50,6 +52,8 @@ interface SnapshotManifest {
   readonly edge: Uint8Array[];
   /** Undefined: the chain has had no upgrade plan. */
   readonly tree?: TreeListing | undefined;
+  /** MK34. Undefined: the chain has one shard. */
+  readonly partitions?: PartitionListing[] | undefined;
 }
 
 const DEPTHS = [TABLE_DEPTHS.accounts, TABLE_DEPTHS.senders, TABLE_DEPTHS.pendings, TABLE_DEPTHS.assets, ...FIELD_DEPTHS.builders] as const;
@@ -105,7 +109,40 @@ const modulesManifestCodec: Codec<SnapshotManifest> = defineCodec({
   },
 });
 
-export const MANIFEST_CODECS: readonly Codec<SnapshotManifest>[] = [plainManifestCodec, marketsManifestCodec, modulesManifestCodec];
+const partitionType = ssz.container(stateFields, "PartitionListing");
+
+/** MK34. */
+const shardsManifestCodec: Codec<SnapshotManifest> = defineCodec({
+  name: "ShardsManifest",
+  version: 5,
+  type: ssz.container(
+    {
+      ...stateFields,
+      marketsMeta: ssz.bytes(RECORD_BYTES),
+      edge,
+      tree: treeListingType,
+      partitions: ssz.list(partitionType, SHARDS_MAX - 1),
+    },
+    "ShardsManifest",
+  ),
+  bytesMax: modulesManifestCodec.bytesMax,
+  toSsz({ marketsMeta, tree, partitions, ...manifest }: SnapshotManifest) {
+    assert(marketsMeta !== undefined && tree !== undefined && partitions !== undefined, "this manifest is of a chain with shards");
+    return { ...manifest, marketsMeta, partitions, tree: treeListingToSsz(tree) };
+  },
+  fromSsz(value) {
+    const tree = treeListingFromSsz(value.tree);
+    const areSound = value.partitions.length > 0 && value.partitions.every(({ tables }) => areListings(tables, FIELD_DEPTHS.markets));
+    return tree !== undefined && areSound && areListings(value.tables, ALL_DEPTHS) ? { ...value, tree } : undefined;
+  },
+});
+
+export const MANIFEST_CODECS: readonly Codec<SnapshotManifest>[] = [
+  plainManifestCodec,
+  marketsManifestCodec,
+  modulesManifestCodec,
+  shardsManifestCodec,
+];
 
 /** Undefined unless the bytes are a manifest of this chain that reaches `root`. Throws MissingModulesError (UP7). */
 function readManifest(
@@ -127,9 +164,10 @@ function readManifest(
 const heightIn = (meta: Uint8Array): number => readInteger(new Uint32Array(meta.slice().buffer), META.height);
 
 /** In the order of the chunks. */
-const listingsOf = ({ tables, tree }: SnapshotManifest): readonly TableListing[] => [
+const listingsOf = ({ tables, tree, partitions = [] }: SnapshotManifest): readonly TableListing[] => [
   ...tables,
   ...(tree?.modules.flatMap((module) => module.tables) ?? []),
+  ...partitions.flatMap((partition) => partition.tables),
 ];
 
 const tablesOf = (state: LedgerState): readonly ListedTable[] => [...state.tables, ...state.tree.tables];
@@ -138,19 +176,22 @@ const tablesOf = (state: LedgerState): readonly ListedTable[] => [...state.table
 export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot {
   // A simulation leaves records as they were, and their leaves to be hashed again.
   state.root();
+  const images = state.partitions?.snapshot() ?? [];
   const manifest: SnapshotManifest = {
     meta: state.meta.bytes,
     tables: state.tables.map(listTable),
     marketsMeta: state.storeIn("markets")?.meta?.bytes,
     edge: [...(state.history?.edge() ?? [])],
     tree: listTree(state.tree),
+    partitions: images.map(({ meta, tables }) => ({ meta, tables })),
   };
   const legacyCodec = manifest.marketsMeta === undefined ? plainManifestCodec : marketsManifestCodec;
+  const treeCodec = images.length === 0 ? modulesManifestCodec : shardsManifestCodec;
   return {
     height: Height.of(state.meta.height),
     root,
-    manifest: (manifest.tree === undefined ? legacyCodec : modulesManifestCodec).encode(manifest),
-    chunks: tablesOf(state).flatMap((table) => table.chunks()),
+    manifest: (manifest.tree === undefined ? legacyCodec : treeCodec).encode(manifest),
+    chunks: [...tablesOf(state).flatMap((table) => table.chunks()), ...images.flatMap(({ chunks }) => chunks)],
     names: listingsOf(manifest).flatMap(({ pageRoots }) => pageRoots.map((pageRoot) => toHex<ChunkName>(pageRoot))),
   };
 }
@@ -170,21 +211,38 @@ export function restoreState(
   state.openModules(modulesHeight);
   if (state.meta.height !== snapshot.height || !loadMarketsMeta(state, manifest.marketsMeta)) return undefined;
   if (manifest.edge.length > 0) state.startHistory().load(snapshot.height + 1, manifest.edge);
-  const listings = listingsOf(manifest);
+  if (loadTables(state, manifest, snapshot.chunks) && toHex(state.root()) === snapshot.root && rebuild(state)) return state;
+  state.partitions?.close();
+  return undefined;
+}
+
+/** Returns false unless the chunks have the number and the lengths that the manifest lists. */
+function loadTables(state: LedgerState, manifest: SnapshotManifest, chunks: readonly Chunk[]): boolean {
+  const lengths = listingsOf(manifest).flatMap(({ count, pageRoots }) => pageRoots.map((_, page) => pageBytes(count, page)));
+  if (chunks.length !== lengths.length || chunks.some(({ length }, index) => length !== lengths[index])) return false;
   let taken = 0;
+  function pagesOf({ pageRoots }: TableListing): readonly Chunk[] {
+    taken += pageRoots.length;
+    return chunks.slice(taken - pageRoots.length, taken);
+  }
+  const listings = listingsOf(manifest);
   for (const [index, table] of tablesOf(state).entries()) {
     const listing = listings[index] as TableListing;
-    const pages = snapshot.chunks.slice(taken, taken + listing.pageRoots.length);
-    if (!pages.every((page, at) => page.length === pageBytes(listing.count, at))) return undefined;
-    if (pages.length !== listing.pageRoots.length) return undefined;
-    table.load(pages.map(bytesOfChunk), listing.count);
-    taken += pages.length;
+    table.load(pagesOf(listing).map(bytesOfChunk), listing.count);
   }
-  if (taken !== snapshot.chunks.length || toHex(state.root()) !== snapshot.root) return undefined;
+  const images = (manifest.partitions ?? []).map((each) => ({
+    ...each,
+    chunks: each.tables.flatMap(pagesOf),
+    root: rootOfPartition(each),
+  }));
+  return state.partitions?.load(images) ?? images.length === 0;
+}
+
+function rebuild(state: LedgerState): boolean {
   const { accounts, nonces, assets, pendings } = state;
   const isSound = accounts.rebuild() && nonces.rebuild() && assets.rebuild() && pendings.rebuild(accounts.table.count);
   const stores = [...state.modules.map(({ store }) => store), ...state.tree.modules.flatMap((module) => module.stores)];
-  return isSound && stores.every((store) => store.rebuild?.() !== false) ? state : undefined;
+  return isSound && stores.every((store) => store.rebuild?.() !== false);
 }
 
 /** Returns false unless the snapshot and this chain agree on whether a module fills the field of the markets at this height, and on its
@@ -228,17 +286,22 @@ function epochsIn(meta: Uint8Array): EpochDigests | undefined {
 }
 
 /** The state root that the chunks of a manifest reach. */
-function rootOfManifest({ meta, tables, marketsMeta, edge: nodes, tree }: SnapshotManifest): Uint8Array {
+function rootOfManifest({ meta, tables, marketsMeta, edge: nodes, tree, partitions }: SnapshotManifest): Uint8Array {
   const zero = ZERO_ROOTS[0] as Uint8Array;
   const roots = tables.map((table, index) => rootOfListing(table, ALL_DEPTHS[index] as number, hashPair));
   const [accounts = zero, senders = zero, pendings = zero, assets = zero, builders = zero, ...ofMarkets] = roots;
   const history = new HistoryList(0, hashPair);
   const fields = {
     meta: metaFieldOf(recordRoot(meta, hashPair), tree && hashTreeListing(tree, hashPair), hashPair),
-    markets: marketsMeta === undefined ? zero : rootOfModuleField(ofMarkets, marketsMeta, hashPair),
+    markets: marketsMeta === undefined ? zero : rootOfModuleField(ofMarkets, marketsMeta, hashPair, partitions?.map(rootOfPartition)),
     history: history.load(heightIn(meta) + 1, nodes) ? history.root() : zero,
   };
   return rootOfFields({ accounts, senders, pendings, assets, builders, ...fields }, hashPair);
+}
+
+function rootOfPartition({ meta, tables }: PartitionListing): Uint8Array {
+  const roots = tables.map((table, index) => rootOfListing(table, FIELD_DEPTHS.markets[index] as number, hashPair));
+  return rootOfModuleField(roots, meta, hashPair);
 }
 
 function pageBytes(count: number, page: number): number {

@@ -18,6 +18,7 @@ import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { rent } from "./rent/api.ts";
 import { settlement } from "./settlement/api.ts";
+import { shards } from "./shards/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
 
@@ -137,5 +138,10 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: bridges,
     state: () => import("./bridges/state/index.ts"),
+  },
+  {
+    api: shards,
+    state: () => import("./shards/state/index.ts"),
+    sim: () => import("./shards/sim/index.ts"),
   },
 ];

@@ -7,6 +7,7 @@ import { assert } from "../../types/assert.ts";
 import { gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
 import { type BlockUse, costAt, FEE_DIMENSIONS, type PerDimension, USE_SCALE } from "../../types/fees/prices.ts";
 import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
+import { HUB, SHARDS_MAX } from "../../types/shards/limits.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import type { Callee } from "../modules/callbacks.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
@@ -44,6 +45,10 @@ export class FeeMeter {
   #isBuilt = false;
   #counts = noUse();
   #lastUse = useOf(noUse());
+  /** SH14: the part of the block's gas that other shards have run, by shard. */
+  readonly #shardGas = new Float64Array(SHARDS_MAX);
+  /** The part of its cost that the running transaction has paid, in thousandths. */
+  #part = USE_SCALE;
 
   constructor(parts: { readonly runtime: ModuleRuntime; readonly dispatch: Dispatch }, fixed: PerDimension) {
     this.#parts = parts;
@@ -77,12 +82,15 @@ export class FeeMeter {
   beginBlock({ isBuilt }: { readonly isBuilt: boolean }): void {
     this.#isBuilt = isBuilt;
     this.#counts = noUse();
+    this.#shardGas.fill(0);
   }
 
   /** FE2: reports the block's use, and reads the prices of the next block. */
   endBlock(): void {
     if (this.#callee === undefined) return;
-    const use = useOf(this.#counts);
+    const onHub = this.#shardGas.reduce((left, gas) => left - gas, this.#counts.gas);
+    // SH14: only the busiest shard's gas raises prices.
+    const use = useOf({ ...this.#counts, gas: Math.max(onHub, ...this.#shardGas) });
     this.#lastUse = use;
     this.#callee.runAsHook((callbacks) => callbacks.record(use));
     this.#readTariff(this.#callee);
@@ -148,6 +156,13 @@ export class FeeMeter {
     return (this.#tariff?.prices ?? this.#fixed).gas;
   }
 
+  /** SH14: returns the paid gas of the running operation in these slots, in thousandths, and notes it for its shard. */
+  countOnShard(shard: number, first: number, end: number): number {
+    const gas = this.#part * gasOfSlots(this.#slots, SLOTS_AT + first * OPERATION_BYTES, SLOTS_AT + end * OPERATION_BYTES, this.weights);
+    if (shard !== HUB) this.#shardGas[shard] = (this.#shardGas[shard] as number) + gas;
+    return gas;
+  }
+
   /** FE14. */
   countStep(module: number): void {
     this.#counts.hookGas += USE_SCALE * (this.#stepWeights.get(module) ?? 0);
@@ -156,6 +171,7 @@ export class FeeMeter {
   /** Returns the part of the cost that was paid, in thousandths. */
   #count(paid: number, returned = 0): number {
     const part = paid >= this.cost ? USE_SCALE : Number((BigInt(paid - returned) * BigInt(USE_SCALE)) / BigInt(this.cost - returned));
+    this.#part = part;
     this.#counts.transaction += part;
     this.#counts.gas += part * this.gas;
     return part;

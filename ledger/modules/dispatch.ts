@@ -4,6 +4,7 @@ import { type Queries, TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { OpenModule } from "../ledger_state.ts";
 import { idWords } from "../tables/record_layout.ts";
+import type { Routing } from "../transactions/routing.ts";
 import { isKernelOperation } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
@@ -22,6 +23,7 @@ export class Dispatch {
   /** The ids of the accounts that cannot send, as words. */
   readonly reservedAccounts: Uint32Array[] = [];
   readonly queries: Partial<Queries> = {};
+  readonly routing: Routing = { router: undefined, position: 0, isInCall: false };
   fees: FeeHandler | undefined;
   readonly #caching: OperationHandler[] = [];
   readonly #byName = new Map<string, ModuleHooks>();

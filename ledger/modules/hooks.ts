@@ -19,8 +19,10 @@ import type { Urgency } from "../../types/transactions/urgency.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
 import type { RecordTable } from "../tables/record_table.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
+import type { Router } from "../transactions/routing.ts";
 import type { FeeEnvelope, TransactionReader } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
+import type { Partitions } from "./partitions.ts";
 
 /** The height, time and protocol rules of the block or dry run that is being executed. */
 export interface BlockContext {
@@ -45,6 +47,8 @@ export interface ModuleStore {
   readonly tables: readonly RecordTable[];
   /** A record beside the tables. Its first 32 bytes are the hash of the module's parameters. */
   readonly meta?: MetaRecord | undefined;
+  /** MK34: only beside `meta`. */
+  readonly partitions?: Partitions | undefined;
   tableSizes?(): readonly TableSize[];
   /** Writes the module's first records. Called once per chain, at genesis or before the block of the activation height. */
   activate?(): void;
@@ -76,6 +80,8 @@ export interface ModuleHooks {
   pinnedIds?(): readonly AccountId[];
   /** Executes the operation kinds that the module's declaration claims. */
   readonly operations?: OperationHandler | undefined;
+  /** MK35: asked before each block and each dry run. At most one module of a chain has it. */
+  router?(): Router | undefined;
   /** By the first byte of a transaction. */
   readonly transactions?: ReadonlyMap<number, TransactionHandler> | undefined;
   /** At most one module of a chain has it. */

@@ -5,6 +5,7 @@ import type { AssetStore } from "../bank/asset_store.ts";
 import type { FieldRoots, HashPair } from "../proofs/state_root.ts";
 import type { HashBatch } from "../tables/hash_batch.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
+import type { PairHasher } from "../tables/pair_hasher.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 import type { NonceStore } from "../transactions/nonce_store.ts";
 
@@ -20,6 +21,7 @@ export interface KernelState {
   readonly batch: HashBatch;
   readonly undo: UndoLog;
   readonly seed: Uint8Array;
+  readonly hasher: PairHasher;
   /** The roots of the state's fields after the last block, for proofs. */
   readonly fields: FieldRoots;
   readonly hashPair: HashPair;

@@ -3,6 +3,7 @@
 
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
+import type { ShardThreads } from "../../types/shards/port.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { ModuleStore } from "./hooks.ts";
 import type { KernelState } from "./kernel_state.ts";
@@ -34,6 +35,7 @@ export interface LegacyContext<Parameters> {
   /** UP9, UP11: what an applied plan says. It can change while the module is open, whose `start` is then called again. */
   planned(): PlannedActivation<Parameters> | undefined;
   readonly suites: Suites | undefined;
+  readonly shardThreads: ShardThreads | undefined;
 }
 
 /** The accounts in the fee asset that a module needs at genesis. */

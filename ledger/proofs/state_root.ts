@@ -2,6 +2,7 @@
  *  run it. SSZ: Container { accounts, senders, pendings, assets, meta, builders, markets, history }; the first
  *  four and the builders are lists of ByteVector[128]. */
 
+import { SHARDS_MAX } from "../../types/shards/limits.ts";
 import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
 
 export type HashPair = (left: Uint8Array, right: Uint8Array) => Uint8Array;
@@ -33,13 +34,44 @@ export function rootOfMetaSide(
   return hashPair(hashPair(meta, builders), hashPair(markets, history));
 }
 
-/** The root of a module's field: that of its only table, or that of a container of six tables and a record. */
-export function rootOfModuleField(tables: readonly Uint8Array[], meta: Uint8Array | undefined, hashPair: HashPair): Uint8Array {
-  let level = meta === undefined ? tables : [...tables, recordRoot(meta, hashPair), ZERO_ROOTS[0] as Uint8Array];
-  while (level.length > 1) {
-    const below = level;
-    level = below.flatMap((node, index) => (index % 2 === 0 ? [hashPair(node, below[index + 1] as Uint8Array)] : []));
-  }
+/** The root of a module's field: that of its only table, or that of a container of six tables, a record and its partitions (MK34). */
+export function rootOfModuleField(
+  tables: readonly Uint8Array[],
+  meta: Uint8Array | undefined,
+  hashPair: HashPair,
+  partitions: readonly Uint8Array[] = [],
+): Uint8Array {
+  return rootOfLeaves(
+    meta === undefined ? tables : [...tables, recordRoot(meta, hashPair), rootOfPartitions(partitions, hashPair)],
+    hashPair,
+  );
+}
+
+/** MK34: zero without partitions. Otherwise the root of 16 leaves by number, of which the first and the unused ones are zero. */
+export function rootOfPartitions(roots: readonly Uint8Array[], hashPair: HashPair): Uint8Array {
+  return roots.length === 0 ? (ZERO_ROOTS[0] as Uint8Array) : rootOfLeaves(partitionLeavesOf(roots), hashPair);
+}
+
+export const siblingsOfPartition = (roots: readonly Uint8Array[], number: number, hashPair: HashPair): readonly Uint8Array[] =>
+  siblingsIn(partitionLeavesOf(roots), number, hashPair);
+
+/** The Merkle path of one leaf. The number of leaves is a power of two. */
+export function siblingsIn(leaves: readonly Uint8Array[], index: number, hashPair: HashPair): readonly Uint8Array[] {
+  const siblings: Uint8Array[] = [];
+  for (let level = leaves, at = index; level.length > 1; level = parentsOf(level, hashPair), at >>>= 1)
+    siblings.push(level[at ^ 1] as Uint8Array);
+  return siblings;
+}
+
+const partitionLeavesOf = (roots: readonly Uint8Array[]): readonly Uint8Array[] =>
+  Array.from({ length: SHARDS_MAX }, (_, number) => roots[number - 1] ?? (ZERO_ROOTS[0] as Uint8Array));
+
+const parentsOf = (level: readonly Uint8Array[], hashPair: HashPair): readonly Uint8Array[] =>
+  level.flatMap((node, index) => (index % 2 === 0 ? [hashPair(node, level[index + 1] as Uint8Array)] : []));
+
+function rootOfLeaves(leaves: readonly Uint8Array[], hashPair: HashPair): Uint8Array {
+  let level = leaves;
+  while (level.length > 1) level = parentsOf(level, hashPair);
   return level[0] as Uint8Array;
 }
 

@@ -10,12 +10,14 @@ import { OPERATION_CODES as CODES, TRANSACTION_CODES } from "../../types/transac
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
+import type { FeeMeter } from "../fees/fee_meter.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { BlockContext } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
+import type { Router } from "./routing.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
 
@@ -37,6 +39,7 @@ export class OperationExecutor {
   readonly #dispatch: Dispatch;
   readonly #handlers: Dispatch["operations"];
   readonly #long: LongExecutor;
+  readonly #meter: FeeMeter;
   readonly #runtime: LongExecutor["runtime"];
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
@@ -49,7 +52,13 @@ export class OperationExecutor {
   #failedAt = 0;
   #failure = 0;
 
-  constructor(state: LedgerState, dispatch: Dispatch, storage: StorageExecutor, long: LongExecutor) {
+  constructor(
+    state: LedgerState,
+    dispatch: Dispatch,
+    storage: StorageExecutor,
+    { long, meter }: { readonly long: LongExecutor; readonly meter: FeeMeter },
+  ) {
+    this.#meter = meter;
     this.#state = state;
     this.#reader = dispatch.reader;
     this.#words = dispatch.reader.words;
@@ -78,12 +87,14 @@ export class OperationExecutor {
     this.#dispatch.forget();
     const count = this.#reader.operationCount;
     if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(this.#reader.hash)) return allOk(count);
+    const { router } = this.#dispatch.routing;
     let codes: number[] | undefined;
     for (let index = 0; index < count; ) {
       const next = this.#endOf(index);
       const isLinked = this.#isLinked(next - 1);
       const end = isLinked ? this.#chainEnd(next) : next;
-      const failure = isLinked ? this.#runChain(index, end) : this.#execute(index, end);
+      const refusal = router === undefined ? CODES.ok : this.#route(router, index, end);
+      const failure = refusal || (isLinked ? this.#runChain(index, end) : this.#execute(index, end));
       if (failure !== CODES.ok) {
         codes ??= new Array<number>(count).fill(CODES.ok);
         if (isLinked) this.#reportChain(codes, index, end);
@@ -92,6 +103,25 @@ export class OperationExecutor {
       index = end;
     }
     return codes === undefined ? allOk(count) : { code: TRANSACTION_CODES.operationsFailed, operationCodes: codes };
+  }
+
+  /** MK35: finds the shard of an operation or a linked chain, and counts its gas there. Returns the router's refusal, or `ok`. */
+  #route(router: Router, start: number, end: number): number {
+    const { position, isInCall } = this.#dispatch.routing;
+    const mayLeave = !isInCall && !this.#runtime.isInGroup;
+    const shard = router.shardOf(this.#at(start));
+    for (let index = start; index < end; index = this.#endOf(index)) {
+      if ((index === start || router.shardOf(this.#at(index)) === shard) && (shard === 0 || mayLeave)) continue;
+      this.#failedAt = index;
+      this.#failure = router.refusal;
+      return router.refusal;
+    }
+    for (let index = start, next = start; index < end; index = next) {
+      next = this.#endOf(index);
+      router.countGas(shard, this.#at(index), this.#meter.countOnShard(shard, index, next));
+    }
+    router.enter(position, start, end);
+    return CODES.ok;
   }
 
   /** L6: all or none. Returns the code of the operation that failed, which `#reportChain` spreads over the chain. */

@@ -76,8 +76,8 @@ export class TransactionExecutor {
     this.#long = long;
     this.#reader = dispatch.reader;
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
-    this.#operations = new OperationExecutor(state, dispatch, this.#storage, long);
-    this.#calls = new OperationExecutor(state, dispatch, this.#storage, long);
+    this.#operations = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
+    this.#calls = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
@@ -134,6 +134,7 @@ export class TransactionExecutor {
     this.#closingsBefore = this.#state.accounts.closings;
     this.#hasRecipient = false;
     for (const hooks of this.#dispatch.hooks) hooks.setContext?.(context);
+    this.#dispatch.routing.router = this.#dispatch.hooks.find(({ router }) => router !== undefined)?.router?.();
   }
 
   /** L19: until the next `begin`, the account with this key receives the fees of open transactions, if it is open now. */
@@ -229,7 +230,12 @@ export class TransactionExecutor {
     if (payer === 0 || payer === this.#feeSlot || payer === this.#storage.depositSlot || this.#isSenderReserved()) return undefined;
     // L23: a deposit names its payer by the nonce window.
     if (accounts.senderOf(payer) === 0) accounts.setSender(payer, nonces.add(words, PAYLOAD.sender));
-    return this.#calls.runAll(this.#context).operationCodes;
+    this.#dispatch.routing.isInCall = true;
+    try {
+      return this.#calls.runAll(this.#context).operationCodes;
+    } finally {
+      this.#dispatch.routing.isInCall = false;
+    }
   }
 
   /** Undefined for the kernel's own kinds. */

@@ -64,6 +64,12 @@ export const MARKET_LIMITS: MarketLimits = {
   middleLevelsMax: 64,
 };
 
+/** SH1: the limits of a shard beside the hub. It has a quarter of the hub's orders, so that the events of a block fit their list even if
+ *  all orders of all shards end in it. */
+export function shardLimitsOf(hub: MarketLimits): MarketLimits {
+  return { ...hub, versionFirst: 2, ordersMax: Math.ceil(hub.ordersMax / 4), ordersCrowded: Math.floor(hub.ordersCrowded / 4) };
+}
+
 const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.markets;
 
 /** The depths of the tables' trees, in the order of the container. Every agent is an account that has sent a transaction, so the table

@@ -47,6 +47,7 @@ export const MARKET_CODES = {
   subaccountPaused: 97,
   withdrawalLimit: 98,
   sealedOnly: 99,
+  otherShard: 100,
 } as const;
 export type MarketCodeName = keyof typeof MARKET_CODES;
 
@@ -120,4 +121,8 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
     "Wait until it has refilled, or let the second key lift it with `sealstone guard lift`.",
   ),
   sealedOnly: describe("The subaccount has front-run others, so its takers must be sealed for a time.", "Seal the order."),
+  otherShard: describe(
+    "Linked operations concern two shards, a bundle's group or a bridged call leaves the hub, or this needs a market on the hub.",
+    "Send the operations without a link and outside a group, or let the venue move the market to the hub.",
+  ),
 };

@@ -7,6 +7,7 @@
 
 import { type Codec, defineCodec, ssz } from "../codec.ts";
 import { Height } from "../ids.ts";
+import { SHARDS_DEPTH } from "../shards/limits.ts";
 import { MARKET_EVENT_BYTES } from "./market_event.ts";
 
 /** log2 of the most entries in each list. */
@@ -18,8 +19,13 @@ export const HOLDINGS_DEPTH = 28;
 export const ORDERS_DEPTH = 22;
 /** Field positions in the two containers. */
 export const STATE_FIELDS = { markets: 6, history: 7 } as const;
-export const MARKET_FIELDS = { subaccounts: 2, holdings: 3, orders: 4 } as const;
+export const MARKET_FIELDS = { subaccounts: 2, holdings: 3, orders: 4, shards: 7 } as const;
 export const CONTAINER_DEPTH = 3;
+/** The siblings from a table of the hub to the state root, and from one of another shard (SH12). */
+export const HUB_PATH = 2 * CONTAINER_DEPTH;
+const SHARD_PATH = HUB_PATH + SHARDS_DEPTH + CONTAINER_DEPTH;
+const arePaths = (one: readonly unknown[], other: readonly unknown[]): boolean =>
+  one.length === other.length && [HUB_PATH, SHARD_PATH].includes(one.length);
 
 const RECORD_BYTES = 128;
 const HOLDINGS_MAX = 1_024;
@@ -158,8 +164,8 @@ export const subaccountProofCodec: Codec<SubaccountProof> = defineCodec({
       subaccountCount: ssz.uint32,
       holdings: ssz.list(leafType(HOLDINGS_DEPTH), HOLDINGS_MAX),
       holdingCount: ssz.uint32,
-      subaccountsSiblings: hashes(2 * CONTAINER_DEPTH),
-      holdingsSiblings: hashes(2 * CONTAINER_DEPTH),
+      subaccountsSiblings: hashes(SHARD_PATH),
+      holdingsSiblings: hashes(SHARD_PATH),
     },
     "SubaccountProof",
   ),
@@ -175,8 +181,7 @@ export const subaccountProofCodec: Codec<SubaccountProof> = defineCodec({
     const { subaccount, holdings, subaccountsSiblings, holdingsSiblings } = value;
     const areWhole =
       subaccount.siblings.length === SUBACCOUNTS_DEPTH && holdings.every(({ siblings }) => siblings.length === HOLDINGS_DEPTH);
-    const isLedUp = subaccountsSiblings.length === 2 * CONTAINER_DEPTH && holdingsSiblings.length === 2 * CONTAINER_DEPTH;
-    return areWhole && isLedUp ? value : undefined;
+    return areWhole && arePaths(subaccountsSiblings, holdingsSiblings) ? value : undefined;
   },
 });
 
@@ -189,8 +194,8 @@ export const orderProofCodec: Codec<OrderProof> = defineCodec({
       subaccountCount: ssz.uint32,
       order: leafType(ORDERS_DEPTH),
       orderCount: ssz.uint32,
-      subaccountsSiblings: hashes(2 * CONTAINER_DEPTH),
-      ordersSiblings: hashes(2 * CONTAINER_DEPTH),
+      subaccountsSiblings: hashes(SHARD_PATH),
+      ordersSiblings: hashes(SHARD_PATH),
     },
     "OrderProof",
   ),
@@ -204,7 +209,7 @@ export const orderProofCodec: Codec<OrderProof> = defineCodec({
   }),
   fromSsz(value) {
     const { subaccount, order, subaccountsSiblings, ordersSiblings } = value;
-    const lengths = [subaccount.siblings.length, order.siblings.length, subaccountsSiblings.length, ordersSiblings.length];
-    return lengths.join() === [SUBACCOUNTS_DEPTH, ORDERS_DEPTH, 2 * CONTAINER_DEPTH, 2 * CONTAINER_DEPTH].join() ? value : undefined;
+    const areWhole = subaccount.siblings.length === SUBACCOUNTS_DEPTH && order.siblings.length === ORDERS_DEPTH;
+    return areWhole && arePaths(subaccountsSiblings, ordersSiblings) ? value : undefined;
   },
 });

@@ -3,6 +3,7 @@
 
 import { asciiBytes, toHex } from "../bytes.ts";
 import type { AccountId } from "../ids.ts";
+import type { ShardLoad } from "../shards/port.ts";
 
 /** The reserved account that holds all funds of the markets. It cannot send transactions on a chain with markets. */
 export const MARKETS_ACCOUNT: AccountId = toHex<AccountId>(asciiBytes("sealstone markets account 000001"));
@@ -185,8 +186,23 @@ export interface OpenOrder {
   readonly place: number;
 }
 
-/** Reads of the state after the last executed block. */
+/** SH11: how the markets are spread over shards. */
+export interface Sharding {
+  /** The hub included. */
+  readonly count: number;
+  shardOf(market: number): number;
+  /** By shard and asset. */
+  holdingsOf(id: SubaccountId): readonly (Holding & { readonly shard: number })[];
+  /** The resting orders of markets 1, 2 and so on. */
+  orderCounts(): readonly number[];
+  /** Of the last block that this ledger has executed. Empty before the first. */
+  lastLoad(): ShardLoad;
+}
+
+/** Reads of the state after the last executed block. They cover all shards, but a subaccount's holdings are those on the hub. */
 export interface MarketsReader {
+  /** Undefined on a chain with one shard. */
+  readonly sharding?: Sharding | undefined;
   /** X72. */
   readonly version: number;
   readonly parameters: MarketParameters;

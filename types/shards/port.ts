@@ -21,7 +21,7 @@ export interface ShardThreads {
   open(shard: number): ShardPort | undefined;
 }
 
-/** SH7: the gas of one block, as far as it was paid for (FE2). It is no part of the state. */
+/** SH14: the gas of one block, as far as it was paid for (FE2). It is no part of the state. */
 export interface ShardLoad {
   /** By shard. The hub's includes all that names no market. */
   readonly shards: readonly number[];

@@ -55,6 +55,7 @@ export const shards = defineModule({
     },
   },
   errors: {
+    marketNotFound: "No market has this number. See the list of markets.",
     shardNotFound: "The chain has no shard with this number. The hub is shard 0.",
     sameShard: "Name another shard as the target.",
     notPlanner: "Only the planner's key and the venue move markets.",

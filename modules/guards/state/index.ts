@@ -26,6 +26,8 @@ export const state = implement(guards, (context: GuardsContext) => ({
   queries: createQueries(context),
   callbacks: { fillListener: new GuardsListener(context) },
   activate() {
+    // SH13: the guards would not see its fills.
+    context.markets.shards.requireOnHub(() => true);
     const { pauseSeconds, sealedSeconds, changeSeconds, lossUnitsMin } = context.parameters;
     if (
       Math.min(pauseSeconds, changeSeconds, lossUnitsMin) < 1 ||

@@ -62,7 +62,11 @@ export function lendingWithLimits(limits: LendingLimits): ModuleState {
         lowerCap: handle("lowerCap", lowerCap),
       },
       queries: createQueries(parts),
-      callbacks: { clearing, custodian: createCustodian(parts) },
+      callbacks: {
+        clearing,
+        custodian: createCustodian(parts),
+        hubPins: { isMarketPinned: (market: number) => context.tables.listings.has({ market }) },
+      },
       activate() {
         register(parts);
         listPlanned(parts);

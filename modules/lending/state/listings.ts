@@ -70,6 +70,8 @@ export function setCollateral(parts: Parts, { market, ...terms }: Input<"setColl
   const caps = others.reduce((sum, { record }) => sum + Math.max(record.capUnits * unit, record.lots * record.lotValue), capUnits * unit);
   if (haircutPpm < Math.max(bounds.HAIRCUT_PPM_MIN, jumpPpm) || haircutPpm > bounds.HAIRCUT_PPM_MAX || caps > bounds.CAPS_MAX)
     return "badTerms";
+  // SH13: sales read the hub's book.
+  markets.shards.requireOnHub((each) => each.market === market);
   const listing = parts.listings.get(market) ?? addListing(parts, spot, terms);
   if (listing === undefined) return "noRoom";
   changeListing(parts, listing, terms);

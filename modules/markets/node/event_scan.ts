@@ -20,17 +20,18 @@ export function slotsIn(events: Uint8Array): ReadonlySet<number> {
   return slots;
 }
 
-/** The time priorities of the orders that entered a book in this block. They are given out in the order of the events, without a gap. */
+/** The time priorities of the orders that entered a book in this block. Every shard gives them out in the order of its events, from
+ *  the same first one and without a gap (SH9). */
 export function placesIn(events: Uint8Array): { readonly first: number; readonly last: number } | undefined {
   const view = viewOf(events);
   const placeAt = (at: number): number => wordAt(view, at, EVENT.place) + 2 ** 32 * wordAt(view, at, EVENT.place + 1);
   let [first, last] = [-1, -1];
   for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {
     if (events[at] !== MARKET_EVENT_TYPES.rested) continue;
-    if (first < 0) first = at;
-    last = at;
+    if (first < 0) first = placeAt(at);
+    last = Math.max(last, placeAt(at));
   }
-  return first < 0 ? undefined : { first: placeAt(first), last: placeAt(last) };
+  return first < 0 ? undefined : { first, last };
 }
 
 export interface PlacedEvent {

@@ -84,6 +84,7 @@ export class AccountExecutor {
     if (!this.#state.marks.settle(slot)) return CODES.cancelTooCostly;
     const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
+    if (this.#state.others?.hasMoneyOf(slot) === true) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
       if (holdings.free(holding) !== 0) return CODES.subaccountNotEmpty;
     }
@@ -115,7 +116,7 @@ export class AccountExecutor {
     const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code !== ok) return code;
     const held = assets.getInteger(asset, MARKET_ASSET.held) + grains;
-    if (held >= GRAINS_MAX) return CODES.marketsHoldTooMuch;
+    if (this.#state.heldEverywhere(asset) + grains >= GRAINS_MAX) return CODES.marketsHoldTooMuch;
     if (holdings.records.count >= limits.holdingsMax && holdings.find(subaccount, number) === 0) return CODES.noRoom;
     this.#move(payer, payee, this.#amount);
     assets.setInteger(asset, MARKET_ASSET.held, held);

@@ -67,14 +67,19 @@ export class EventLog {
   }
 
   rested(order: number): void {
-    const at = this.#order(MARKET_EVENT_TYPES.rested, order);
     const words = this.#orders.words(order);
+    const at = this.#order(MARKET_EVENT_TYPES.rested, words, recordOffset(order));
     copyWords(this.#words, at + EVENT.place, words, recordOffset(order) + ORDER.place, 2);
     copyWords(this.#words, at + EVENT.tillMs, words, recordOffset(order) + ORDER.tillMs, 2);
   }
 
   gone(order: number, reason: number): void {
-    this.#order(MARKET_EVENT_TYPES.gone | (reason << 16), order);
+    this.goneRecord(this.#orders.words(order), recordOffset(order), reason);
+  }
+
+  /** For an order whose record stands at word `from`, in a table or not. */
+  goneRecord(words: Uint32Array, from: number, reason: number): void {
+    this.#order(MARKET_EVENT_TYPES.gone | (reason << 16), words, from);
   }
 
   market(market: number, markets: RecordTable): void {
@@ -89,9 +94,7 @@ export class EventLog {
     this.#words[at + EVENT.isHalted] = record[MARKET.isHalted] as number;
   }
 
-  #order(head: number, order: number): number {
-    const words = this.#orders.words(order);
-    const from = recordOffset(order);
+  #order(head: number, words: Uint32Array, from: number): number {
     const side = (words[from + ORDER.flags] as number) & ORDER_OPTIONS.sell;
     const at = this.#open(head | (side << 8), words[from + ORDER.market] as number);
     this.#words[at + EVENT.price] = words[from + ORDER.price] as number;

@@ -3,13 +3,12 @@
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
-import { type HashPair, recordRoot } from "../../../ledger/proofs/state_root.ts";
+import { type HashPair, recordRoot, rootOfPartitions, siblingsIn } from "../../../ledger/proofs/state_root.ts";
 import { ZERO_ROOTS } from "../../../ledger/tables/pair_hasher.ts";
 import { idWords } from "../../../ledger/tables/record_layout.ts";
 import type { FrozenTable } from "../../../ledger/tables/record_table.ts";
 import { Height } from "../../../types/ids.ts";
 import {
-  CONTAINER_DEPTH,
   HOLDINGS_DEPTH,
   MARKET_FIELDS,
   ORDERS_DEPTH,
@@ -23,8 +22,14 @@ import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
-export interface FrozenMarkets {
+export interface FrozenMarkets extends FrozenRecords {
   readonly height: Height;
+  /** SH12: `shard` is the hub when left out. */
+  proveSubaccount(id: SubaccountId, shard?: number): SubaccountProof | undefined;
+}
+
+/** The tables of one shard. */
+export interface FrozenRecords {
   /** The number of records that are held for proofs. */
   readonly count: number;
   /** Proves a subaccount with all of its holdings. Undefined: it was not open at that height. */
@@ -33,15 +38,37 @@ export interface FrozenMarkets {
   proveOrder(name: SubaccountId & { readonly id: number }): OrderProof | undefined;
 }
 
-/** Call between blocks, when the state's tree is up to date. */
-export function freezeMarkets({ fields, meta, hashPair }: KernelState, markets: MarketsState): FrozenMarkets {
-  const subaccounts = markets.subaccounts.table.freeze();
-  const holdings = markets.holdings.records.table.freeze();
-  const orders = markets.orders.records.table.freeze();
-  const tables = [...markets.tables.map((table) => table.root()), recordRoot(markets.meta.bytes, hashPair), ZERO_ROOTS[0] as Uint8Array];
+/** The hub's tables. Call between blocks, when the state's tree is up to date. `aboveShards` leads from the root over `shardRoots` to the
+ *  state root. */
+export function freezeMarkets(
+  { fields, meta, hashPair }: KernelState,
+  markets: MarketsState,
+  shardRoots: readonly Uint8Array[],
+): FrozenMarkets & { readonly aboveShards: readonly Uint8Array[] } {
   const { accounts, senders, pendings, assets, builders } = fields;
   const inState = [accounts, senders, pendings, assets, fields.meta, builders, fields.markets, fields.history];
   const above = siblingsIn(inState, STATE_FIELDS.markets, hashPair);
+  const { ledUpFrom, ...records } = freezeRecords(markets, { above, shardsRoot: rootOfPartitions(shardRoots, hashPair), hashPair });
+  return { ...records, height: Height.of(meta.height), aboveShards: ledUpFrom(MARKET_FIELDS.shards) };
+}
+
+/** `above` leads from the root of these markets to the state root. */
+export function freezeRecords(
+  markets: MarketsState,
+  {
+    above,
+    shardsRoot,
+    hashPair,
+  }: { readonly above: readonly Uint8Array[]; readonly shardsRoot: Uint8Array | undefined; readonly hashPair: HashPair },
+): FrozenRecords & { ledUpFrom(field: number): readonly Uint8Array[] } {
+  const subaccounts = markets.subaccounts.table.freeze();
+  const holdings = markets.holdings.records.table.freeze();
+  const orders = markets.orders.records.table.freeze();
+  const tables = [
+    ...markets.tables.map((table) => table.root()),
+    recordRoot(markets.meta.bytes, hashPair),
+    shardsRoot ?? (ZERO_ROOTS[0] as Uint8Array),
+  ];
   const ledUpFrom = (field: number): readonly Uint8Array[] => [...siblingsIn(tables, field, hashPair), ...above];
 
   /** Returns the subaccount's current slot if it had the same slot at the frozen height, and 0 otherwise. */
@@ -57,7 +84,7 @@ export function freezeMarkets({ fields, meta, hashPair }: KernelState, markets: 
   }
 
   return {
-    height: Height.of(meta.height),
+    ledUpFrom,
     count: subaccounts.count + holdings.count + orders.count,
     proveOrder(name) {
       const subaccount = findSubaccount(name);
@@ -97,17 +124,4 @@ function leafOf(table: FrozenTable, slot: number, depth: number): ProvenLeaf {
   const near = table.siblings(slot);
   const siblings = [...near, ...ZERO_ROOTS.slice(near.length, depth)];
   return { slot, record: new Uint8Array(table.record(slot).buffer), siblings };
-}
-
-/** The Merkle path of one field in a container of eight. */
-function siblingsIn(fields: readonly Uint8Array[], index: number, hashPair: HashPair): readonly Uint8Array[] {
-  const siblings: Uint8Array[] = [];
-  let level = fields;
-  for (let at = index; siblings.length < CONTAINER_DEPTH; at >>>= 1) {
-    siblings.push(level[at ^ 1] as Uint8Array);
-    const below = level;
-    const parentAt = (_: unknown, pair: number): Uint8Array => hashPair(below[2 * pair] as Uint8Array, below[2 * pair + 1] as Uint8Array);
-    level = Array.from({ length: below.length / 2 }, parentAt);
-  }
-  return siblings;
 }

@@ -4,17 +4,18 @@ import type { Ledger } from "../../../ledger/ledger.ts";
 import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import type { ModuleHooks, ModuleStore } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { Activation, LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../types/assert.ts";
-import { marketParametersCodec } from "../../../types/genesis.ts";
+import { type Genesis, marketParametersCodec } from "../../../types/genesis.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
-import { type FrozenMarkets, freezeMarkets } from "./frozen_markets.ts";
+import type { FrozenMarkets } from "./frozen_markets.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { holdingListenerOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
@@ -25,6 +26,10 @@ import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
 import { ModuleService } from "./module_service.ts";
 import type { FillListener } from "./service.ts";
+import { Hub } from "./shards/hub.ts";
+import { createHubReader, createSharding, freezeWithShards } from "./shards/hub_reader.ts";
+import { ShardSet } from "./shards/shard_set.ts";
+import { createShardsService } from "./shards/shards_service.ts";
 import { addAsset, addMarket } from "./venue_executor.ts";
 
 /** X8: the height and parameters with which a chain that began without markets gets them. */
@@ -72,10 +77,13 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
   const { batch, undo, seed } = ledger;
   const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed });
   markets.version = context.planned()?.version ?? markets.version;
+  const set = new ShardSet(markets, { hasher: ledger.hasher, indexSeed: seed, threads: context.shardThreads });
   let hooks: ModuleHooks | undefined;
+  let views = 0;
   return {
     tables: markets.tables,
     meta: markets.meta,
+    partitions: set,
     tableSizes: () => markets.tableSizes(),
     activate() {
       markets.openVenue(activation.fromHeight);
@@ -84,8 +92,11 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
       for (const listing of genesis.listings?.markets ?? []) addMarket(markets, listing);
     },
     rebuild: () => markets.rebuild(),
-    inherit: (_, lastHeight) => markets.rebaseHeights(lastHeight),
-    freeze: () => freezeMarkets(ledger, markets),
+    inherit(_, lastHeight) {
+      markets.rebaseHeights(lastHeight);
+      for (const link of set.links) link.post("rebaseHeights", { lastHeight });
+    },
+    freeze: () => freezeWithShards(ledger, { state: markets, set, view: views++ }),
     findUpgradeError: ({ markets: planned }) =>
       planned !== undefined && hashMarketParameters(planned) === hashMarketParameters(markets.parameters)
         ? undefined
@@ -95,7 +106,7 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
       // UP11: if the plan is dropped, the undo log restores the records, and this is called again.
       if (planned > markets.version) markets.upgrade(declared.block);
       markets.version = planned;
-      hooks ??= start(context, markets, { reader, declared });
+      hooks ??= start(context, markets, { reader, declared, set });
       return hooks;
     },
   };
@@ -104,16 +115,51 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
 function start(
   { state: ledger, genesis }: LegacyContext<MarketParameters>,
   markets: MarketsState,
-  { reader, declared }: { readonly reader: TransactionReader; readonly declared: DeclaredModules },
+  { reader, declared, set }: { readonly reader: TransactionReader; readonly declared: DeclaredModules; readonly set: ShardSet },
 ): ModuleHooks {
   markets.clearings.declared = declared;
   const executor = new MarketExecutor({ ledger, state: markets, reader, parameters: genesis.parameters });
   const block = new MarketBlock(markets);
-  const service = createMarketsReader(markets, markets.book);
-  let forGovernor: { readonly words: Uint32Array; readonly executor: MarketExecutor } | undefined;
+  const hub = new Hub({ state: markets, block, set, reader });
+  markets.hub = hub;
+  const own = createMarketsReader(markets, markets.book);
+  const sharding = createSharding(own, { state: markets, hub });
+  const shards = createShardsService({ state: markets, hub, sharding, declared });
+  const executeAsVenue = createGovernorExecutor({ ledger, genesis, markets, declared });
+  const hasShards = (): boolean => markets.shardCount > 1;
+  return {
+    service: createHubReader(own, sharding, { state: markets, hub }),
+    router: () => (hasShards() ? hub : undefined),
+    serviceFor: (id) =>
+      new ModuleService(id, { ledger, state: markets, reader: own, declared, shards, executeAsVenue, forget: () => executor.forget() }),
+    reservedAccount: MARKETS_ACCOUNT,
+    pinnedIds: () => [markets.parameters.venue],
+    operations: executor,
+    beginBlock(context) {
+      markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
+      block.begin(context);
+      if (hasShards()) hub.beginBlock();
+    },
+    setContext(context) {
+      markets.listener = declared.calleeOf<FillListener>(LISTENER);
+      markets.marks.beginBlock(context.timeMs);
+      executor.setContext(context);
+    },
+    endBlock: () => (hasShards() ? hub.finishBlock() : block.finish()),
+    takeEvents: () => (hasShards() ? hub : block).takeEvents(),
+  };
+}
 
-  /** X64: the governor has an executor of its own, because a transaction may be running. */
-  function executeAsVenue(slot: Uint32Array): number {
+/** X64: the governor has an executor of its own, because a transaction may be running. */
+function createGovernorExecutor(parts: {
+  readonly ledger: KernelState;
+  readonly genesis: Genesis;
+  readonly markets: MarketsState;
+  readonly declared: DeclaredModules;
+}): (slot: Uint32Array) => number {
+  const { ledger, genesis, markets, declared } = parts;
+  let forGovernor: { readonly words: Uint32Array; readonly executor: MarketExecutor } | undefined;
+  return (slot) => {
     if (forGovernor === undefined) {
       const own = new TransactionReader();
       forGovernor = {
@@ -134,25 +180,5 @@ function start(
     } finally {
       markets.isGovernorActing = false;
     }
-  }
-
-  return {
-    service,
-    serviceFor: (id) =>
-      new ModuleService(id, { ledger, state: markets, reader: service, declared, executeAsVenue, forget: () => executor.forget() }),
-    reservedAccount: MARKETS_ACCOUNT,
-    pinnedIds: () => [markets.parameters.venue],
-    operations: executor,
-    beginBlock(context) {
-      markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
-      block.begin(context);
-    },
-    setContext(context) {
-      markets.listener = declared.calleeOf<FillListener>(LISTENER);
-      markets.marks.beginBlock(context.timeMs);
-      executor.setContext(context);
-    },
-    endBlock: () => block.finish(),
-    takeEvents: () => block.takeEvents(),
   };
 }

@@ -12,7 +12,7 @@ import { WHOLE } from "./cancel_marks.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { checkMarkets } from "./market_checks.ts";
-import { MARKET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { middleOf } from "./middle.ts";
@@ -21,9 +21,6 @@ import type { MarketWork } from "./trading.ts";
 
 /** The first word of a record that a table keeps in its `before` copy. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
-
-/** The words of a market whose change has an event. */
-const SHOWN_WORDS = [MARKET.state, MARKET.isHalted, MARKET.batchMs, MARKET.auctionAtMs, MARKET.auctionAtMs + 1];
 
 export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
@@ -109,6 +106,22 @@ export class MarketBlock {
 
   /** Runs after the last transaction. */
   finish(): void {
+    this.match();
+    this.close();
+  }
+
+  /** The block under way, or the last one. */
+  get context(): MarketBlockContext {
+    return this.#context;
+  }
+
+  /** SH5: for an order that has moved here, between `match` and `close`. */
+  addToBook(order: number): void {
+    this.#runner.addToBook(order);
+  }
+
+  /** The first half of `finish`. On a chain with shards, the exchange step follows it. */
+  match(): void {
     const { markets, marks } = this.#state;
     marks.penalize();
     this.#state.beforeTrading();
@@ -118,6 +131,9 @@ export class MarketBlock {
     this.#collectTakers();
     this.#runner.beginBlock(this.#context);
     for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#context.height + turn) % markets.count));
+  }
+
+  close(): void {
     this.#queueDeadlines();
     checkMarkets(this.#state);
     this.#release();
@@ -130,6 +146,7 @@ export class MarketBlock {
   }
 
   #runMarket(market: number): void {
+    if (this.#state.markets.get(market, MARKET.away) !== 0) return;
     const isDue = this.#runner.isDue(market);
     if (!isDue && this.#work[market]?.height !== this.#context.height) return;
     const work = this.#workOf(market);
@@ -147,10 +164,10 @@ export class MarketBlock {
     const { dirty, before = NOTHING } = this.#state.markets.table;
     for (let index = 0; index < dirty.count; index++) {
       const market = dirty.items[index] as number;
-      if (market === 0 || market > this.#state.markets.count) continue;
+      if (market === 0 || market > this.#state.markets.count || this.#state.markets.get(market, MARKET.away) !== 0) continue;
       const then = index * BEFORE_WORDS - BEFORE_FROM;
       const isNew = before[then + MARKET.status] === STATUS.free;
-      const isSet = SHOWN_WORDS.some((word) => before[then + word] !== this.#state.markets.get(market, word));
+      const isSet = MIRRORED_WORDS.some((word) => before[then + word] !== this.#state.markets.get(market, word));
       if (isNew || isSet) this.#workOf(market).isChanged = true;
     }
   }

@@ -5,13 +5,16 @@ import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { HUB } from "../../../types/shards/limits.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET_ASSET } from "./market_layout.ts";
-import type { MarketsState } from "./markets_state.ts";
+import type { MarketsState, OtherShards } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
+import { admitRouted, type RoutingParts } from "./routed_orders.ts";
 import { URGENT_KINDS, UrgentCancels } from "./urgent_cancels.ts";
 import { VenueExecutor } from "./venue_executor.ts";
 
@@ -85,6 +88,7 @@ export class MarketExecutor implements OperationHandler {
   readonly #accounts: AccountExecutor;
   readonly #orders: OrderExecutor;
   readonly #venue: VenueExecutor;
+  readonly #routing: RoutingParts;
   #nowMs = 0;
   readonly #quote = (at: number): number => this.#orders.quote(at);
   readonly #place = (at: number): number => this.#orders.place(at);
@@ -107,6 +111,7 @@ export class MarketExecutor implements OperationHandler {
     this.#party = new MarketParty(state, reader.words);
     this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
     this.#orders = new OrderExecutor({ state, undo: ledger.undo, reader, party: this.#party });
+    this.#routing = { state, party: this.#party, orders: this.#orders, words: reader.words };
     this.#venue = new VenueExecutor({ ledger, state, words: reader.words });
   }
 
@@ -136,6 +141,22 @@ export class MarketExecutor implements OperationHandler {
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (hasReservedBits(this.#words, at, kind, this.#state.version)) return OPERATION_CODES.reservedField;
+    const { others } = this.#state;
+    // The governor runs the venue's operations from a reader of its own.
+    return others === undefined || kind >= KINDS.assetAdmit ? this.#executeHere(kind, at) : this.#route(others, kind, at);
+  }
+
+  /** SH2. */
+  #route(others: OtherShards, kind: number, at: number): number {
+    const shard = others.shardOf(at);
+    const code = shard === HUB ? this.#executeHere(kind, at) : admitRouted(this.#routing, at, this.#nowMs);
+    if (code !== OPERATION_CODES.ok) return code;
+    if (shard !== HUB) others.forward(shard, this.#party.subaccount, at);
+    else if (kind === KINDS.cancelAll && this.#words[at + subject] === ALL_MARKETS) others.cancelEverywhere(this.#party.subaccount, at);
+    return code;
+  }
+
+  #executeHere(kind: number, at: number): number {
     const clearing =
       kind === KINDS.quote || kind === KINDS.place ? this.#state.clearings.calleeIn(this.#words[at + subject] as number) : undefined;
     // X84: the clearing may still fail after the checks, for example when its table is full.

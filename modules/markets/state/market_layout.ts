@@ -4,8 +4,9 @@
 
 import { POOLED, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 
-/** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings. */
-export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, ...POOLED, keyWords: 1 } as const;
+/** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings of this shard. `away`: on the
+ *  hub, those of all other shards (SH10). */
+export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, away: 10, ...POOLED, keyWords: 1 } as const;
 
 /** The slot is the market's number: there is no other key. The words from 9 on are zero in version 1. */
 export const MARKET = {
@@ -30,9 +31,20 @@ export const MARKET = {
   /** X54: the minute with trades before that one, and its mean price. */
   minuteBefore: 26,
   meanBefore: 27,
+  /** SH2: not 0 while the market trades on another shard. On the hub it is that shard's number. */
+  away: 28,
   ...POOLED,
   keyWords: 0,
 } as const;
+
+/** The words of a market whose change has an event. SH2: the hub keeps a copy of them for a market on another shard. */
+export const MIRRORED_WORDS: readonly number[] = [
+  MARKET.state,
+  MARKET.isHalted,
+  MARKET.batchMs,
+  MARKET.auctionAtMs,
+  MARKET.auctionAtMs + 1,
+];
 
 /** Key: owner and number. `holding` is the slot of its first holding. `agents` counts the agents that have rights. */
 export const SUBACCOUNT = {
@@ -58,6 +70,11 @@ export const SUBACCOUNT = {
   /** X120: the second until which its takers must be sealed, and the end of its pause. Only a listener sets them. */
   sealedTillSecond: 25,
   pausedTillMs: 26,
+  /** SH8: on the hub, the shards that know it and those on which it has money, by bit. On another shard, its slot on the hub, and the
+   *  number of that shard. */
+  shards: 28,
+  hubSlot: 28,
+  shard: 29,
   ...POOLED,
   keyWords: 9,
 } as const;
@@ -131,6 +148,8 @@ export const MARKETS_META = {
   freeHolding: 21,
   freeOrder: 22,
   freeAgent: 23,
+  /** SH1: on the hub, the number of shards beside it. */
+  otherShards: 24,
 } as const;
 
 /** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */

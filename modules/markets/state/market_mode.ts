@@ -20,10 +20,17 @@ export function setAuction(state: MarketsState, market: number, { batchMs, atMs,
   if (batchMs === 0 && atMs === 0 && !isInAuction(state, market)) return;
   state.markets.set(market, MARKET.batchMs, batchMs);
   state.markets.setInteger(market, MARKET.auctionAtMs, atMs === 0 ? nowMs + batchMs : atMs);
+  passOn(state, market);
 }
 
 /** `value` is one of MARKET_STATES. Setting it ends a halt (X47). */
-export function setMarketState({ markets }: MarketsState, market: number, value: number): void {
-  markets.set(market, MARKET.state, value);
-  markets.set(market, MARKET.isHalted, 0);
+export function setMarketState(state: MarketsState, market: number, value: number): void {
+  state.markets.set(market, MARKET.state, value);
+  state.markets.set(market, MARKET.isHalted, 0);
+  passOn(state, market);
+}
+
+/** SH2: the hub has changed its copy of a market that trades on another shard. */
+function passOn({ markets, others }: MarketsState, market: number): void {
+  if (markets.get(market, MARKET.away) !== 0) others?.noteMarket(market);
 }

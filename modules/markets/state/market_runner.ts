@@ -69,8 +69,7 @@ export class MarketRunner {
 
   /** Adds the resting orders to the book by their places. `market` 0 stands for all. */
   loadBook(market: number): void {
-    const { orders, book } = this.#state;
-    const { records } = orders;
+    const { records } = this.#state.orders;
     const resting = new NodeList();
     const places = new Float64Array(records.table.count);
     for (let slot = 1; slot < records.table.count; slot++) {
@@ -79,11 +78,15 @@ export class MarketRunner {
       places[slot] = records.getInteger(slot, ORDER.place);
     }
     const byPlace = (left: number, right: number): number => (places[left] as number) - (places[right] as number);
-    for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) {
-      const own = records.get(slot, ORDER.market);
-      book.add(slot, own, this.#step.isSell(slot), records.get(slot, ORDER.price), records.get(slot, ORDER.size));
-      this.#auction.note(slot, own);
-    }
+    for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) this.addToBook(slot);
+  }
+
+  /** Adds an order that has its place already, behind all others at its price. */
+  addToBook(slot: number): void {
+    const { records } = this.#state.orders;
+    const market = records.get(slot, ORDER.market);
+    this.#state.book.add(slot, market, this.#step.isSell(slot), records.get(slot, ORDER.price), records.get(slot, ORDER.size));
+    this.#auction.note(slot, market);
   }
 
   #match(market: number, work: MarketWork): void {

@@ -31,6 +31,21 @@ export interface MarketsOptions {
   readonly seed: Uint8Array;
 }
 
+/** SH2: what the hub's operations need of the other shards. `at` is the first word of an operation in the transaction reader. */
+export interface OtherShards {
+  shardOf(at: number): number;
+  /** Appends an operation to a shard's queue. The shard supplies its result. */
+  forward(shard: number, subaccount: number, at: number): void;
+  /** Passes on a `cancelAll` for all markets that the hub has accepted. */
+  cancelEverywhere(subaccount: number, at: number): void;
+  /** Passes on the state and the auctions of a market on another shard. */
+  noteMarket(market: number): void;
+  /** Whether a subaccount has money on another shard, or on its way to any. */
+  hasMoneyOf(subaccount: number): boolean;
+  /** MK20: whether a cancel would end an order on another shard. Only between blocks. */
+  wouldCancel(subaccount: number, at: number, looksMax: number): boolean;
+}
+
 export class MarketsState {
   readonly parameters: MarketParameters;
   readonly limits: MarketLimits;
@@ -59,6 +74,8 @@ export class MarketsState {
   isGovernorActing = false;
   /** X120: looked up before each block and each dry run. */
   listener: Callee<FillListener> | undefined;
+  /** Set on the hub once the markets are started. */
+  hub: OtherShards | undefined;
 
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;
@@ -97,6 +114,21 @@ export class MarketsState {
   get tables(): readonly RecordTable[] {
     const { assets, markets, subaccounts, holdings, orders, agents } = this;
     return [assets, markets, subaccounts, holdings.records, orders.records, agents].map(({ table }) => table);
+  }
+
+  /** SH1: the hub included. */
+  get shardCount(): number {
+    return 1 + this.meta.get(MARKETS_META.otherShards);
+  }
+
+  /** Undefined on a chain with one shard, and on every shard but the hub. */
+  get others(): OtherShards | undefined {
+    return this.meta.get(MARKETS_META.otherShards) === 0 ? undefined : this.hub;
+  }
+
+  /** X1: what all shards hold of the asset in this slot. */
+  heldEverywhere(slot: number): number {
+    return this.assets.getInteger(slot, MARKET_ASSET.held) + this.assets.getInteger(slot, MARKET_ASSET.away);
   }
 
   /** Slot of the venue's subaccount 0, which takes the fees: opened first, and never closed. */

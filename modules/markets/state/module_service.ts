@@ -34,7 +34,7 @@ import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { ordersOf } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
-import type { Custodian, FillListener, Guarding, MarketsService } from "./service.ts";
+import type { Custodian, FillListener, Guarding, MarketsService, ShardsService } from "./service.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -42,6 +42,7 @@ export interface ServiceParts {
   readonly state: MarketsState;
   readonly reader: MarketsReader;
   readonly declared: DeclaredModules;
+  readonly shards: ShardsService;
   /** Drops what the markets have cached for the running transaction. */
   readonly forget: () => void;
   readonly executeAsVenue: (words: Uint32Array) => number;
@@ -51,6 +52,7 @@ export class ModuleService implements MarketsService {
   readonly parameters: MarketParameters;
   readonly venueSubaccount: number;
   readonly guarding: Guarding;
+  readonly shards: ShardsService;
   readonly #id: number;
   readonly #parts: ServiceParts;
   readonly #state: MarketsState;
@@ -63,6 +65,7 @@ export class ModuleService implements MarketsService {
   constructor(id: number, parts: ServiceParts) {
     this.parameters = parts.state.parameters;
     this.venueSubaccount = parts.state.venueSubaccount;
+    this.shards = parts.shards;
     this.#id = id;
     this.#parts = parts;
     this.#state = parts.state;
@@ -321,7 +324,8 @@ export class ModuleService implements MarketsService {
     const held = assets.getInteger(slot, MARKET_ASSET.held) + grains;
     const amount = new Uint32Array(AMOUNT_WORDS);
     const digits = assets.get(slot, MARKET_ASSET.grainDigits);
-    if (slot === 0 || held >= GRAINS_MAX || !writeGrains(amount, 0, { grains: Math.abs(grains), digits })) return false;
+    const isTooMuch = this.#state.heldEverywhere(slot) + grains >= GRAINS_MAX;
+    if (slot === 0 || isTooMuch || !writeGrains(amount, 0, { grains: Math.abs(grains), digits })) return false;
     const ownKey = accountKey(moduleAccountOf(this.#id), asset);
     const mayOpen = grains < 0 && !ledger.isAccountTableFull;
     const own = accounts.find(ownKey) || (mayOpen ? ledger.openAccount(ownKey, { isIssuer: false }) : 0);
@@ -340,6 +344,7 @@ export class ModuleService implements MarketsService {
     this.#beforeWrite(1);
     const { subaccounts, orders } = this.#state;
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== from) return false;
+    if (to !== 0 && this.#state.others?.hasMoneyOf(subaccount) === true) return false;
     if (!this.settleCancels(subaccount) || orders.lists.countOf(subaccount) !== 0) return false;
     subaccounts.set(subaccount, SUBACCOUNT.claimedBy, to);
     return true;

@@ -39,12 +39,16 @@ interface Layer {
   readonly sell: QuoteSide;
 }
 
+/** A shard has no transactions and no agents, and provides only these. */
+type Reader = Pick<TransactionReader, "words" | "isSealed">;
+type Party = Pick<MarketParty, "subaccount" | "authorize">;
+
 export class OrderExecutor {
   readonly #state: MarketsState;
   readonly #undo: UndoLog;
-  readonly #reader: TransactionReader;
+  readonly #reader: Reader;
   readonly #words: Uint32Array;
-  readonly #party: MarketParty;
+  readonly #party: Party;
   readonly #terms: OrderTerms;
   #context: MarketBlockContext = { height: 0, timeMs: 0 };
   /** X11, in version 1: this block's remaining budget of orders that `cancelAll` may scan where it could be rolled back, and by subaccount, the orders
@@ -55,8 +59,8 @@ export class OrderExecutor {
   constructor(options: {
     readonly state: MarketsState;
     readonly undo: UndoLog;
-    readonly reader: TransactionReader;
-    readonly party: MarketParty;
+    readonly reader: Reader;
+    readonly party: Party;
   }) {
     this.#state = options.state;
     this.#undo = options.undo;
@@ -165,7 +169,7 @@ export class OrderExecutor {
     const { marks, version } = this.#state;
     const { subaccount } = this.#party;
     if (version > 1) {
-      this.#refuseQuotesBelow(Math.min(number, quoteNumberMax(this.#context.timeMs)), market);
+      this.refuseQuotesBelow(Math.min(number, quoteNumberMax(this.#context.timeMs)), market);
       marks.cancelAll(subaccount, { market, sides });
     } else if (this.#canLookThrough(subaccount, isWhole({ market, sides }))) marks.endOrders(subaccount, { market, sides });
     else return CODES.cancelTooCostly;
@@ -173,7 +177,7 @@ export class OrderExecutor {
   }
 
   /** X75. Without room for a record, the number counts for all markets. */
-  #refuseQuotesBelow(number: number, market: number): void {
+  refuseQuotesBelow(number: number, market: number): void {
     const { quoteNumbers, subaccounts, holdings, limits } = this.#state;
     const { subaccount } = this.#party;
     const slot = market === ALL_MARKETS ? 0 : quoteNumbers.find(subaccount, market);

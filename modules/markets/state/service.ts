@@ -3,7 +3,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import type { Market, MarketAsset, MarketParameters, SubaccountId } from "../../../types/markets/markets.ts";
+import type { Market, MarketAsset, MarketParameters, Sharding, SubaccountId } from "../../../types/markets/markets.ts";
 import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
 
 /** The options as signed, and how the order came about. */
@@ -169,6 +169,55 @@ export interface Custodian {
   ownersOf(asset: number): readonly { readonly account: AccountId; readonly amount: bigint }[];
 }
 
+/** SH13: a module offers this as `callbacks: { hubPins }` to keep markets and money on the hub. It must not write. */
+export interface HubPins {
+  isMarketPinned?(market: number): boolean;
+  isAssetPinned?(asset: number): boolean;
+}
+
+/** SH5: the move is dropped if the market has more than `ordersMax` orders. */
+export interface Move {
+  readonly market: number;
+  readonly to: number;
+  readonly ordersMax: number;
+}
+
+export type MoveOutcome =
+  | { readonly isMoved: true; readonly orders: number; readonly ended: number }
+  | { readonly isMoved: false; readonly reason: "tooManyOrders" | "noRoom" | "staysOnHub" | "guarded" };
+
+/** The shards module offers this as `callbacks: { mover }`. Neither call may fail. */
+export interface Mover {
+  /** After the last transaction of each block. */
+  dueMove(): Move | undefined;
+  /** In the exchange step of a block with a due move. */
+  afterMove(outcome: MoveOutcome): void;
+}
+
+/** SH4: `subaccount` and `toSubaccount` are numbers of the sender, or of the owner whom it serves. */
+export type ShardTransfer = Readonly<Record<"subaccount" | "toSubaccount" | "from" | "to" | "asset" | "grains", number>>;
+
+/** All other calls of the service see only the hub. These cost no work. A `market` must exist. */
+export interface ShardsService {
+  /** The hub included. */
+  readonly count: number;
+  /** Only for queries. */
+  readonly reader: Sharding;
+  shardOf(market: number): number;
+  /** What the other shards hold of an asset. */
+  grainsAway(asset: number): number;
+  /** Aborts the call with `otherShard` if one of the markets that it means is on another shard. */
+  requireOnHub(isMeant: (market: Pick<Market, "market" | "base">) => boolean): void;
+  /** Whether the markets have a fill listener (X120). */
+  isGuarded(): boolean;
+  isMarketPinned(market: number): boolean;
+  isAssetPinned(asset: number): boolean;
+  isVenue(sender: Uint32Array): boolean;
+  /** Only for the shards module, which has checked the numbers of the shards. `transfer` aborts with a code of the markets. */
+  setCount(count: number): void;
+  transfer(sender: Uint32Array, transfer: ShardTransfer): void;
+}
+
 /** X83: what a module that needs the markets finds in its context. Each call costs work (MK7). One that ends orders, or opens, closes or sets
  *  a market, throws once the markets of the block have begun to trade: in a market's step, and in the hook `endBlock`. */
 export interface MarketsService {
@@ -259,6 +308,7 @@ export interface MarketsService {
   pausedTillMsOf(subaccount: number): number;
   /** Only for the module that offers the `fillListener`. */
   readonly guarding: Guarding;
+  readonly shards: ShardsService;
 
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;

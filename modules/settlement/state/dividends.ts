@@ -25,6 +25,8 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   if (aheadMs < Math.max(1, 1_000 * parameters.noticeSeconds) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
   if (tables.dividends.has({ asset })) return "dividendPending";
   if (!isPartial && omitsHolders(context, asset)) return "holdersOmitted";
+  // SH13: the record could not end the orders there.
+  markets.shards.requireOnHub(({ base }) => base === asset);
   bank.take({ asset: payAsset, amount });
   tables.dividends.put({ asset }, { payAsset, amount, recordMs, isPartial, supply: 0n, omitted: 0n, left: amount, cursor: 0, end: 0 });
   tables.schedule.put({ recordMs, asset }, {});

@@ -17,8 +17,10 @@ export const NOBODY = toHex<AccountId>(new Uint8Array(32));
 export const isReserved = (account: AccountId): boolean => account.startsWith(RESERVED_PREFIX);
 
 /** Whether a record would now find some of the asset where it cannot tell the owners. */
-export const omitsHolders = ({ bank }: Context, asset: number): boolean =>
-  asset === bank.feeAsset || [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
+export const omitsHolders = ({ bank, markets }: Context, asset: number): boolean =>
+  asset === bank.feeAsset ||
+  markets.shards.grainsAway(asset) > 0 ||
+  [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
 
 /** Call at the record. */
 export function beginCount(context: Context, asset: number): void {

@@ -24,7 +24,11 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
     return {
       // The limits of the module and of a block bound this work, and a dividend must not fail for it.
       work: { beginBlock: 2 ** 30, endBlock: 2 ** 30 },
-      callbacks: { holdings: listenerOf(context), pins: { isAssetPinned: (asset: number) => mayPayDividends(context, asset) } },
+      callbacks: {
+        holdings: listenerOf(context),
+        pins: { isAssetPinned: (asset: number) => mayPayDividends(context, asset) },
+        hubPins: { isAssetPinned: (asset: number) => tables.dividends.has({ asset }) },
+      },
       beginBlock() {
         runDividends(context);
         expireOffers(context);

@@ -1,0 +1,173 @@
+/** SH2: the hub's side of the shards while transactions run. It tells the kernel where an operation belongs, appends those of other shards
+ *  to their queues, and counts the load (SH14). */
+
+import type { RoutedFailure, Router } from "../../../../ledger/transactions/routing.ts";
+import { concatBytes } from "../../../../types/bytes.ts";
+import { USE_SCALE } from "../../../../types/fees/prices.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
+import { LONG_KINDS, SLOT } from "../../../../types/modules/long_operation.ts";
+import { HUB, SHARDS_MAX } from "../../../../types/shards/limits.ts";
+import type { ShardLoad } from "../../../../types/shards/port.ts";
+import { shards } from "../../../../types/shards/shards.ts";
+import type { MarketBlock } from "../market_block.ts";
+import { FIELD, MARKET, MIRRORED_WORDS } from "../market_layout.ts";
+import type { MarketsState, OtherShards } from "../markets_state.ts";
+import { addAway, Exchange } from "./exchange.ts";
+import { bytesOf, type Credit, ENTRY_KINDS, type Rows } from "./messages.ts";
+import { addFree } from "./moving.ts";
+import { ShardQueues } from "./queues.ts";
+import type { ShardLink, ShardSet } from "./shard_set.ts";
+
+/** SH3: a shard gets its queue in pieces of at least so many entries, and runs them while the hub goes on. No result depends on it. */
+const PIECE_ENTRIES = 256;
+/** The first word of a transfer between shards without its flags, and the byte of its source. */
+const TRANSFER_HEAD = (LONG_KINDS.head | (shards.id << 16) | (shards.operations.transfer.number << 24)) >>> 0;
+const FROM_AT = SLOT.headPayload + shards.operations.transfer.offsets.from;
+const CANNOT_FAIL = { position: 0, run: 0, isSealed: false } as const;
+
+export class Hub implements Router, OtherShards {
+  readonly refusal = CODES.otherShard;
+  readonly set: ShardSet;
+  readonly queues: ShardQueues;
+  readonly exchange: Exchange;
+  lastLoad: ShardLoad = { shards: [], markets: [] };
+  readonly #state: MarketsState;
+  readonly #block: MarketBlock;
+  readonly #reader: { readonly words: Uint32Array; readonly isSealed: boolean };
+  /** The operations that the kernel is running. */
+  readonly #head = { position: 0, run: 0, isSealed: false };
+  readonly #shardGas = new Float64Array(SHARDS_MAX);
+  #marketGas = new Float64Array(0);
+
+  constructor(parts: {
+    readonly state: MarketsState;
+    readonly block: MarketBlock;
+    readonly set: ShardSet;
+    readonly reader: { readonly words: Uint32Array; readonly isSealed: boolean };
+  }) {
+    this.set = parts.set;
+    this.queues = new ShardQueues(parts.state);
+    this.exchange = new Exchange({ ...parts, queues: this.queues });
+    this.#state = parts.state;
+    this.#block = parts.block;
+    this.#reader = parts.reader;
+  }
+
+  shardOf(at: number): number {
+    const { words } = this.#reader;
+    const market = this.#marketOf(at);
+    if (market !== 0) return this.#state.markets.get(market, MARKET.away);
+    if (((words[at] as number) & 0xffff_00ff) >>> 0 !== TRANSFER_HEAD) return HUB;
+    const from = ((words[at + (FROM_AT >>> 2)] as number) >>> (8 * (FROM_AT & 3))) & 0xff;
+    return from < this.#state.shardCount ? from : HUB;
+  }
+
+  enter(position: number, first: number, end: number): void {
+    this.#head.position = position;
+    this.#head.run = first | (end << 16);
+    this.#head.isSealed = this.#reader.isSealed;
+  }
+
+  countGas(shard: number, at: number, gas: number): void {
+    const market = this.#marketOf(at);
+    this.#shardGas[shard] = (this.#shardGas[shard] as number) + gas;
+    if (market < this.#marketGas.length) this.#marketGas[market] = (this.#marketGas[market] as number) + gas;
+  }
+
+  betweenTransactions(): void {
+    for (let shard = 1; shard < this.#state.shardCount; shard++)
+      if ((this.queues.entries[shard] as Rows).count >= PIECE_ENTRIES) this.#post(this.set.linkOf(shard));
+  }
+
+  failures(): readonly RoutedFailure[] {
+    return this.exchange.failures;
+  }
+
+  forward(shard: number, subaccount: number, at: number): void {
+    this.#appendSlot(shard, this.queues.append(shard, subaccount, this.#head), at);
+  }
+
+  cancelEverywhere(subaccount: number, at: number): void {
+    const funded = this.queues.fundedOf(subaccount);
+    for (let shard = 1; funded >>> shard !== 0; shard++)
+      if (((funded >>> shard) & 1) === 1) this.#appendSlot(shard, this.queues.append(shard, subaccount, CANNOT_FAIL), at);
+  }
+
+  noteMarket(market: number): void {
+    const { markets } = this.#state;
+    const slot = [ENTRY_KINDS.market, market, ...MIRRORED_WORDS.map((word) => markets.get(market, word))];
+    this.queues.appendWords(markets.get(market, MARKET.away), 0, CANNOT_FAIL, slot);
+  }
+
+  hasMoneyOf(subaccount: number): boolean {
+    return this.queues.fundedOf(subaccount) !== 0 || this.queues.isAwaited(subaccount);
+  }
+
+  wouldCancel(subaccount: number, at: number, looksMax: number): boolean {
+    const slot = bytesOf(this.#reader.words.subarray(at, at + FIELD.words));
+    const named = this.#reader.words[at + FIELD.subject] === ALL_MARKETS ? 0xffff : 1 << this.shardOf(at);
+    const asked = named & this.queues.fundedOf(subaccount);
+    return this.set.links.some(
+      (link) => ((asked >>> link.shard) & 1) === 1 && link.call("wouldCancel", { subaccount, slot, looksMax }).isSo,
+    );
+  }
+
+  /** SH4: for a transfer that the hub has checked, the free money of a source on the hub included. */
+  transfer(source: number, credit: Credit & { readonly from: number }): void {
+    const { from, to, subaccount, asset, grains } = credit;
+    this.queues.addTransfer(credit);
+    if (from === HUB) {
+      addFree(this.#state, source, { asset, grains: -grains });
+      return addAway(this.#state, asset, grains);
+    }
+    const slot = [ENTRY_KINDS.transfer, asset, to, subaccount, grains >>> 0, Math.floor(grains / 2 ** 32)];
+    this.queues.appendWords(from, source, this.#head, slot);
+  }
+
+  /** Forgets what dry runs have counted. New shards start here, since a failure in a handler would not stop the node (MK8). */
+  beginBlock(): void {
+    this.set.roots();
+    this.#shardGas.fill(0);
+    this.#marketGas = new Float64Array(this.#state.markets.count + 1);
+  }
+
+  finishBlock(): void {
+    for (const link of this.set.links) if ((this.queues.entries[link.shard] as Rows).count > 0) this.#post(link);
+    this.exchange.finishBlock();
+    const markets = Array.from(this.#marketGas, (gas, market) => ({ market, gas: gas / USE_SCALE }));
+    this.lastLoad = {
+      shards: Array.from(this.#shardGas.subarray(0, this.#state.shardCount), (gas) => gas / USE_SCALE),
+      markets: markets.filter(({ market, gas }) => market !== 0 && gas > 0),
+    };
+  }
+
+  takeEvents(): Uint8Array {
+    return concatBytes([this.#block.takeEvents(), ...this.exchange.events.splice(0)]);
+  }
+
+  /** X75: quote numbers stay on the hub, so a shard sees 0. */
+  #appendSlot(shard: number, to: number, at: number): void {
+    const { words } = this.queues.entries[shard] as Rows;
+    const source = this.#reader.words;
+    for (let word = 0; word < FIELD.words; word++) words[to + word] = source[at + word] as number;
+    const kind = (source[at] as number) & 0xff;
+    if (kind === KINDS.quote || kind === KINDS.cancelAll) words[to + FIELD.last] = words[to + FIELD.last + 1] = 0;
+  }
+
+  #post(link: ShardLink): void {
+    const { height, timeMs } = this.#block.context;
+    const [members, entries] = [this.queues.members[link.shard] as Rows, this.queues.entries[link.shard] as Rows];
+    link.post("run", { height, timeMs, members: members.take(), entries: entries.take() });
+  }
+
+  /** 0: the operation is no order or cancel in one market that exists. */
+  #marketOf(at: number): number {
+    const { words } = this.#reader;
+    const kind = (words[at] as number) & 0xff;
+    if (kind < KINDS.place || kind > KINDS.quote || kind === KINDS.cancelAfter) return 0;
+    const market = words[at + FIELD.subject] as number;
+    return market <= this.#state.markets.count ? market : 0;
+  }
+}
