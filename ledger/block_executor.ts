@@ -57,6 +57,7 @@ export class BlockExecutor {
     const dispatch = new Dispatch(reader, runtime);
     dispatch.start(state.modules);
     this.dispatch = dispatch;
+    runtime.changedValidators = () => dispatch.queries.candidates?.().validators;
     const meter = new FeeMeter({ runtime, dispatch }, fixedPrices(parameters));
     runtime.meter = meter;
     const terms = { state, parameters, dispatch, runtime, meter };

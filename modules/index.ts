@@ -5,6 +5,7 @@ import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
+import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
 import { fees } from "./fees/api.ts";
@@ -138,6 +139,13 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: bridges,
     state: () => import("./bridges/state/index.ts"),
+  },
+  {
+    api: blobs,
+    state: () => import("./blobs/state/index.ts"),
+    node: () => import("./blobs/node/index.ts"),
+    sim: () => import("./blobs/sim/index.ts"),
+    testnet: () => import("./blobs/sim/testnet/index.ts"),
   },
   {
     api: shards,

@@ -363,6 +363,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     dataDirectory: config.dataDirectory,
     archives: config.rpc.archives,
     fileKinds: machine.modules.hosted.flatMap(({ node }) => node.fileKinds ?? []),
+    isNeededByModule: machine.modules.isNeeded,
     epochs: machine.epochs,
     contents: history.contents,
     history: history.indexer,

@@ -19,6 +19,15 @@ export interface Inquiry {
   readonly read: (response: Uint8Array) => unknown;
 }
 
+/** NM7: a protocol of requests whose meaning the network does not know. */
+export interface Exchange {
+  readonly protocol: string;
+  /** Of a request, and of a response. */
+  readonly bytesMax: number;
+  /** A rejection resets the stream. */
+  respond(request: Uint8Array): Promise<Uint8Array>;
+}
+
 export interface PeerInfo {
   readonly peer: PeerKey;
   /** Present when the handshake proved a validator's key. */
@@ -119,6 +128,8 @@ export interface Network {
     request: SyncRequest,
     options: { readonly deadlineMs: number; readonly signal: AbortSignal },
   ): Promise<SyncResponse>;
+  /** Sends a request of one of the `exchanges` in the options. Rejects with a NetworkError, at the latest after 10 s. */
+  exchange(peer: PeerKey, protocol: string, request: Uint8Array): Promise<Uint8Array>;
   penalize(sender: Sender, reason: PenaltyReason): void;
   /** Validator numbers have changed (E12). Dials these peers, and repeats the handshake with any peer whose number changed. */
   renumber(peers: readonly PeerAddresses[]): void;

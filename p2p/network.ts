@@ -31,6 +31,7 @@ import { createSessions, type Sessions } from "./peers/sessions.ts";
 import { silentMs } from "./peers/silence.ts";
 import { createSourceReports, type SourceReports } from "./peers/sources.ts";
 import { createStatusExchange, type StatusExchange } from "./peers/status_exchange.ts";
+import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
 import { createHost, type Host } from "./transport/host.ts";
@@ -76,6 +77,7 @@ class LibP2pNetwork implements Network {
   readonly #batcher: TransactionBatcher;
   readonly #statuses: StatusExchange;
   readonly #inquiries: Inquiries;
+  readonly #exchanges: Exchanges;
   readonly #builderRelay: BuilderRelay;
   readonly #fullNodeRelay: FullNodeRelay;
   readonly #sources: SourceReports;
@@ -120,6 +122,7 @@ class LibP2pNetwork implements Network {
       request: (peer, request, bounds) => this.request(peer, request, bounds),
     });
     this.#inquiries = createInquiries({ ...shared, wallMs: options.wallMs ?? Date.now, inquiries: options.inquiries ?? [] });
+    this.#exchanges = createExchanges({ ...shared, exchanges: options.exchanges ?? [] });
     this.#builderRelay = createBuilderRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     this.#fullNodeRelay = createFullNodeRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     this.#sources = createSourceReports({ ...shared, peerOf: (connection) => this.#sessions.peerOf(connection) });
@@ -181,6 +184,7 @@ class LibP2pNetwork implements Network {
     // libp2p's limits are set just above ours, so that our refusals, which give a reason, come first.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...this.#inquiries.protocols], this.#inquiries.serve, { maxInboundStreams: 1 });
+    await this.#exchanges.listen(host);
     await host.handle(SOURCES_PROTOCOL, this.#sources.serve, { maxInboundStreams: 1 });
     await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...REQUEST_PROTOCOLS], (stream, connection) => this.#requests.serve(stream, connection), {
@@ -215,6 +219,8 @@ class LibP2pNetwork implements Network {
   readonly publishTransactions: Network["publishTransactions"] = (...published) => this.#batcher.push(...published);
 
   readonly request: Network["request"] = (peer, request, bounds) => this.#requests.request(peer, request, bounds);
+
+  readonly exchange: Network["exchange"] = (...request) => this.#exchanges.ask(...request);
 
   penalize(sender: Sender, reason: PenaltyReason): void {
     if (sender.type === "self") return;

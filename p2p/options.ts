@@ -5,7 +5,7 @@ import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
-import type { Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
+import type { Exchange, Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
 
 /** Connection numbers of validators, for chains whose set changes at run time (E12). Validators of the initial set keep their indices;
@@ -45,6 +45,8 @@ export interface NetworkOptions {
   readonly exchangesAddresses?: boolean | undefined;
   /** Inquiries to send and serve besides the clock inquiry. Default: none. */
   readonly inquiries?: readonly Inquiry[] | undefined;
+  /** Default: none. */
+  readonly exchanges?: readonly Exchange[] | undefined;
   readonly handlers: NetworkHandlers;
   readonly limits: NetworkLimits;
   readonly randomBytes: (length: number) => Uint8Array;

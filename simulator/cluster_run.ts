@@ -22,6 +22,7 @@ import { createAuditor } from "./workload/auditor.ts";
 import { changeOf } from "./workload/key_change.ts";
 import { createSealedTruths } from "./workload/sealed_truths.ts";
 import { createSearchers, type Searchers } from "./workload/searchers.ts";
+import { simulatedNodesOf } from "./workload/simulated_nodes.ts";
 import { createWorkload, type Workload } from "./workload/workload.ts";
 
 export interface ClusterRunOptions {
@@ -99,6 +100,7 @@ export class ClusterRun {
       modules,
       sealing,
       keyChangeOf,
+      nodes: simulatedNodesOf(world, () => this.#cluster),
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
     const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);

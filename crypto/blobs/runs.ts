@@ -7,8 +7,8 @@ import { type PieceTree, proofBytesOf, provenTreeOf, type Run, type Shape } from
 
 const HEAD_BYTES = 4;
 const PROOF_BYTES_MAX = 2 * 12 * 32;
-/** In one message. */
-const RUNS_MAX = VALIDATORS_MAX;
+/** In one message: more than a node has peers. */
+const RUNS_MAX = 4 * VALIDATORS_MAX;
 export const RUNS_BYTES_MAX = PIECES_MAX * PIECE_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);
 /** Of a response of the routes that read. */
 export const SERVED_BYTES_MAX = DATA_PIECES * PIECE_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);

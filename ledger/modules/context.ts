@@ -6,6 +6,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 
 /** The codes with which a movement of money can fail. */
@@ -146,6 +147,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly emitWords: { readonly [K in keyof A["events"]]: (words: Uint32Array, at: number) => void };
   /** From the plan that activated this version. */
   readonly parameters: ValuesOf<A["parameters"]>;
+  /** MK32: the validators of the block under way, and between blocks those of the next one. It costs no work. */
+  readonly validators: () => ValidatorSetContext;
   /** What a word-form handler returns. */
   readonly codes: Readonly<
     Record<"ok" | (keyof A["errors"] & string) | BankCodeName, ResultCode<(keyof A["errors"] & string) | BankCodeName>>

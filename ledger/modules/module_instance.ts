@@ -19,6 +19,7 @@ import type { Tenancy } from "./tenancy.ts";
 /** What all modules of one ledger share. */
 export interface Environment extends BankOptions {
   readonly events: EventLog;
+  readonly validators: ModuleContext["validators"];
   readonly block: BlockInfo;
   /** MK19. `id` is that of the module whose account is the sender. */
   readonly isWellFormed: (operation: EncodedOperation) => boolean;
@@ -124,6 +125,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
   return {
     api,
     tables: Object.fromEntries(stores.map((store) => [store.api.name, new ModuleTable(store, frame)])),
+    validators: environment.validators,
     bank: createBank(api.id, environment),
     ...emittersOf(api, environment),
     parameters: Object.freeze(parameters),

@@ -11,6 +11,7 @@ import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { copyWords } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS, idWords } from "../tables/record_layout.ts";
@@ -22,6 +23,7 @@ import type { BlockInfo, EncodedOperation } from "./context.ts";
 import { EventLog, rootOfEvents } from "./event_log.ts";
 import { type Callable, Frame } from "./frame.ts";
 import { FramedCallee } from "./framed_callee.ts";
+import { hashedSetOf } from "./hashed_set.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
@@ -31,6 +33,8 @@ import type { Tenancy } from "./tenancy.ts";
 export class ModuleRuntime implements DeclaredModules {
   readonly frame = new Frame();
   readonly environment: Environment;
+  /** MK32: undefined while they are those of genesis. */
+  changedValidators: (() => ValidatorSet | undefined) | undefined;
   /** MK25: undefined on a chain without rent. */
   tenancy: Tenancy | undefined;
   /** Does any module have the hook `admit`? Without one, a transfer costs this one check. */
@@ -76,6 +80,7 @@ export class ModuleRuntime implements DeclaredModules {
       state,
       frame,
       feeAsset,
+      validators: () => hashedSetOf(this.changedValidators?.() ?? state.options.genesis),
       block,
       sender: new Uint32Array(ID_WORDS),
       events: new EventLog(state.undo, frame),

@@ -27,7 +27,9 @@ const RULES_1_WARNING =
 export const node: NodeModule = {
   start: logConfiguration,
   routes: ({ core }) => [
-    serve(membersRoute, () => (core.epochs === undefined ? failureResponse(ONE_SET) : membersOf(core.epochs, core.replica))),
+    serve(membersRoute, () =>
+      core.epochs === undefined ? failureResponse(ONE_SET) : membersOf(core.epochs, core.replica, core.isNeededByModule),
+    ),
     serve(boundariesRoute, ({ from }) => (core.epochs === undefined ? failureResponse(ONE_SET) : boundariesOf(core.epochs, from))),
   ],
 };
@@ -67,12 +69,13 @@ function boundariesOf(epochs: EpochsCore, from: number): ResponseOf<typeof bound
 export function membersOf(
   { machine: { state, next, validators }, members, convictions, own }: EpochsCore,
   replica: Progress,
+  isNeededByModule?: () => boolean,
 ): ResponseOf<typeof membersRoute> {
   const seats = state.set.validators.map(validatorJson);
   const seat = state.set.validators.findIndex((validator) => isOwnValidator(own, validator));
   const isNeeded = seat >= 0 || next?.set.validators.some((validator) => isOwnValidator(own, validator)) === true;
   // E9: until a block of this epoch is final, it may be the only one that can prove how the last one ended.
-  const mayStop = !isNeeded && replica.executedHeight > state.startHeight && !replica.isCatchingUp;
+  const mayStop = !isNeeded && isNeededByModule?.() !== true && replica.executedHeight > state.startHeight && !replica.isCatchingUp;
   return {
     epoch: state.set.epoch,
     validatorSetHash: validators.hash,

@@ -75,6 +75,7 @@ export interface NodeConfig {
   readonly signatureWorkers: number | undefined;
   /** FE11: the block time of one step of the load forecast; left out: a second. */
   readonly forecastStepMs?: number | undefined;
+  readonly blobsGb?: number | undefined;
   /** SP11: "shared" relies on other validators' attestations for most signatures in their batches. */
   readonly signatures: "all" | "shared";
 }
@@ -330,6 +331,9 @@ export const configSchema = strict({
   forecastStepMs: integer(10, 60_000)
     .optional()
     .describe("The length of one step of the load forecast, on a chain with congestion fees. The default is 1000."),
+  blobsGb: integer(0, 1_000_000)
+    .optional()
+    .describe("The most disk space for pieces of blobs, in GB, beside `history`. Beyond it a validator signs no blob. The default is 32."),
   signatures: z
     .enum(["all", "shared"], { error: 'must be "all" or "shared"' })
     .default("all")
@@ -352,6 +356,7 @@ export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig>
   return {
     ...parsed,
     signatureWorkers: parsed.signatureWorkers,
+    blobsGb: parsed.blobsGb,
     proposeDelayMs: parsed.proposeDelayMs,
     newRulesFromHeight: parsed.newRulesFromHeight,
     returnedLanes: parsed.returnedLanes,

@@ -24,9 +24,15 @@ export function findErasureCode(): string | undefined {
 }
 
 /** Throws CommandFailure "environment" if the package is not installed. */
-export async function loadErasureCode(): Promise<ErasureCode> {
+export function requireErasureCode(): string {
   const file = findErasureCode();
   if (file === undefined) throw new CommandFailure("environment", `blobs need an erasure code; install it with: ${INSTALL_CODE}`);
+  return file;
+}
+
+/** Throws as `requireErasureCode` does. */
+export async function loadErasureCode(): Promise<ErasureCode> {
+  const file = requireErasureCode();
   const library: { init: { reedSolomon(): Promise<unknown> }; reedSolomon: ReedSolomonLibrary } = await import(pathToFileURL(file).href);
   await library.init.reedSolomon();
   return reedSolomonOf(library.reedSolomon);

@@ -1,6 +1,6 @@
 /** Builds everything below the driver: keys, store, the application at the final head, and the replica state machine. */
 
-import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
@@ -11,6 +11,7 @@ import type { createNetwork } from "../../p2p/network.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
+import { toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
@@ -97,7 +98,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const modules = startModules(await loadNodeParts(options.modules), { chain, config, application, store, log });
+  const modules = startModules(await loadNodeParts(options.modules), { chain, config, identity, application, store, log });
   cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
@@ -165,14 +166,21 @@ function pacingOf(
 /** The modules listen from the first replayed block on. */
 function startModules(
   parts: readonly NodePart[],
-  given: Pick<Machine, "application" | "store"> & { readonly chain: ApplicationChain; readonly config: NodeConfig; readonly log: Logger },
+  given: Pick<Machine, "identity" | "application" | "store"> & {
+    readonly chain: ApplicationChain;
+    readonly config: NodeConfig;
+    readonly log: Logger;
+  },
 ): ModuleHost {
-  const { chain, config, application, store, log } = given;
+  const { chain, config, identity, application, store, log } = given;
   const { ledger, certified } = application;
   const { genesis, chainId, switches } = chain;
-  const { dataDirectory, forecastStepMs } = config;
+  const { dataDirectory, forecastStepMs, blobsGb } = config;
+  const { bls, keys } = identity;
+  const signBls = (message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message);
+  const own = identity.isValidator ? { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), signBls } : undefined;
   const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, keepsHistory: config.rpc.history };
-  const modules = createModuleHost(parts, ledger && ((name) => ({ ...shared, ledger, configured: switches[name] })));
+  const modules = createModuleHost(parts, ledger && ((name) => ({ ...shared, blobsGb, bls, own, ledger, configured: switches[name] })));
   application.listen(modules);
   return modules;
 }

@@ -63,6 +63,7 @@ export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: 
       return modules.reduce((sum, { service }) => sum + (service?.bytes ?? 0), 0);
     },
     expectedUrgentPerSecond: () => modules.find(({ service }) => service?.expectedUrgentPerSecond)?.service?.expectedUrgentPerSecond?.(),
+    isNeeded: () => modules.some(({ service }) => service?.isNeeded?.() === true),
     stop: () => each((service) => service.stop?.()),
   };
 }

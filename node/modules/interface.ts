@@ -1,7 +1,7 @@
 /** What a module's `node` part may add to a node. Every member is optional, and a module whose derived routes suffice needs no such part.
  *  The rules stand in SPEC.md. */
 
-import type { Inquiry } from "../../p2p/interface.ts";
+import type { Exchange, Inquiry } from "../../p2p/interface.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
@@ -28,6 +28,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly topics?: EventTopics<Service>;
   /** A question to every validator. Its answer appears in that peer's status, under the module's name. */
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
+  /** NM7: requests between nodes. `core.exchanges` sends them. */
+  readonly exchange?: Omit<Exchange, "respond"> & { respond(service: Service, request: Uint8Array): Promise<Uint8Array> };
 }
 
 export interface ModuleView<Service extends ModuleService = ModuleService> {
@@ -69,3 +71,12 @@ export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
     return hosted.service;
   },
 });
+
+/** A request is refused until the module is started. */
+export function exchangesOf(hosted: HostedModule): readonly Exchange[] {
+  const { exchange } = hosted.node;
+  if (exchange === undefined) return [];
+  const respond: Exchange["respond"] = (request) =>
+    hosted.service === undefined ? Promise.reject(new Error(`${hosted.name} is not active`)) : exchange.respond(hosted.service, request);
+  return [{ ...exchange, respond }];
+}

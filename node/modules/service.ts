@@ -7,6 +7,7 @@ import type { Store } from "../../storage/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
+import type { BlsSuite } from "../../types/suites.ts";
 import type { Logger } from "../operator/logger.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
@@ -33,7 +34,12 @@ export interface ServiceContext {
   readonly keepsHistory: boolean;
   /** `forecastStepMs` of the configuration. */
   readonly forecastStepMs?: number | undefined;
-  readonly store: Pick<Store, "finality" | "oldestHeight" | "snapshots">;
+  /** `blobsGb` of the configuration. */
+  readonly blobsGb?: number | undefined;
+  readonly bls: BlsSuite;
+  /** Undefined on a full node. A message must begin with a tag of the module's own, so that it is no vote. */
+  readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;
+  readonly store: Pick<Store, "boundary" | "finality" | "oldestHeight" | "snapshots">;
   readonly log: Pick<Logger, "info" | "warn">;
 }
 
@@ -53,6 +59,8 @@ export interface ModuleService extends ExecutionListener {
   readonly bytes?: number;
   /** FE11: the urgent transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
   expectedUrgentPerSecond?(): number | undefined;
+  /** NM8: whether others still need this node, also if it is no validator any more. */
+  isNeeded?(): boolean;
   /** Runs before the store closes. */
   stop?(): void;
 }

@@ -13,6 +13,7 @@ import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import { requireValidatorIndex } from "../config/peer_warnings.ts";
 import { type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
+import { exchangesOf } from "../modules/interface.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { crowdedLimits } from "./crowding.ts";
@@ -125,6 +126,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
       exchangesAddresses: true,
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
+      exchanges: machine.modules.hosted.flatMap(exchangesOf),
       handlers: {
         ...arrivals,
         isBuilder: createBuilderCheck(application.application),

@@ -36,6 +36,7 @@ export async function openRenewable(open: () => Promise<Network>): Promise<Renew
     send: (validator, message) => current.send(validator, message),
     publishTransactions: (...published) => current.publishTransactions(...published),
     request: (peer, request, options) => current.request(peer, request, options),
+    exchange: (...request) => current.exchange(...request),
     penalize: (sender, reason) => current.penalize(sender, reason),
     renumber: (peers) => current.renumber(peers),
     renew() {

@@ -4,6 +4,7 @@ import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
+import type { PeerKey } from "../../types/sender.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
@@ -26,6 +27,12 @@ export function currentValidators({ identity, epochs }: ValidatorSetSource, peer
   const self = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
   const indexed = peers.map((peer) => ({ ...peer, validator: indexOfLink(epochs, peer.validator) }));
   return { validators, self: self < 0 ? undefined : self, peers: indexed };
+}
+
+/** The connected peer that has proven this Ed25519 public key. */
+export function peerOfValidator({ identity, epochs }: ValidatorSetSource, peers: readonly PeerInfo[], key: string): PeerKey | undefined {
+  const link = epochs?.links.numberOf(key) ?? identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  return peers.find(({ validator }) => validator === link)?.peer;
 }
 
 /** Undefined if the peer on this link is not an active validator. */

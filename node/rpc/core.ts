@@ -5,7 +5,7 @@ import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { ModulesReader } from "../../ledger/modules/reader.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
-import type { PeerInfo } from "../../p2p/interface.ts";
+import type { Network, PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -13,6 +13,7 @@ import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
+import type { PeerKey } from "../../types/sender.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
 import type { Proofs } from "../driver/unproven_blocks.ts";
@@ -121,6 +122,10 @@ export interface NodeCore {
   /** The progress of state sync. */
   readonly stateSync: { readonly progress: StateSyncProgress };
   readonly peers: readonly PeerInfo[];
+  /** NM7. `peerOf` takes the Ed25519 public key of a validator of the last, present or next set, and is undefined unless it is connected. */
+  readonly exchanges: { readonly ask: Network["exchange"]; peerOf(key: string): PeerKey | undefined };
+  /** NM8. */
+  readonly isNeededByModule: () => boolean;
   readonly unreachable: readonly UnreachableValidator[];
   /** Ed25519 public keys of the validators, present or next, with a working direct link. */
   readonly linkedKeys: readonly string[];

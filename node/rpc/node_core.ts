@@ -23,7 +23,7 @@ import type { NodeApplication } from "../machine/application.ts";
 import { type EpochsCore, type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
-import { currentValidators, unreachableValidators } from "../network/validator_links.ts";
+import { currentValidators, peerOfValidator, unreachableValidators } from "../network/validator_links.ts";
 import type { NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
 import { accountResponseOf } from "./readers/account_response.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
@@ -49,6 +49,7 @@ interface NodeParts {
   readonly views: ViewLog;
   /** The kinds of files that modules keep. */
   readonly fileKinds: readonly string[];
+  readonly isNeededByModule: () => boolean;
   readonly epochs: NodeEpochs | undefined;
   readonly summaries: RecentSummaries;
   readonly meters: MeterReadings;
@@ -109,6 +110,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get peers() {
       return currentValidators(parts, network.peers).peers;
     },
+    exchanges: { ask: (...request) => network.exchange(...request), peerOf: (key) => peerOfValidator(parts, network.peers, key) },
+    isNeededByModule: parts.isNeededByModule,
     get unreachable() {
       return unreachableValidators(unlessFixed(parts.epochs), network.unreachable);
     },

@@ -45,6 +45,8 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly namespaces?: number | undefined;
   /** Their entries in each second. Defaults to 1,000. */
   readonly entries?: number | undefined;
+  /** Blobs of 1 MiB in each second. Needs `@typeberry/native`. */
+  readonly blobs?: number | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

@@ -78,6 +78,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/guards/test/model.test.ts",
   "modules/guards/test/nasdaq.test.ts",
   "modules/guards/test/users.test.ts",
+  "modules/blobs/test/cluster.test.ts",
   "modules/namespaces/test/cluster.test.ts",
   "modules/namespaces/test/follow.test.ts",
   "modules/settlement/test/cluster.test.ts",

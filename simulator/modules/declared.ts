@@ -19,6 +19,8 @@ export interface DeclaredHooks {
   readonly parameters?: Values | undefined;
   /** The module replaces the fixed fees, which the ledger model knows alone. */
   readonly movesPrices?: boolean | undefined;
+  /** DM8: its handlers read the validator set, which the kernel's model does not offer. */
+  readonly readsValidators?: boolean | undefined;
   /** In place of `parameters`, where they name accounts of the workload. */
   parametersOf?(keys: WorkloadKeys): Values;
   /** UP11, of a legacy module: the entry of its newest version, if the scenario begins with an older one. */
@@ -58,6 +60,10 @@ export function needsLegacy({ modules: plan }: Scenario, modules: readonly Decla
 /** Whether the scenario names a module under which an offer can be too low at one height and enough at another. */
 export function hasMovingPrices({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
   return choicesOf(plan).some((choice) => findChosen(modules, choice)?.movesPrices === true);
+}
+
+export function readsValidators({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
+  return choicesOf(plan).some((choice) => findChosen(modules, choice)?.readsValidators === true);
 }
 
 /** MK25: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */

@@ -1,8 +1,11 @@
 /** The hook by which a module adds its own clients to the workload, in the simulator and in chaos scenarios on real processes. */
 
+import type { Application } from "../../types/application.ts";
 import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
+import type { BlsSuite } from "../../types/suites.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import type { Ed25519Keys } from "./genesis.ts";
@@ -28,8 +31,20 @@ export interface TrafficContext {
   readonly keyChangeOf?: KeyChangeOf | undefined;
   /** The listening address of a real node. Simulated nodes have none. */
   readonly addressOf?: ((node: number) => string) | undefined;
+  /** Undefined on real processes. */
+  readonly nodes?: SimulatedNodes | undefined;
   /** Simulated nodes have no RPC. */
   readonly askValidator?: AskValidator | undefined;
+}
+
+/** For a module that runs a part of its node's code beside each simulated validator. */
+export interface SimulatedNodes {
+  readonly genesis: ValidatorSet;
+  readonly bls: BlsSuite;
+  /** By node. */
+  readonly keys: readonly { readonly ed25519PublicKey: string; readonly blsSecretKey: Uint8Array }[];
+  /** Undefined while the node is down. Only read it. */
+  applicationOf(node: number): Application | undefined;
 }
 
 /** Gets a path of a real node's RPC. Waits until the node responds with success, and resolves with the JSON. */

@@ -8,7 +8,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { hasMovingPrices, hasPrivileged, needsLegacy } from "../modules/declared.ts";
+import { hasMovingPrices, hasPrivileged, needsLegacy, readsValidators } from "../modules/declared.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
 import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.ts";
@@ -18,7 +18,10 @@ import { ReplayPredictor } from "./replay_predictor.ts";
 export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
   const { chainId } = run.cluster;
   if (genesis.application === "null") return nullPredictor(chainId);
-  if (run.scenario.bridge !== undefined || [needsLegacy, hasMovingPrices, hasPrivileged].some((test) => test(run.scenario, modules)))
+  if (
+    run.scenario.bridge !== undefined ||
+    [needsLegacy, hasMovingPrices, hasPrivileged, readsValidators].some((test) => test(run.scenario, modules))
+  )
     return new ReplayPredictor(genesis, modules, run);
   return ledgerPredictor(new LedgerModel({ genesis, chainId, limits: LEDGER_LIMITS, modules, run }));
 }

@@ -11,7 +11,7 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
-import type { AskValidator, KeyChangeOf, RealNodes, TrafficHooks } from "./module_traffic.ts";
+import type { AskValidator, KeyChangeOf, RealNodes, SimulatedNodes, TrafficHooks } from "./module_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";
@@ -54,6 +54,7 @@ export interface WorkloadOptions {
   /** Needed where the set changes among real nodes. */
   readonly addressOf?: (node: number) => string;
   readonly askValidator?: AskValidator;
+  readonly nodes?: SimulatedNodes;
 }
 
 /** New transactions continue this long after the fault phase, so that the healed core has work. */

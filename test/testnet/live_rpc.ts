@@ -8,7 +8,7 @@ import { description, findError } from "../node/rpc/described.ts";
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
 /** Of builders' nodes, of open markets, of chains whose validators change, and of a venue with keys. */
-const NOT_THERE = /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|namespaces/;
+const NOT_THERE = /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|namespaces|blobs/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
 const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
 
@@ -25,7 +25,12 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
   const samples: Readonly<Record<string, string>> = { hash, height: String(height), heightOrHash: String(height), id: paid, ...OF_MARKETS };
   const asked = Object.entries(description.paths ?? {}).filter(([path, item]) => "get" in (item as object) && !OTHERS.includes(path));
   // Asked about the next height, a node may know no view yet.
-  const queries = { "/v1/views": `?height=${height}`, "/v1/modules/namespaces/entries": "?name=rollup" };
+  const queries = {
+    "/v1/views": `?height=${height}`,
+    "/v1/modules/namespaces/entries": "?name=rollup",
+    "/v1/modules/blobs/pieces": "?number=1",
+    "/v1/modules/blobs/sample": "?number=1&indices=0",
+  };
   for (const [path] of asked) {
     const address = path.replace(/\{(\w+)\}/g, (_, name: string) => samples[name] ?? "");
     const response = await fetch(`${url}${address}${queries[path] ?? ""}`);

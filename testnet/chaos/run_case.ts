@@ -158,11 +158,11 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & Loaded
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
     const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
-    const active = loaded?.state && {
-      name: loaded.name,
-      api: loaded.state.api,
-      ...(loaded.parameters && { parameters: loaded.parameters }),
-    };
+    const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
+    const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
+    const active = modules?.flatMap(({ name, state, parameters = {} }) =>
+      state === undefined ? [] : { name, api: state.api, parameters },
+    );
     if ((checkout ?? active) !== undefined) return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell, active });
     return (await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell })).findings;
   }

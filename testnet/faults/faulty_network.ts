@@ -122,6 +122,7 @@ function faultyRequests(
     broadcast: (message) => network.broadcast(message),
     send: (validator, message) => network.send(validator, message),
     publishTransactions: (...published) => network.publishTransactions(...published),
+    exchange: (...request) => network.exchange(...request),
     penalize: (sender, reason) => network.penalize(sender, reason),
     renumber: (peers) => network.renumber(peers),
     async request(peer, request, bounds) {

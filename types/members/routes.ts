@@ -37,7 +37,9 @@ const own = t.object({
   key,
   store,
   seat: t.nullable(count).describe("its validator index"),
-  mayStop: t.bool.describe("true if it is in neither the current nor the next set, and the current set has made a block final"),
+  mayStop: t.bool.describe(
+    "true if it is in neither the current nor the next set, the current set has made a block final, and it keeps no pieces of blobs",
+  ),
 });
 
 export const membersRoute = defineRoute({

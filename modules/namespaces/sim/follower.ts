@@ -17,6 +17,8 @@ export function createFollower({ ledger }: { readonly ledger: Ledger }): Followe
         const { count, head } = logOf(name);
         if (index !== count || previous !== head) return `SQ2: entry ${index} of "${name}" does not follow the ${count} before it`;
         logs.set(name, { count: count + 1, head: modelHead(head, { ...entry, height, timeMs }) });
+        // An entry that another module appends is part of no bundle.
+        if (entry.bundleHash === ZERO) continue;
         bundle.push(entry);
         if (modelBundleHash(bundle) === entry.bundleHash) bundle = [];
       }

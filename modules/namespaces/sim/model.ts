@@ -71,6 +71,19 @@ export const model = implement(namespaces, (context) => {
         return "ok";
       }),
     },
+    service: {
+      access(name: string, account: string) {
+        const log = logs.get({ name });
+        return log === undefined ? "namespaceNotFound" : [ZERO, account].includes(log.writer) ? "ok" : "notWriter";
+      },
+      append({ name, sender: account, data }: ModelPart & { readonly sender: typeof sender.id }): number {
+        const log = logs.get({ name }) as NonNullable<ReturnType<typeof logs.get>>;
+        const entry = { height: block.height, timeMs: block.timeMs, sender: account, bundleHash: ZERO };
+        logs.put({ name }, { ...log, count: log.count + 1, head: modelHead(log.head, { ...entry, data }), lastHeight: block.height });
+        emit.appended({ ...entry, name, index: log.count, dataHash: hashOf(data), previous: log.head });
+        return log.count;
+      },
+    },
     queries: { status: () => ({ deposit: parameters.deposit, namespaces: logs.count }) },
   };
 });

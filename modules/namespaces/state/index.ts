@@ -2,9 +2,12 @@
 
 import { bundleHashOf, dataHashOf, nextHeadOf } from "../../../crypto/namespace_log.ts";
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { assert } from "../../../types/assert.ts";
+import { ZERO_HASH } from "../../../types/ids.ts";
 import { ANYBODY, EMPTY_HEAD } from "../../../types/namespaces/namespaces.ts";
 import { decodeParts, isName } from "../../../types/namespaces/parts.ts";
 import { namespaces } from "../api.ts";
+import type { NamespaceService } from "./service.ts";
 
 type Context = ModuleContext<typeof namespaces>;
 type NewEntry = Omit<ValuesOf<typeof namespaces.events.appended>, "index" | "previous">;
@@ -32,6 +35,7 @@ export const state = implement(namespaces, (context) => {
         return "ok";
       }),
     },
+    service: serviceOf(context),
     queries: { status: () => ({ deposit: parameters.deposit, namespaces: tables.logs.count }) },
   };
 });
@@ -46,3 +50,17 @@ function append({ tables, block, emit }: Context, entry: NewEntry, data: Uint8Ar
   emit.appended({ ...entry, index: log.count, previous: log.head }, data);
   return "ok";
 }
+
+const serviceOf = (context: Context): NamespaceService => ({
+  access(name, sender) {
+    const writer = context.tables.logs.get({ name })?.writer;
+    if (writer === undefined) return "namespaceNotFound";
+    return writer === ANYBODY || writer === sender ? "ok" : "notWriter";
+  },
+  append({ name, sender, data }) {
+    const index = context.tables.logs.get({ name })?.count ?? 0;
+    const result = append(context, { name, sender, dataHash: dataHashOf(data), bundleHash: ZERO_HASH }, data);
+    assert(result === "ok", "the caller has checked the sender's access");
+    return index;
+  },
+});

@@ -1,9 +1,17 @@
 /** All process scenarios, in the order in which they are listed. */
 
+import { badBlob, withhold } from "./blobs.ts";
 import { fullNodeJoins } from "./full_node_joins.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
 import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
 import type { ProcessScenario } from "./scenario.ts";
 
-export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [fullNodeJoins, oneKeyTwice, poisonedForecast, releaseUpgrade];
+export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
+  fullNodeJoins,
+  oneKeyTwice,
+  poisonedForecast,
+  releaseUpgrade,
+  withhold,
+  badBlob,
+];

@@ -23,8 +23,8 @@ export interface MixedReleasesOptions {
   readonly output: Output;
   readonly onLook: LiveOptions["onLook"];
   readonly signal: AbortSignal;
-  /** A module that genesis activates. */
-  readonly active?: TestnetModule | undefined;
+  /** The modules that genesis activates: the last, and those that it needs. */
+  readonly active?: readonly TestnetModule[] | undefined;
 }
 
 const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
@@ -37,7 +37,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
   claimDirectory(testnetDirectoryOf(name));
   const kept = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
-    ...(options.active && { modules: [options.active], moduleName: options.active.name }),
+    ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

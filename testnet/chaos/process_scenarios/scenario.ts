@@ -1,8 +1,10 @@
 /** A chaos scenario that no scenario file can express, because it is about which processes exist and which code they run. Each has a file
  *  here and a line in `all.ts`. */
 
+import type { Values } from "../../../types/modules/declaration.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
+import type { NetworkFiles } from "../../network_files.ts";
 
 export interface ProcessScenario {
   readonly name: string;
@@ -13,6 +15,8 @@ export interface ProcessScenario {
   readonly takesCheckout: boolean;
   /** Runs on a testnet with this module active, whose load the script sets. It gets only the checks of a run with older releases. */
   readonly loadedModule?: string;
+  /** Replace some of the parameters that this module has in the simulator. */
+  readonly parameters?: Values;
   /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
     readonly chaos?: Partial<ChaosRun>;
@@ -22,6 +26,7 @@ export interface ProcessScenario {
 }
 
 export interface Stage {
+  readonly files: NetworkFiles;
   /** Sends commands to the testnet in order, under one label. Returns the last response. */
   act(label: string, validators: readonly number[], ...commands: readonly object[]): Promise<unknown>;
   /** Sets the load without announcing it. Needs `loadedModule`. */

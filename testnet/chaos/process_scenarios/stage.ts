@@ -40,6 +40,7 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
     return result;
   };
   return {
+    files: testnet.files,
     act: (label, validators, ...commands) =>
       named(label, validators, async () => {
         let answer: unknown;

@@ -1,0 +1,35 @@
+/** What a node knows of blobs from its executed state. */
+
+import type { ModulesReader } from "../../../ledger/modules/interface.ts";
+import type { Announcement } from "../../../types/blobs/announcement.ts";
+import type { BlobRecord } from "../../../types/blobs/blobs.ts";
+import type { ChainId } from "../../../types/ids.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import { blobs } from "../api.ts";
+
+export type Blob = BlobRecord & Announcement;
+
+export interface BlobChain {
+  readonly chainId: ChainId;
+  /** Of the last block that this process has executed; 0 before the first. */
+  timeMs(): number;
+  /** The number of the newest blob. */
+  announced(): number;
+  /** Undefined if it is not announced yet, or its time is over. */
+  blobOf(number: number): Blob | undefined;
+  setOf(epoch: number): ValidatorSet | undefined;
+}
+
+export function blobReaderOf(ledger: { readonly modules: ModulesReader }): Pick<BlobChain, "announced" | "blobOf"> {
+  const tables = () => ledger.modules.active.find(({ api }) => api.id === blobs.id && api.name === blobs.name)?.tables;
+  return {
+    announced: () => (tables()?.counters?.get({ id: 0 })?.announced as number | undefined) ?? 0,
+    blobOf(number) {
+      const record = tables()?.records?.get({ number }) as BlobRecord | undefined;
+      return record && { ...record, number };
+    },
+  };
+}
+
+/** DA3: no block can certify it any more. */
+export const hasLapsed = (blob: Blob, chain: BlobChain): boolean => !blob.isCertified && chain.timeMs() >= blob.certifyByMs;

@@ -1,0 +1,77 @@
+/** DA9: rebuilds all pieces of a blob on a worker thread, for samplers whose holder is silent, and keeps the last few results. The thread
+ *  starts with the first task. */
+
+import { Worker } from "node:worker_threads";
+import { type PieceTree, type Run, wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
+import { encodeRuns } from "../../../crypto/blobs/runs.ts";
+import { messageOf } from "../../../node/command/failure.ts";
+import { moduleFile } from "../../../node/command/module_file.ts";
+import { findErasureCode, INSTALL_CODE } from "../../../node/machine/erasure_code.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import type { Blob } from "./chain.ts";
+import type { RebuildTask } from "./rebuild_worker.ts";
+
+export interface Rebuilder {
+  known(blob: Blob): PieceTree | "void" | undefined;
+  /** `runs` are enough to rebuild it. "busy": the thread has too much to do or cannot run. Never rejects. */
+  rebuild(blob: Blob, runs: readonly Run[]): Promise<PieceTree | "void" | "busy">;
+  /** Since the start. */
+  readonly count: number;
+  stop(): void;
+}
+
+const TASKS_MAX = 4;
+const RESULTS_MAX = 8;
+const WORKER_FILE = new URL(moduleFile("./rebuild_worker.ts"), import.meta.url);
+
+export function createRebuilder(onFailure: (reason: string) => void): Rebuilder {
+  const results = createBoundedMap<number, PieceTree | "void">(RESULTS_MAX);
+  const running = new Map<number, ReturnType<Rebuilder["rebuild"]>>();
+  /** In the order of the tasks. Undefined tells that the thread has ended. */
+  const waiting: ((pieces: Uint8Array | null | undefined) => void)[] = [];
+  let worker: Worker | undefined;
+  let [count, isStopped] = [0, false];
+
+  function start(): Worker | undefined {
+    if (findErasureCode() === undefined) return void onFailure(`the erasure code is missing; install it with: ${INSTALL_CODE}`);
+    return new Worker(WORKER_FILE)
+      .on("message", (pieces: Uint8Array | null) => waiting.shift()?.(pieces))
+      .on("error", (error) => onFailure(messageOf(error)))
+      .on("exit", () => {
+        worker = undefined;
+        for (const resolve of waiting.splice(0)) resolve(undefined);
+      });
+  }
+
+  async function run(blob: Blob, runs: readonly Run[]): ReturnType<Rebuilder["rebuild"]> {
+    worker ??= start();
+    if (worker === undefined) return "busy";
+    worker.postMessage({ blob, runs: encodeRuns(runs) } satisfies RebuildTask);
+    const pieces = await new Promise<Uint8Array | null | undefined>((resolve) => waiting.push(resolve));
+    if (pieces === undefined) return "busy";
+    const result = pieces === null ? "void" : wholeTreeOf(blob, pieces);
+    results.set(blob.number, result);
+    count++;
+    return result;
+  }
+
+  return {
+    known: ({ number }) => results.get(number),
+    async rebuild(blob, runs) {
+      const { number } = blob;
+      const earlier = results.get(number) ?? running.get(number);
+      if (earlier !== undefined) return await earlier;
+      if (isStopped || running.size >= TASKS_MAX) return "busy";
+      const result = run(blob, runs).finally(() => running.delete(number));
+      running.set(number, result);
+      return await result;
+    },
+    get count() {
+      return count;
+    },
+    stop() {
+      isStopped = true;
+      void worker?.terminate();
+    },
+  };
+}

@@ -1,0 +1,104 @@
+/** The model of blobs. It shares only the declaration and the codec of validator sets with `state/`: it has its own arithmetic and bytes,
+ *  and looks for expired records in a list of the whole table. */
+
+import { Buffer } from "node:buffer";
+import { validatorSetContext } from "../../../crypto/hashes.ts";
+import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
+import type { BlobRecord } from "../../../types/blobs/blobs.ts";
+import { type Validator, validatorSetCodec } from "../../../types/votes/validator_set.ts";
+import type { NamespaceService } from "../../namespaces/state/service.ts";
+import { blobs } from "../api.ts";
+
+type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };
+
+const [ANNOUNCEMENT_AT, SIGNERS_AT, SIGNATURE_AT, SET_AT] = [48, 204, 220, 316];
+const weightOf = (validators: readonly Validator[]): bigint => validators.reduce((sum, { weight }) => sum + BigInt(weight), 0n);
+
+function modelPieces(validators: readonly Validator[]): number {
+  const total = weightOf(validators);
+  const faulty = (total - 1n) / 3n;
+  const honest = total - faulty - faulty;
+  return validators.reduce((sum, { weight }) => sum + Number((1_024n * BigInt(weight) + honest - 1n) / honest), 0);
+}
+
+function modelAnnouncement(number: number, record: BlobRecord): Buffer {
+  const bytes = Buffer.alloc(SIGNERS_AT - ANNOUNCEMENT_AT);
+  bytes.writeBigUInt64LE(BigInt(number), 0);
+  bytes.writeUInt8(bytes.write(record.name, 9), 8);
+  bytes.write(record.sender + record.root, 44, "hex");
+  bytes.writeUInt32LE(record.size, 108);
+  bytes.writeUInt16LE(record.pieces, 112);
+  bytes.writeBigUInt64LE(BigInt(record.epoch), 116);
+  bytes.write(record.validators, 124, "hex");
+  return bytes;
+}
+
+function announceOf(context: Context) {
+  const { tables, bank, block, emit, sender, parameters } = context;
+  return decoded(context, "announce", (input) => {
+    const { set, hash } = context.validators();
+    if (set.validators.length <= 3) return "tooFewValidators";
+    if (input.size < 1 || input.size > 2 ** 20) return "badSize";
+    if (input.epoch !== set.epoch) return "wrongEpoch";
+    const access = context.namespaces.access(input.name, sender.id);
+    if (access !== "ok") return access;
+    const fee = BigInt([64, 128, 256, 512].find((kib) => input.size <= 1_024 * kib) ?? 1_024) * parameters.feePerKib;
+    if (fee >> 128n > 0n) return "insufficientFunds";
+    bank.take({ amount: fee });
+    const { announced = 0, certified = 0 } = tables.counters.get({ id: 0 }) ?? {};
+    const [number, certifyByMs] = [announced + 1, block.timeMs + parameters.certifyMs];
+    const added = { sender: sender.id, validators: hash, pieces: modelPieces(set.validators), isCertified: false };
+    tables.counters.put({ id: 0 }, { announced: number, certified });
+    tables.records.put({ number }, { ...input, ...added, certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs });
+    emit.announced({ ...input, number, fee, sender: sender.id });
+    return "ok";
+  });
+}
+
+function certifyOf(context: Context) {
+  const { tables, block, emit } = context;
+  return decoded(context, "certify", ({ certificate }) => {
+    const bytes = Buffer.from(certificate);
+    const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+    const number = set.ok ? Number(bytes.readBigUInt64LE(ANNOUNCEMENT_AT)) : Number.NaN;
+    if (!set.ok || !Number.isSafeInteger(number)) return "badCertificate";
+    const record = tables.records.get({ number });
+    if (record === undefined) return "blobNotFound";
+    const data = modelAnnouncement(number, record);
+    const message = Buffer.concat([Buffer.from("sls/blob/1".padEnd(16, "\0")), Buffer.from(context.chainId, "hex"), data]);
+    if (!message.equals(bytes.subarray(0, SIGNERS_AT)) || validatorSetContext(set.value).hash !== record.validators)
+      return "badCertificate";
+    if (record.isCertified) return "alreadyCertified";
+    if (record.certifyByMs <= block.timeMs) return "tooLate";
+    if (!context.isVerified()) return "badCertificate";
+    const { announced = 0, certified = 0 } = tables.counters.get({ id: 0 }) ?? {};
+    tables.counters.put({ id: 0 }, { announced, certified: certified + 1 });
+    tables.records.put({ number }, { ...record, isCertified: true });
+    emit.certified({ ...record, number, index: context.namespaces.append({ name: record.name, sender: record.sender, data }) });
+    return "ok";
+  });
+}
+
+export const model = implement(blobs, (context: Context) => ({
+  operations: { announce: announceOf(context), certify: certifyOf(context) },
+  verify: {
+    certify(words, at, bls) {
+      const bytes = Buffer.from(words.buffer, words.byteOffset + 4 * at + 2, (words[at] as number) % 2 ** 16);
+      const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+      const validators = set.ok ? set.value.validators : [];
+      const bits = bytes.readBigUInt64LE(SIGNERS_AT) + (bytes.readBigUInt64LE(SIGNERS_AT + 8) << 64n);
+      const signers = validators.filter((_, index) => (bits >> BigInt(index)) % 2n === 1n);
+      if (bits >> BigInt(validators.length) > 0n || 3n * weightOf(signers) <= 2n * weightOf(validators)) return false;
+      const keys = signers.map(({ blsPublicKey }) => blsPublicKey);
+      return bls.verifyAggregate(keys, bytes.subarray(0, SIGNERS_AT), bytes.subarray(SIGNATURE_AT, SET_AT));
+    },
+  },
+  queries: { status: () => undefined },
+  beginBlock({ timeMs }) {
+    const { records } = context.tables;
+    for (const { key, value } of records.list({ limit: 1_000 }).entries) {
+      if (value.keptUntilMs > timeMs) break;
+      records.delete(key);
+    }
+  },
+}));

@@ -1,0 +1,29 @@
+/** The part of blobs in a testnet: senders, and readers who do without f validators. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+
+export interface BlobSettings {
+  readonly mibPerSecond: number;
+}
+
+const [MIB_MAX, SENDERS] = [64, 4];
+
+export const testnet: ModuleTestnet<BlobSettings> = {
+  options: {
+    blobs: { type: "string", value: "MIB", about: `blobs of 1 MiB a second, up to ${MIB_MAX}; needs @typeberry/native (0)` },
+  },
+  help: { example: "sealstone testnet --blobs 3 --duration 30  # data availability" },
+  parameters: { feePerKib: 1n, certifyMs: 60_000, keepMs: 86_400_000 },
+  plan(values, { application }) {
+    const mibPerSecond = integerOf(values.blobs as string | undefined, { name: "--blobs", min: 0, max: MIB_MAX, fallback: 0 });
+    if (mibPerSecond === 0) return undefined;
+    if (application === "null") throw usageFailure("--blobs needs --application ledger: the null application has no modules");
+    if (values["no-receipts"] === true)
+      throw usageFailure("--no-receipts goes without --blobs: a chain with modules always certifies results");
+    const traffic = `${mibPerSecond} MiB of blobs a second`;
+    return { settings: { mibPerSecond }, accounts: SENDERS, extraAssets: 0, activates: true, offOption: "--blobs 0", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startBlobs(settings, context),
+};

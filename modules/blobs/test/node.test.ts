@@ -1,0 +1,92 @@
+/** A validator's holder and piece store, on a disk that loses what is not synced, and retrieval from holders that fail. */
+
+import t from "tap";
+import { encodeBlob } from "../../../crypto/blobs/coding.ts";
+import { countOf, encodeRuns } from "../../../crypto/blobs/runs.ts";
+import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
+import { rangesOf } from "../../../types/blobs/layout.ts";
+import { createHolder } from "../node/holder.ts";
+import { FREE_BYTES_MIN, openPieceStore } from "../node/piece_store.ts";
+import { gather, sample } from "../node/retrieval.ts";
+import { createIdealCode } from "../sim/ideal_code.ts";
+
+t.setTimeout(60_000);
+
+const ZERO = "0".repeat(64);
+const validators = ["a", "b", "c", "d"].map((ed25519PublicKey) => ({ ed25519PublicKey, weight: 1 }));
+const tree = encodeBlob(
+  createIdealCode(),
+  Uint8Array.from({ length: 65_536 }, (_, at) => at % 251),
+  2_048,
+);
+const runs = rangesOf(validators).map((range) => encodeRuns([tree.slice(range)]));
+const record = { name: "a", sender: ZERO, root: tree.root, size: 65_536, pieces: 2_048, epoch: 0, validators: ZERO, certifyByMs: 100 };
+
+/** Validator "b". Its chain has announced three blobs, and `state` changes that. */
+function openHolder(disk, { bytesMax = 1e9, free = 1e12 } = {}) {
+  const state = { announced: 3, timeMs: 0, certified: [], expired: [] };
+  const isKnown = (number) => number <= state.announced && !state.expired.includes(number);
+  const chain = {
+    chainId: ZERO,
+    timeMs: () => state.timeMs,
+    announced: () => state.announced,
+    blobOf: (number) => (isKnown(number) ? { ...record, number, isCertified: state.certified.includes(number) } : undefined),
+    setOf: () => ({ validators }),
+  };
+  const store = openPieceStore({ files: disk.files(), parent: "/data", name: "blobs", bytesMax, freeBytes: () => free, onFailure() {} });
+  const holder = createHolder({ chain, disk: store, own: { ed25519PublicKey: "b", signBls: () => "signed" } });
+  const accept = (number, run = runs[1]) => new Promise((resolve) => holder.accept(number, run, resolve));
+  function sweep(change) {
+    Object.assign(state, change);
+    while (holder.sweep());
+    return store.numbers();
+  }
+  return { holder, store, accept, sweep };
+}
+
+t.test("DA2: a validator signs only for its own run of an announced blob, which then survives a power cut", async (t) => {
+  const disk = new FaultyDisk();
+  const { accept, sweep } = openHolder(disk);
+  const wrong = [runs[0], runs[1].with(9, 0), encodeRuns([tree.slice({ start: 512, count: 511 })]), new Uint8Array(0)];
+  t.same(await Promise.all(wrong.map((run) => accept(1, run))), new Array(4).fill("wrongPieces"));
+  t.same(await Promise.all([accept(4), accept(1), accept(1)]), ["notAnnounced", "signed", "signed"]);
+  t.same(await openHolder(disk.crash("powerLost")).store.read(1), runs[1]);
+  sweep({ timeMs: 100, certified: [1] });
+  t.equal(await accept(2), "tooLate");
+});
+
+t.test("DA7: nothing is signed beyond the quota, on a disk that is almost full, or after a failed sync", async (t) => {
+  const small = openHolder(new FaultyDisk(), { bytesMax: 2 * runs[1].length });
+  t.same(await Promise.all([1, 2, 3].map((number) => small.accept(number))), ["signed", "signed", "quotaFull"]);
+  small.sweep({ expired: [1] });
+  t.equal(await small.accept(3), "signed");
+  t.equal(await openHolder(new FaultyDisk(), { free: FREE_BYTES_MIN }).accept(1), "quotaFull");
+  const failing = openHolder(Object.assign(new FaultyDisk(), { isSyncFailing: () => true }));
+  t.same([await failing.accept(1), failing.store.bytes], ["diskFailed", 0]);
+});
+
+t.test("DA7, NM8: after a restart, runs stay through the replay, and go when their blobs lapse or expire", async (t) => {
+  const disk = new FaultyDisk();
+  const { accept } = openHolder(disk);
+  await Promise.all([1, 2, 3].map((number) => accept(number)));
+  const { holder, sweep } = openHolder(disk.crash("kill"));
+  t.same(sweep({ announced: 0 }), [1, 2, 3]);
+  t.same(sweep({ announced: 3, certified: [1], timeMs: 99 }), [1, 2, 3]);
+  t.same([sweep({ certified: [1, 3], timeMs: 100 }), holder.isNeeded], [[1, 3], true]);
+  t.same([sweep({ expired: [1, 2, 3] }), holder.isNeeded], [[], false]);
+});
+
+t.test("DA9: holders that lie, repeat another's run or never respond are left out, and busy is no verdict", async (t) => {
+  const blob = { ...record, number: 1 };
+  const asks = (...responses) => responses.map((response) => () => Promise.resolve(response));
+  const never = new Promise(() => undefined);
+  t.equal(countOf(await gather(blob, asks(runs[0], runs[1].with(9, 0), never, runs[0], runs[3]))), 1_024);
+  t.equal(await gather(blob, asks(runs[0], "silent", runs[0], new Uint8Array(0))), "unavailable");
+  t.equal(await gather(blob, asks(runs[0], "busy", "silent", "silent")), "busy");
+  const sampleWith = (rebuilt, ...responses) =>
+    sample(blob, [2_000, 5], { holders: asks(...responses), rebuilder: { known: () => undefined, rebuild: async () => rebuilt } });
+  const expected = encodeRuns([2_000, 5].map((start) => tree.slice({ start, count: 1 })));
+  t.same(encodeRuns(await sampleWith("busy", runs[0], runs[3])), expected);
+  t.same(encodeRuns(await sampleWith(tree, runs[0], runs[1], "silent")), expected);
+  t.same([await sampleWith("busy", runs[0], runs[1]), await sampleWith(tree, runs[0], "silent")], ["busy", "unavailable"]);
+});

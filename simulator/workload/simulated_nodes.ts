@@ -1,0 +1,16 @@
+/** What the traffic of a module may know of the simulated validators. */
+
+import { toHex } from "../../types/bytes.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { World } from "../cluster/world.ts";
+import type { SimulatedNodes } from "./module_traffic.ts";
+
+export const simulatedNodesOf = (world: World, cluster: () => SimulatedCluster): SimulatedNodes => ({
+  genesis: { epoch: world.genesis.epoch, validators: world.genesis.validators },
+  bls: world.bls,
+  keys: world.blsSecretKeys.map((blsSecretKey, node) => ({
+    blsSecretKey,
+    ed25519PublicKey: toHex(world.ed25519.publicKeyOf(world.ed25519SecretKeys[node] as Uint8Array)),
+  })),
+  applicationOf: (node) => cluster().nodes[node]?.application,
+});
