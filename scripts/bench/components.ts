@@ -95,6 +95,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./guards_bench.ts")).benchGuards(),
   },
   {
+    name: "bridges",
+    about: "the blocks that send, relay and settle 1, 20 and 350 packets of a bridge",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./bridges_bench.ts")).benchBridges(),
+  },
+  {
     name: "reconcile",
     about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
     relativeTo: "hash64Us",

@@ -4,6 +4,7 @@
 import { strict as assert } from "node:assert";
 import { openAccount } from "../../../client/operations.ts";
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { nextHeadOf } from "../../../crypto/bridges/packets.ts";
 import { collectRelayProofs, proofsBytesMaxOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
@@ -53,11 +54,25 @@ export function signersOf(name, epoch, count = 4) {
   return { ...validatorSetContext({ epoch, validators: keys.map(({ blsPublicKey }) => ({ ...rest, blsPublicKey })) }), keys };
 }
 
+/** The module, with a hook that runs the waiting edits of its tables. */
+const editable = (edits) => ({
+  ...state,
+  create(context) {
+    const handlers = state.create(context);
+    const afterBlock = () => {
+      for (const edit of edits.splice(0)) edit(context.tables);
+    };
+    return { ...handlers, afterBlock };
+  },
+});
+
 /** One chain. `signers` certify its headers. */
 export class Chain extends LendingWorld {
   constructor(name, { later = [], validators = 4, hasBridges = true, ...options } = {}) {
-    const own = { state, ...(hasBridges ? { parameters: PARAMETERS } : {}) };
+    const edits = [];
+    const own = { state: editable(edits), ...(hasBridges ? { parameters: PARAMETERS } : {}) };
     super({ ...options, traders: [name, "relayer"], suites: { bls, verifyEd25519 }, later: [...later, own] });
+    this.edits = edits;
     this.name = name;
     /** The events of bridges so far. */
     this.events = [];
@@ -146,6 +161,21 @@ export class Chain extends LendingWorld {
     this.signers = next;
     this.run();
     return evidence;
+  }
+
+  /** As a corrupt quorum could: changes the record. */
+  forge(changes) {
+    this.edits.push((tables) => tables.bridges.put({ bridge: BRIDGE }, { ...tables.bridges.get({ bridge: BRIDGE }), ...changes }));
+    this.run();
+  }
+
+  /** As a corrupt quorum could: the evidence of a relay with these bytes as the packets that `receiver` runs next. */
+  forgePackets(receiver, packets) {
+    const { received: first, receivedHead: previous } = receiver.record;
+    this.forge({ sent: first + packets.length, sentHead: packets.reduce(nextHeadOf, previous) });
+    const evidence = this.relayEvidence(first, { countMax: 0 });
+    receiver.reach(this.timeMs);
+    return { ...evidence, proofs: { ...evidence.proofs, first, previous, packets } };
   }
 
   /** Runs `relay`, `advance` or `fork`, and returns its result. */

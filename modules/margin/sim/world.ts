@@ -114,6 +114,8 @@ export class MarginWorld {
   /** By market, what the reporters send with each `second`. 0: nothing. */
   readonly prices: Record<number, number> = { [BTC]: START_PRICE, [ETH]: START_PRICE };
   timeMs = START_MS;
+  /** What each transaction offers. */
+  feeMax = 0n;
   readonly #options: WorldOptions;
   readonly #nonces = new Map<string, number>();
 
@@ -143,7 +145,7 @@ export class MarginWorld {
   /** The signed bytes of a transaction with the sender's next nonce, which it does not use up. */
   bytesOf([sender, ...operations]: Plan): Uint8Array {
     const nonce = this.#nonces.get(sender) ?? 0;
-    const payload = { chainId: this.ledger.chainId, sender: idOf(sender), nonce, expiryHeight: Height.of(2 ** 40), feeMax: 0n };
+    const payload = { chainId: this.ledger.chainId, sender: idOf(sender), nonce, expiryHeight: Height.of(2 ** 40), feeMax: this.feeMax };
     return buildTransaction({ payload: { ...payload, operations: operations.flatMap(encoded) }, sign: () => new Uint8Array(64) });
   }
 

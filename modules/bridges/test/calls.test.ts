@@ -1,0 +1,196 @@
+/** Calls as remote accounts, and pledges, between two ledgers with signed headers. */
+
+import t from "tap";
+import { admitAsset, openMarket } from "../../../client/market_operations.ts";
+import { linked, openAccount, pend, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
+import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { evidenceCodec } from "../../../types/bridges/evidence.ts";
+import { encodeCallOperations } from "../../../types/bridges/packet.ts";
+import { CALL_GAS_MAX } from "../../../types/bridges/terms.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { state as feesState } from "../../fees/state/index.ts";
+import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
+import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
+import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
+
+const START = 10n ** 18n;
+const REMOTE = remoteAccountOf(BRIDGE, idOf("alice"));
+const pay = (name, amount, asset = VOUCHER) => transfer({ to: idOf(name), asset, amount });
+
+function openCalls(options) {
+  const pair = openPair(options);
+  pair.peer.must(["venue", [USD, VOUCHER].map((asset) => openAccount({ account: REMOTE, asset }))]);
+  const call = (operations, { amount = 0n, gas = operations.length, sender = "alice" } = {}) =>
+    pair.home.send(sender, op("call", { asset: COIN, amount, gas, operations: encodeCallOperations(operations) }));
+  /** The result of the last packet, with the name of its operation's code. */
+  const outcome = () => {
+    pair.settle();
+    const { result, code, slot } = pair.peer.events.findLast(({ name }) => name === "received");
+    return code === 0 ? result : `${pair.peer.ledger.describeCode(code)} at ${slot}`;
+  };
+  return { ...pair, call, outcome };
+}
+
+t.test("BR9, MK30: a call runs all or none as the remote account, and its tokens are refunded if it fails", async (t) => {
+  const { home, peer, call, outcome } = openCalls({ size: 1_000n });
+  t.equal(call([pay("bob", 60n), pay("carol", 30n)], { amount: 100n, gas: 50 }), "ok");
+  t.equal(home.has("alice", USD), START - 2n * 3n - 50n, "two records and the gas limit");
+  t.equal(outcome(), "delivered");
+  call([pay("bob", 60n), pay("carol", 51n)], { amount: 100n });
+  t.equal(outcome(), "insufficientFunds at 1");
+  call([pay("bob", 1n)], { amount: 901n });
+  t.equal(outcome(), "overLimit");
+  t.same([peer.has("bob", VOUCHER), peer.has(REMOTE, VOUCHER), home.has("alice", COIN)], [60n, 10n, START - 100n]);
+  t.same(home.resultsOf("settled"), ["delivered", "operationFailed", "overLimit"]);
+  const one = [pay("bob", 1n)];
+  for (const code of [call([]), call(Array(33).fill(one[0])), call(one, { gas: 0 }), call(one, { gas: CALL_GAS_MAX + 1 })])
+    t.equal(code, "badCall");
+});
+
+t.test("BR9: a remote account reaches only its own money, not the relayer's, its sender's or another caller's", async (t) => {
+  const { peer, call, outcome } = openCalls();
+  call([pay("bob", 1n)], { amount: 100n });
+  t.equal(outcome(), "delivered");
+  call([pay("dave", 1n, USD)]);
+  t.equal(outcome(), "insufficientFunds at 0");
+  call([pay("dave", 1n)], { sender: "dave" });
+  t.equal(outcome(), "payerNotFound at 0");
+  call(op("pause"));
+  t.match(outcome(), / at 0$/);
+  call(op("relay", { evidence: new Uint8Array(8) }));
+  t.equal(outcome(), "vetoed at 0");
+  t.same([peer.has("relayer", USD), peer.has("alice", USD), peer.has(REMOTE, VOUCHER), peer.record.state], [START, START, 99n, "open"]);
+});
+
+t.test("MK30: a call can use the ledger and the markets, and its pending transfers have the packet's number", async (t) => {
+  const { peer, call, outcome } = openCalls();
+  peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 1_000n })]]);
+  const inMarkets = [
+    { type: "subaccountOpen", subaccount: 0 },
+    { type: "deposit", subaccount: 0, asset: USD, grains: 500 },
+  ];
+  call([registerAsset({ asset: 50, decimals: 0 }), ...inMarkets.map(encodeMarketOperation)]);
+  t.equal(outcome(), "delivered");
+  t.equal(peer.has(REMOTE, USD), 499n);
+  call([pend({ to: idOf("bob"), asset: USD, amount: 5n, timeToLiveMs: 0 })]);
+  t.equal(outcome(), "delivered");
+  t.equal(peer.send("bob", [voidPending({ payer: REMOTE, nonce: 1, index: 0 })]), "ok");
+});
+
+t.test("BR32: a call can send its tokens back, and a failure takes that packet back too", async (t) => {
+  const { home, peer, call, send, settle } = openCalls();
+  const back = op("send", { asset: VOUCHER, amount: 100n, to: idOf("carol") });
+  peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 10n })]]);
+  send(home, "alice", "bob", 10n);
+  call([...back, pay("bob", 1n)], { amount: 100n });
+  call(back, { amount: 100n });
+  send(home, "alice", "bob", 10n);
+  settle();
+  t.same(home.resultsOf("settled"), ["delivered", "operationFailed", "delivered", "delivered"]);
+  t.same([peer.record.sent, peer.record.received, home.has("carol", COIN)], [1, 4, START + 100n]);
+});
+
+t.test("BR9: the relayer pays for the gas, a call beyond its limit fails, and a block takes two full limits", async (t) => {
+  const zeros = Object.fromEntries(Object.keys(feesState.api.parameters.fields).map((name) => [name, 0]));
+  const fees = { state: feesState, parameters: { ...zeros, gasFloor: 2, weights: "ledger.transfer=40" } };
+  const { home, peer, call } = openCalls({ peer: { later: [{ state: feesState }] } });
+  peer.upgrade(plannedModuleOf(fees.state.api, fees.parameters));
+  peer.feeMax = 1_000_000n;
+  for (const gas of [39, CALL_GAS_MAX, CALL_GAS_MAX]) call([pay("bob", 1n)], { amount: 10n, gas });
+  const shown = home.relayEvidence(0);
+  t.equal(shown.proofs.packets.length, 2);
+  const before = peer.has("relayer", USD);
+  t.equal(peer.submit("relay", shown), "ok");
+  const first = before - peer.has("relayer", USD);
+  t.equal(peer.submit("relay", shown), "ok");
+  t.equal(2n * first - (before - peer.has("relayer", USD)), 2n * (39n + 40n), "the first relay costs the gas of its calls more");
+  t.same(peer.resultsOf("received"), ["outOfGas", "delivered"]);
+  for (let count = 0; count < 2; count++) call([pay("bob", 1n)], { gas: CALL_GAS_MAX });
+  const relays = [2, 3].map((from) => ["relayer", op("relay", { evidence: evidenceCodec.encode(home.relayEvidence(from)) })]);
+  t.same(peer.run(relays).codes, ["ok", "ok"]);
+  t.equal(peer.record.received, 4);
+  t.equal(relay(home, peer), "ok");
+  t.equal(peer.record.received, 5);
+});
+
+const MARKET = 4;
+const LOT = 10_000n;
+
+/** The voucher is collateral on the peer: a lot is worth a dollar and counts for 80 cents, up to 10,000 dollars. */
+function openPledges(options) {
+  const pair = openPair(options);
+  const { home, peer } = pair;
+  const spot = openMarket({ market: MARKET, base: VOUCHER, quote: USD, lot: Number(LOT), tickValue: 100 });
+  const listing = lendingOp("setCollateral", { market: MARKET, feed: ETH - 1, haircutPpm: 200_000, capUnits: 10_000 });
+  peer.must(["venue", [admitAsset({ asset: VOUCHER, grainDigits: 0, unit: 0 }), spot], listing], ["carol", supply(100_000)]);
+  peer.must(["alice", { type: "subaccountOpen", subaccount: 0 }]);
+  peer.seconds(2);
+  home.reach(peer.timeMs);
+  const pledge = (amount, changes) => {
+    home.must(["alice", op("pledge", { asset: COIN, amount, market: MARKET, subaccount: 0, ...changes })]);
+    pair.settle();
+    return home.resultsOf("settled").at(-1);
+  };
+  const release = (lots) =>
+    peer.send(
+      "alice",
+      linked([
+        ...lendingOp("release", { subaccount: 0, market: MARKET, lots }),
+        ...op("send", { asset: VOUCHER, amount: BigInt(lots) * LOT, to: idOf("alice") }),
+      ]),
+    );
+  return { ...pair, pledge, release };
+}
+
+t.test("BR11: a pledge becomes collateral of its sender, or is refunded and touches nothing else", async (t) => {
+  const { home, peer, pledge } = openPledges({ size: 20_000n * LOT });
+  t.equal(pledge(20_001n * LOT), "overLimit");
+  t.equal(pledge(12_501n * LOT), "operationFailed", "beyond the cap");
+  t.equal(pledge(2_000n * LOT + 1n), "badPledge");
+  t.equal(pledge(2_000n * LOT, { market: 1 }), "badPledge", "the market of another asset that alice has");
+  t.equal(pledge(2_000n * LOT, { subaccount: 5 }), "operationFailed");
+  t.same([home.has("alice", COIN), peer.has("alice", COIN)], [START, START]);
+  t.equal(pledge(2_000n * LOT), "delivered");
+  t.match(peer.account("alice"), { equity: 1_600 * DOLLAR, holdings: [{ market: MARKET, lots: 2_000 }] });
+  t.equal(peer.has("alice", VOUCHER), 0n);
+  t.equal(peer.send("bob", op("pledge", { asset: VOUCHER, amount: LOT, market: 1, subaccount: 0 })), "notHome");
+});
+
+t.test("BR12: a release goes home as far as margin allows, and a liquidation needs no packet", async (t) => {
+  const pair = openPledges();
+  const { home, peer, pledge, release, settle } = pair;
+  pledge(5_000n * LOT);
+  peer.must(["alice", withdraw(2_000)]);
+  t.not(release(3_000), "ok");
+  t.equal(peer.record.sent, 0);
+  t.equal(release(2_000), "ok");
+  settle();
+  t.equal(home.has("alice", COIN), START - 3_000n * LOT);
+  const events = [9_300, 8_600, 8_000, 7_500].flatMap((price) => eventsOf(peer.second({ [ETH]: price })));
+  t.ok(events.some(({ name }) => name === "collateralSeized"));
+  t.match(peer.pool.holdings, [{ market: MARKET, lots: 3_000 }]);
+  t.equal(peer.record.sent, 1);
+  checkBacking(pair);
+});
+
+t.test("BR13: the vouchers of a stopped bridge keep an account healthy, but back no new risk, also after a restart", async (t) => {
+  const { peer, pledge } = openPledges();
+  pledge(5_000n * LOT);
+  peer.open("bob", 100_000).trade("alice", "bob", 1_000);
+  const before = peer.account("alice");
+  const buy = () => peer.send("alice", order("buy", 100, 9_990));
+  t.equal(buy(), "ok");
+  peer.must(["guardian", op("pause")]);
+  peer.addTwin();
+  t.equal(buy(), "freeTooLow");
+  t.equal(peer.send("alice", withdraw(1)), "marginTooLow");
+  peer.seconds(2);
+  t.same(peer.account("alice").holdings, before.holdings);
+  t.ok(peer.account("alice").equity > 3_999 * DOLLAR);
+  t.equal(peer.sizeOf("alice"), 1_000);
+  peer.trade("bob", "alice", 400);
+  t.equal(peer.sizeOf("alice"), 600, "closing still works");
+  peer.second({ [ETH]: 9_500 });
+  t.equal(peer.account("alice").holdings[0].value, 3_800 * DOLLAR, "the value follows the index");
+});
