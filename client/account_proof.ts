@@ -79,6 +79,13 @@ function compareToKey({ slot, record }: Leaf, key: Uint8Array): number {
 
 const concatKey = (account: AccountId, asset: number): Uint8Array => concatBytes([fromHex(account), bigEndian(asset)]);
 
+/** The posted totals in a proof that `verifyAccount` has accepted for an open account. */
+export function postedTotalsIn({ proof }: CertifiedAccount): { readonly debits: bigint; readonly credits: bigint } | undefined {
+  const decoded = proofCodec.decode(proof);
+  const record = decoded.ok ? decoded.value.records[0]?.record : undefined;
+  return record && { debits: uint128At(record, AT.debitsPosted), credits: uint128At(record, AT.creditsPosted) };
+}
+
 function availableIn(record: Uint8Array): bigint {
   return uint128At(record, AT.creditsPosted) - uint128At(record, AT.debitsPosted) - uint128At(record, AT.debitsPending);
 }

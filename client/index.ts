@@ -187,6 +187,14 @@ export {
   settlement,
 } from "./settlement/index.ts";
 export type { Signer } from "./signer.ts";
+export {
+  type Statement,
+  type StatementEntry,
+  type StatementOptions,
+  type StatementProof,
+  type StatementsClient,
+  statements,
+} from "./statements/index.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";

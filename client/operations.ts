@@ -32,9 +32,16 @@ export function registerAsset(given: { readonly asset: number; readonly decimals
   return { ...UNUSED, kind: OPERATION_KINDS.registerAsset, asset: given.asset, amount: BigInt(given.decimals) };
 }
 
-/** The operation that transfers an amount, in smallest units, to an open account. */
-export function transfer(given: { readonly to: string; readonly asset: number; readonly amount: bigint }): Operation {
-  return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: idOf(given.to), asset: given.asset, amount: given.amount };
+/** The operation that transfers an amount, in smallest units, to an open account. Only a chain with the module `statements` takes a
+ *  `reference`, from 1 to 2^53 - 1. */
+export function transfer(given: {
+  readonly to: string;
+  readonly asset: number;
+  readonly amount: bigint;
+  readonly reference?: number | undefined;
+}): Operation {
+  const { to, asset, amount, reference = 0 } = given;
+  return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: idOf(to), asset, amount, reference };
 }
 
 /** The operation that reserves funds for a pending transfer. `timeToLiveMs` is in block time. With 0 the transfer stays pending until it

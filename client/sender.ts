@@ -16,7 +16,7 @@ import type { RpcFailure } from "./http.ts";
 import type { KeyProofFlaw } from "./key_proof.ts";
 import type { Account } from "./keys.ts";
 import { createLightClient, type LightClient, type LightClientOptions, type LightFlaw } from "./light_client.ts";
-import { releaseNonce, takeNonce } from "./nonces.ts";
+import { noteSigned, releaseNonce, takeNonce } from "./nonces.ts";
 import { followOffers } from "./offers.ts";
 import { type PreparedTransaction, type PrepareResult, signOpen } from "./open.ts";
 import type { OperationFlaw } from "./operations.ts";
@@ -65,6 +65,8 @@ export interface DraftOptions extends FeeOptions {
   readonly isPadded?: boolean | undefined;
   /** CS5: for a sender whose account is cold, so that no node shows its nonces with it. */
   readonly nextNonce?: number | undefined;
+  /** BR17: in place of the next free nonce. */
+  readonly nonce?: number | undefined;
 }
 
 /** A transaction with its nonce, fee and expiry. Signing it needs no node. */
@@ -203,7 +205,8 @@ function draftOf({ options, genesis, key, operations, how, finalHeight, own, quo
   const first = offerFor({ ...request, quote, kind: kind === "open" && how.isUrgent === true ? "urgent" : kind });
   if (typeof first === "string") return unsent(first);
   let offer = first;
-  const nonce = takeNonce(account.id, own.nonces ?? { base: how.nextNonce ?? 0, used: [] });
+  const nonce = how.nonce ?? takeNonce(account.id, own.nonces ?? { base: how.nextNonce ?? 0, used: [] });
+  if (how.nonce !== undefined) noteSigned(account.id, nonce);
   const terms = { chainId, finalHeight, nonce, expiryHeight: Height.plus(finalHeight, expiresAfter), operations };
   const sizeClass = operations.length <= COMMON_GAS_LIMIT ? COMMON_SIZE_CLASS : undefined;
   const build = (signing: Account): PrepareResult<SealFlaw> =>

@@ -20,6 +20,7 @@ import { oracles } from "./oracles/api.ts";
 import { rent } from "./rent/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
+import { statements } from "./statements/api.ts";
 import { symbols } from "./symbols/api.ts";
 import { venue } from "./venue/api.ts";
 
@@ -135,6 +136,14 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./namespaces/sim/index.ts"),
     testnet: () => import("./namespaces/sim/testnet/index.ts"),
     commands: () => import("./namespaces/commands.ts"),
+  },
+  {
+    api: statements,
+    state: () => import("./statements/state/index.ts"),
+    node: () => import("./statements/node.ts"),
+    sim: () => import("./statements/sim/index.ts"),
+    testnet: () => import("./statements/sim/testnet/index.ts"),
+    commands: () => import("./statements/commands/index.ts"),
   },
   {
     api: bridges,

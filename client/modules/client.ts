@@ -19,7 +19,7 @@ import type { ModuleClient, ModuleOperation, OperationMethod, ReadOptions, Recei
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
 import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type Read, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
-import { type ClientOptions, createSession } from "./session.ts";
+import { type ClientOptions, createSession, type Session } from "./session.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
 
 /** The methods throw `ClientError`. The client holds no connection or timer between calls, so it needs no closing. */
@@ -56,7 +56,8 @@ export interface Client {
 /** Methods that are written by hand on top of the client, for `use`. */
 export interface ClientExtension<Name extends string = string, Members = unknown> {
   readonly name: Name;
-  extend(client: Client): Members;
+  /** `session` is for the SDK's own extensions, and may change in any release. */
+  extend(client: Client, session: Session): Members;
 }
 
 /** Creates the client that pays, reads and watches a chain. Makes no request until a method is called. Throws ClientError "badInput" for an
@@ -87,7 +88,7 @@ export function createClient(options: ClientOptions = {}): Client {
 
   function membersOf(added: ModuleApi | ClientExtension): unknown {
     if (typeof added?.name !== "string") throw inputError("`use` takes the declaration of a module, or an extension { name, extend }.");
-    if ("extend" in added) return added.extend(withModules({}));
+    if ("extend" in added) return added.extend(withModules({}), session);
     return createModuleClient(added, { send: transactions.send, read: createRead(session, added) });
   }
 

@@ -34,6 +34,8 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
 export interface TransactionOptions extends OperationOptions {
   /** False lets each operation succeed or fail alone. Default: all succeed or none does. */
   readonly atomic?: boolean | undefined;
+  /** Signs with this nonce and not the next free one. Of all transactions with one sender and nonce, at most one is ever executed. */
+  readonly nonce?: number | undefined;
   /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (FE17). */
   readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;
   /** For extensions: the numbers of the assets that modules will take from the sender. Its cold money in them is revived first (CS14). */

@@ -24,6 +24,8 @@ export interface Payment extends OperationOptions {
   /** Opens the payee's account in this asset if it has none, for a deposit that you pay. To find out, the client shows a node who the
    *  payee is. With false it does not, and a payment to an account that is not open fails. Default: true. */
   readonly open?: boolean | undefined;
+  /** Your number for the payment, from 1 to 2^53 - 1, which statements show. Needs a chain with the module `statements`. */
+  readonly reference?: number | undefined;
 }
 
 export interface BalanceOptions extends ReadOptions {
@@ -66,6 +68,7 @@ const PAYMENT_KEYS = [
   "amount",
   "asset",
   "open",
+  "reference",
   "sealed",
   "padded",
   "prove",
@@ -81,20 +84,24 @@ export async function pay(context: PaymentContext, payment: Payment): Promise<Re
   const { session, transactions } = context;
   // A misspelt `asset` would otherwise mean the fee asset.
   checkKeys(payment, PAYMENT_KEYS, 'pay({ to, amount: "12.50", asset: "USD" })');
-  const { to: payee, amount, asset: name, open = true, ...options } = payment;
+  const { to: payee, amount, asset: name, open = true, reference, ...options } = payment;
   const to = idOf(payee, "to");
   if (session.signer === undefined) orThrow(fail("noAccount"), { what: "The payment was not sent", type: "notSent" });
   if (to === session.signer?.id) throw inputError("`to` is the paying account. Name another payee.");
+  if (reference !== undefined && !(Number.isSafeInteger(reference) && reference > 0))
+    throw inputError(`\`reference\` must be a whole number from 1 to 2^53 - 1, not ${show(reference)}.`);
   const { asset, units, text } = await beforeSending(amountOf(context, { amount, name }));
   if (units <= 0n || units >= UNITS_END)
     throw inputError(`\`amount\` must be above 0 and below 2^128 smallest units, not ${show(amount)}.`);
   const { signal } = options;
   const lookUp = () => readRpc(session, (rpc) => rpc.account({ account: to, asset }, { nonces: 0, signal }), { signal });
   const isOpening = open && (await beforeSending(lookUp())).available === undefined;
-  const operations = [...(isOpening ? [openAccount({ account: to, asset })] : []), transfer({ to, asset, amount: units })];
+  const operations = [...(isOpening ? [openAccount({ account: to, asset })] : []), transfer({ to, asset, amount: units, reference })];
   // Not linked, so that the transfer also succeeds if somebody else opens the account first.
   const result = await transactions.send(operations, { ...options, atomic: false });
-  return receiptOrThrow(result, { subject: `The payment of ${text} to ${to.slice(0, 8)}…`, resume: transactions.resume });
+  const isReferenceRefused = !result.ok && result.type === "executed" && result.reason === "reservedField";
+  const explained = isReferenceRefused ? { ...result, advice: "Only a chain with the module `statements` takes a reference." } : result;
+  return receiptOrThrow(explained, { subject: `The payment of ${text} to ${to.slice(0, 8)}…`, resume: transactions.resume });
 }
 
 /** A read that fails here means that nothing was sent. */

@@ -97,6 +97,8 @@ export function createTransactions(session: Session): Transactions {
       if (session.signer === undefined) return notSent(fail("noAccount"));
       if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
         return notSent(fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`));
+      if (options.nonce !== undefined && !(Number.isSafeInteger(options.nonce) && options.nonce >= 0))
+        return notSent(fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1."));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
       if (!encoded.ok) return notSent(encoded);
       const run = async () => submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
@@ -166,6 +168,7 @@ async function draftAt(
     fee: options.fee,
     feeCap: options.feeCap,
     nextNonce: options.nextNonce,
+    nonce: options.nonce,
   });
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };

@@ -6,11 +6,12 @@ import { TABLE_DEPTHS } from "../limits.ts";
 import type { HashBatch, NodeList } from "../tables/hash_batch.ts";
 import { compareKeys, KeyOrder } from "../tables/key_order.ts";
 import { RecordIndex } from "../tables/record_index.ts";
-import { ACCOUNT, ACCOUNT_FLAG_ISSUER, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
+import { ACCOUNT, ACCOUNT_FLAG_ISSUER, ACCOUNT_FLAG_WATCHED, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
 import { RecordTable, recordOffset } from "../tables/record_table.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { AMOUNT_WORDS, addAmount, copyWords, isAmountZero, isCovered, isSumInRange, subtractAmount } from "./amounts.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
+import type { MovementJournal } from "./movement_journal.ts";
 
 const ACTION_APPENDED = 1;
 const ACTION_TAKEN = 2;
@@ -42,6 +43,8 @@ export class AccountStore implements Undoable {
   debited: NodeList | undefined;
   /** MK21: by slot, the id of the first account that was closed there since the last root. The table's `before` has no ids. */
   readonly formerIds = new Map<number, Uint32Array>();
+  /** MK27: undefined on a chain without statements. */
+  journal: MovementJournal | undefined;
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
     this.table = new RecordTable({ depth: TABLE_DEPTHS.accounts, batch: options.batch, keepsBefore: true });
@@ -193,6 +196,7 @@ export class AccountStore implements Undoable {
   /** Moves an amount. The caller has checked funds and overflow, and asserts that this returns true (no carry). */
   move(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
     if (this.debited !== undefined) this.#noteDebit(this.debited, payer);
+    this.journal?.note(payer, payee, amount, from);
     return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && this.#add(payee, ACCOUNT.creditsPosted, amount, from);
   }
 
@@ -213,6 +217,10 @@ export class AccountStore implements Undoable {
 
   isIssuer(slot: number): boolean {
     return ((this.table.words(slot)[recordOffset(slot) + ACCOUNT.flags] as number) & ACCOUNT_FLAG_ISSUER) !== 0;
+  }
+
+  isWatched(slot: number): boolean {
+    return (this.table.word(slot, ACCOUNT.flags) & ACCOUNT_FLAG_WATCHED) !== 0;
   }
 
   /** Rebuilds the indexes of a loaded table. Returns false unless the links form one ascending chain over all open accounts. */

@@ -3,6 +3,7 @@
 
 import { assert } from "../../types/assert.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { accountKey, takesDeposits } from "../genesis_state.ts";
@@ -123,6 +124,7 @@ export class StorageExecutor {
     if (asset === this.#feeAsset && !isLast) return CODES.closesTooEarly;
     if (accounts.isIssuer(slot)) return CODES.issuerAccount;
     if (accounts.hasPending(slot)) return CODES.accountPending;
+    if (accounts.isWatched(slot)) return MODULE_CODES.vetoed;
     // The nonce window of an account that has sent stays for ever, and so does its half of the deposit.
     const deposit = asset === this.#feeAsset && accounts.senderOf(slot) === 0 ? ACCOUNT_AND_NONCES : ACCOUNT_ONLY;
     const depositor = accounts.depositorOf(slot);
@@ -144,6 +146,7 @@ export class StorageExecutor {
     const slot = accounts.find(this.#keyOf(PAYLOAD.sender, asset));
     if (slot === 0 || !accounts.isIssuer(slot)) return CODES.notIssuer;
     if (accounts.countIn(asset) > 1) return CODES.assetHeld;
+    if (accounts.isWatched(slot)) return MODULE_CODES.vetoed; // MK27
     const depositor = accounts.depositorOf(slot);
     accounts.close(slot);
     assets.close(asset);

@@ -4,6 +4,7 @@
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { Urgency } from "../../types/transactions/urgency.ts";
+import type { Movement } from "../bank/movement_journal.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
@@ -24,6 +25,8 @@ export interface ModuleState {
   readonly legacy?: LegacyState | undefined;
   /** MK25: it has an archive, finds `kernel` in its context, and may have `tenancy` among its handlers. */
   readonly isPrivileged?: boolean;
+  /** MK27: it finds `watching` in its context, and has `record` among its handlers. */
+  readonly recordsMovements?: boolean;
   /** MK29 to MK31: it finds `remote` in its context. */
   readonly actsForPeers?: boolean;
 }
@@ -86,6 +89,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly service?: unknown;
   /** MK25: ignored unless the module is privileged. */
   readonly tenancy?: Tenancy;
+  /** MK27: ignored unless the module records movements. It runs last in each block, and must not move money. */
+  readonly record?: (movements: readonly Movement[]) => void;
   /** MK18: by name, what a module with a legacy placement may call, such as the markets' `clearing`. */
   readonly callbacks?: Readonly<Record<string, object>>;
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,

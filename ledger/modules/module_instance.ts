@@ -3,6 +3,7 @@
 import { assert } from "../../types/assert.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { Movement } from "../bank/movement_journal.ts";
 import { idText } from "../tables/record_layout.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
@@ -51,6 +52,7 @@ export interface ModuleInstance {
   readonly beginBlock: Callable<BlockInfo, undefined> | undefined;
   readonly endBlock: Callable<BlockInfo, undefined> | undefined;
   readonly afterBlock: Callable<BlockInfo, undefined> | undefined;
+  readonly record: Callable<readonly Movement[], undefined> | undefined;
   readonly admit: Callable<PendingOperation, undefined> | undefined;
   readonly price: Callable<number, number> | undefined;
 }
@@ -62,7 +64,7 @@ export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "plann
 
 /** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
 export function instantiate(
-  { api, create, isPrivileged }: ModuleState,
+  { api, create, isPrivileged, recordsMovements }: ModuleState,
   stored: StoredModule,
   environment: Environment,
   services: Readonly<Record<string, unknown>>,
@@ -107,6 +109,7 @@ export function instantiate(
     beginBlock: hookOf("beginBlock", "write"),
     endBlock: hookOf("endBlock", "write"),
     afterBlock: handlers.afterBlock && callableOf(handlers, "afterBlock", "write", work.endBlock),
+    record: recordsMovements === true ? callableOf(handlers, "record", "write", work.callback) : undefined,
     admit: hookOf("admit", "read"),
     price: hookOf("price", "read"),
   };

@@ -13,6 +13,7 @@ import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { copyWords } from "../bank/amounts.ts";
+import { MovementJournal } from "../bank/movement_journal.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
@@ -59,6 +60,7 @@ export class ModuleRuntime implements DeclaredModules {
   readonly #byId = new Array<ModuleInstance | undefined>(MODULE_ID_MAX + 1).fill(undefined);
   #admits: readonly NonNullable<ModuleInstance["admit"]>[] = [];
   #prices: readonly NonNullable<ModuleInstance["price"]>[] = [];
+  #record: ModuleInstance["record"];
   #callees: readonly { readonly id: number; readonly name: string; readonly callee: Callee<unknown> }[] = [];
 
   constructor(state: LedgerState, reader: TransactionReader, feeAsset: number) {
@@ -118,6 +120,9 @@ export class ModuleRuntime implements DeclaredModules {
     this.#prices = instances.flatMap(({ price }) => price ?? []);
     this.hasAdmit = this.#admits.length > 0;
     this.tenancy = instances.find(({ tenancy }) => tenancy !== undefined)?.tenancy;
+    this.#record = instances.find(({ record }) => record !== undefined)?.record;
+    const { accounts, undo } = this.#state;
+    accounts.journal = this.#record && (accounts.journal ?? new MovementJournal(accounts.table, undo));
     this.#callees = instances.flatMap((instance) =>
       Object.keys(instance.callbacks).map((name) => ({
         id: instance.stored.api.id,
@@ -288,6 +293,8 @@ export class ModuleRuntime implements DeclaredModules {
   /** MK13: appends the block's events to their modules' histories. Returns what the result of the block says about declared modules. */
   finishBlock(): Pick<ExecutionResult, "moduleEvents" | "moduleFailures"> {
     if (this.#state.tree.record === undefined) return NOTHING;
+    // MK27: nothing moves money after this.
+    this.runHook(this.#record, this.#state.accounts.journal?.take() ?? []);
     const moduleEvents = this.environment.events.take();
     const moduleFailures = this.frame.takeFailures();
     for (const { stored } of this.#instances) {

@@ -30,6 +30,8 @@ export const ACCOUNT = {
 
 /** The issuer of the asset: may overdraw, which is how an asset is issued (L7). */
 export const ACCOUNT_FLAG_ISSUER = 1;
+/** Its movements are recorded, and it cannot be closed (MK27). */
+export const ACCOUNT_FLAG_WATCHED = 2;
 
 /** Nonce window of one sender: 256 bits, one for each nonce of [base, base + 256), at bit (nonce mod 256). */
 export const SENDER = { id: 0, base: 8, bitmap: 16 } as const;

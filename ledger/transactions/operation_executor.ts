@@ -72,10 +72,13 @@ export class OperationExecutor {
   /** Runs the operations of the transaction in the reader; one code for each slot. */
   run(context: BlockContext): Outcome {
     const { tenancy } = this.#runtime;
-    if (tenancy === undefined) return this.runAll(context);
-    tenancy.begin();
+    const { journal } = this.#state.accounts;
+    if (tenancy === undefined && journal === undefined) return this.runAll(context);
+    if (journal !== undefined) journal.running = this.#reader;
+    tenancy?.begin();
     const outcome = this.runAll(context);
-    tenancy.end(this.#reader);
+    tenancy?.end(this.#reader);
+    if (journal !== undefined) journal.running = undefined;
     return outcome;
   }
 
@@ -207,13 +210,15 @@ export class OperationExecutor {
   }
 
   #transfer(at: number): number {
-    if (this.#reader.hasIndex(at) || this.#reader.hasReference(at)) return CODES.reservedField;
+    const { accounts } = this.#state;
+    if (this.#reader.hasIndex(at) || (this.#reader.hasReference(at) && accounts.journal === undefined)) return CODES.reservedField;
     const payee = this.#findPayee(at);
     const code = this.#validateParties(at, payee);
     if (code !== CODES.ok) return code;
     const fundsCode = this.#validateFunds(at, payee);
     if (fundsCode !== CODES.ok) return fundsCode;
-    const isExact = this.#state.accounts.move(this.#payer, payee, this.#words, at + OPERATION.amount);
+    accounts.journal?.label("transfer", this.#reader, readInteger(this.#words, at + OPERATION.reference));
+    const isExact = accounts.move(this.#payer, payee, this.#words, at + OPERATION.amount);
     assert(isExact, "L7: a transfer in range does not carry");
     return CODES.ok;
   }
@@ -258,6 +263,7 @@ export class OperationExecutor {
     const payee = pendings.field(slot, PENDING.payeeSlot);
     const isReleased = accounts.release(payer, payee, record, pending);
     assert(isReleased, "L8: what is pending was reserved on both sides");
+    accounts.journal?.label("posted", this.#reader, 0);
     const isMoved = accounts.move(payer, payee, words, at + OPERATION.amount);
     assert(isMoved, "L7: what was reserved is in range");
     pendings.resolve(slot, PENDING_STATES.posted, { amount: words, at: at + OPERATION.amount });

@@ -207,7 +207,7 @@ export class TransactionExecutor {
     if (fee !== "ok") return fee;
     if (this.meter.isOn && !this.#reader.isSealed) this.#meterOpen(payee);
     if (payee !== this.#feeSlot) this.#burn();
-    const isExact = this.#state.accounts.move(this.#payer, payee, this.#fee, 0);
+    const isExact = this.#moveFee(payee, this.#fee);
     assert(isExact, "L7: a fee in range does not carry");
     return "ok";
   }
@@ -287,8 +287,14 @@ export class TransactionExecutor {
     writeInteger(this.#burnt, 0, fee - meter.floorCost);
     // If FEE_ACCOUNT is full, the sender keeps the surcharge.
     if (!accounts.canCredit(this.#feeSlot, this.#burnt, 0)) return;
-    const isExact = accounts.move(this.#payer, this.#feeSlot, this.#burnt, 0);
+    const isExact = this.#moveFee(this.#feeSlot, this.#burnt);
     assert(isExact, "L7: a part of a fee in range does not carry");
+  }
+
+  #moveFee(payee: number, amount: Uint32Array): boolean {
+    const { accounts } = this.#state;
+    accounts.journal?.label("fee", this.#reader, 0);
+    return accounts.move(this.#payer, payee, amount, 0);
   }
 
   #isSenderReserved(): boolean {
@@ -326,7 +332,7 @@ export class TransactionExecutor {
     const upwards = hundredfold + 99;
     writeInteger(this.#burnt, 0, (upwards - (upwards % 100)) / 100);
     if (!accounts.canCredit(this.#feeSlot, this.#burnt, 0)) return;
-    const isExact = accounts.move(this.#payer, this.#feeSlot, this.#burnt, 0) && subtractAmount(this.#fee, 0, this.#burnt, 0) === 0;
+    const isExact = this.#moveFee(this.#feeSlot, this.#burnt) && subtractAmount(this.#fee, 0, this.#burnt, 0) === 0;
     assert(isExact, "L25: a part of a fee is no more than the fee");
   }
 

@@ -12,6 +12,7 @@ import { tableReaderOf } from "../modules/module_table.ts";
 import type { StoredModule } from "../modules/module_tree.ts";
 import { remoteAccessOf } from "../modules/remote_access.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
+import { watchAccessOf } from "../modules/watch_access.ts";
 import { findKnown } from "./known_modules.ts";
 import { canFollow } from "./plan_acceptance.ts";
 
@@ -125,7 +126,11 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   return instances;
 }
 
-function servicesOf({ api, archive }: StoredModule, earlier: readonly ModuleInstance[], parts: ActivationParts): Record<string, unknown> {
+function servicesOf(
+  { api, archive, planned }: StoredModule,
+  earlier: readonly ModuleInstance[],
+  parts: ActivationParts,
+): Record<string, unknown> {
   const { state, dispatch } = parts;
   const entries = api.needs.map(({ id, name, legacy }) => {
     const instance = earlier.find(({ stored }) => stored.api.id === id);
@@ -136,6 +141,7 @@ function servicesOf({ api, archive }: StoredModule, earlier: readonly ModuleInst
     return [name, service];
   });
   if (archive !== undefined) entries.push(["kernel", kernelAccessOf(archive, parts)]);
+  if (knownOf(planned, state).recordsMovements === true) entries.push(["watching", watchAccessOf(state)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

@@ -144,7 +144,7 @@ export function integerOf(
 ): number {
   const { name, min, max, fallback } = range;
   if (text === undefined) return fallback;
-  const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
+  const value = /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw usage(`${name} must be a whole number from ${min} to ${max}, not ${JSON.stringify(text)}`);
 }

@@ -47,6 +47,12 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly entries?: number | undefined;
   /** Blobs of 1 MiB in each second. Needs `@typeberry/native`. */
   readonly blobs?: number | undefined;
+  /** A watched account with payments, which is reconciled with an outside book at the end. Defaults to false. */
+  readonly reconcile?: boolean | undefined;
+  /** So many breaks are planted between the two books. */
+  readonly breaks?: number | undefined;
+  /** The entries of each book. Defaults to 10,000. */
+  readonly bookEntries?: number | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

@@ -8,12 +8,14 @@ import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
+import { integerOf } from "../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 
 interface PayOptions extends TrustChoice, SignerChoice, JsonChoice {
   readonly to: string;
   readonly amount?: string;
   readonly asset?: string;
+  readonly reference?: string;
   readonly open?: true;
   readonly sealed?: true;
   readonly prove?: true;
@@ -31,6 +33,7 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--asset <asset>", "in place of the argument: a symbol or a number")
     .option("--seed-file <file>", "the payer: a file of `sealstone keys`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
     .addOption(fromOption())
+    .option("--reference <number>", "your number for the payment, below 2^53; needs a chain with the module statements")
     .option("--open", "open the payee's account in this asset if it has none; you pay the deposit")
     .option("--sealed", "encrypt the payment, so that nobody can read it before its position is final")
     .option("--prove", "wait a few more blocks, until the validators have certified the result");
@@ -47,6 +50,7 @@ async function pay(
   if (words.asset !== undefined && options.asset !== undefined)
     throw usageFailure("name the asset once: after the amount, or with --asset");
   const asset = words.asset ?? options.asset;
+  const reference = integerOf(options.reference, { name: "--reference", min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 0 }) || undefined;
   const to = await resolveAccount(options.to, { name: "--to", node: options.node });
   const client = clientOf(options, await readSigner(options));
   const what =
@@ -55,7 +59,7 @@ async function pay(
       : `${amount} smallest units of ${asset === undefined ? "the fee asset" : asset.replace(/^\d+$/, "asset $&")}`;
   // Scripts rely on these defaults, and on the fee, which padding would raise.
   const { open = false, sealed = false, prove = false } = options;
-  const { receipt, error } = await executed(client.pay({ to, amount, asset, open, sealed, prove, padded: false }), {
+  const { receipt, error } = await executed(client.pay({ to, amount, asset, reference, open, sealed, prove, padded: false }), {
     rejected: "liveness",
   });
   const text = `${error === undefined ? "Paid" : "Failed to pay"} ${what} to ${to}\n${describeReceipt(receipt)}`;

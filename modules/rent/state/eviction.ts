@@ -38,6 +38,7 @@ export function createEvictable(kernel: KernelAccess, leases: Leases): (slot: nu
   const pinnedAssets = new Map<number, boolean>();
   return (slot) => {
     if (leases.lapseDayOf(slot) > today || accounts.isIssuer(slot) || accounts.hasPending(slot)) return false;
+    if (accounts.isWatched(slot)) return false;
     if (firstWords.has(table.word(slot, ACCOUNT.id)) && pinned.has(idText(table.words(slot), recordOffset(slot)))) return false;
     const asset = accounts.assetOf(slot);
     if (!pinnedAssets.has(asset)) pinnedAssets.set(asset, kernel.isAssetPinned(asset));

@@ -39,6 +39,8 @@ export interface KnownBook {
   readonly entries: readonly Entry[];
   readonly opening?: bigint | undefined;
   readonly closing?: bigint | undefined;
+  /** What the balances have changed by, beyond the sum of the entries. */
+  readonly unlisted?: bigint | undefined;
   /** The book holds every entry from this time on. Undefined if it holds the account's whole history. */
   readonly fromMs?: number | undefined;
   /** The book holds every entry up to this time. */

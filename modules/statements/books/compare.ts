@@ -17,8 +17,9 @@ export interface Difference {
 }
 
 export interface Comparison {
-  /** `unknown` if a book is; then nothing is compared. Differences of `timing` alone leave it `reconciled`. */
-  readonly status: "reconciled" | "breaks" | "unknown";
+  /** `unknown` if a book is; then nothing is compared. `inconclusive` if no entry is matched and none is a break. Otherwise
+   *  differences of `timing` alone leave it `reconciled`. */
+  readonly status: "reconciled" | "breaks" | "inconclusive" | "unknown";
   readonly books: Sides<Book>;
   readonly graceMs: number;
   /** The number of pairs that agree. */
@@ -68,7 +69,7 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
   breaks.sort((a, b) => timeOf(a) - timeOf(b));
   const ordered = BREAK_CLASSES.flatMap((name) => breaks.filter((each) => each.class === name));
   return {
-    status: breaks.length > 0 ? "breaks" : "reconciled",
+    status: breaks.length > 0 ? "breaks" : agreeing.length > 0 ? "reconciled" : "inconclusive",
     books,
     graceMs,
     matched: agreeing.length,
@@ -80,8 +81,8 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
 }
 
 /** Those that the reader found say where the book goes wrong, so the closing balance is not reported beside them. */
-function discrepanciesOf({ entries, opening, closing, discrepancies = [] }: KnownBook): readonly Discrepancy[] {
+function discrepanciesOf({ entries, opening, closing, unlisted = 0n, discrepancies = [] }: KnownBook): readonly Discrepancy[] {
   if (discrepancies.length > 0 || opening === undefined || closing === undefined) return discrepancies;
-  const computed = opening + sumOf(entries);
+  const computed = opening + sumOf(entries) + unlisted;
   return computed === closing ? [] : [{ what: "the closing balance", stated: closing, computed }];
 }

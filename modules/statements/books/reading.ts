@@ -16,6 +16,8 @@ export interface ReadOptions {
   readonly statementAccount?: string | undefined;
   /** As "amount=Betrag,time=Valuta". */
   readonly columns?: string | undefined;
+  /** The statuses that count, as "paid,sent". Default: the usual words. */
+  readonly booked?: string | undefined;
   readonly decimalMark?: DecimalMark | undefined;
   readonly dateOrder?: DateOrder | undefined;
   /** Of the times that name no zone. */

@@ -1,6 +1,7 @@
 /** BR27 Turns the rows of a CSV statement or of a view into entries and balances. A row that cannot be read stops the whole book, because
  *  a row that is left out would be reported as a break. */
 
+import { InputError } from "../../../types/assets/units.ts";
 import { isMissing } from "../../oracles/prices/cells.ts";
 import type { Entry } from "./book.ts";
 import type { Columns, Role } from "./columns.ts";
@@ -33,6 +34,8 @@ export interface Table {
 type Cell = (row: Row, role: Role) => Value;
 
 const NOT_BOOKED = /^(pending|pdng|vorgemerkt|umsatz vorgemerkt|scheduled|declined|rejected|failed|cancell?ed|reverted|void(ed)?)$/i;
+const BOOKED =
+  /^(book|booked|gebucht|umsatz gebucht|posted|cleared|settled|complete|completed|executed|reconciled|paid|succeeded|success(ful)?|ok)$/i;
 const DEBIT = /^(d|dr|db|dbit|debit|s|soll|af|out|outgoing|withdrawal|-)$/i;
 const CREDIT = /^(c|cr|crdt|credit|h|haben|bij|in|incoming|deposit|\+)$/i;
 const CURRENCY_SIGNS: ReadonlyMap<string, string> = new Map([
@@ -49,7 +52,7 @@ export function readTable(table: Table, options: ReadOptions): Omit<BookContent,
     const isNeeded = role === "time" || role === "amount" || role === "direction";
     return { text: !isNeeded && isMissing(text) ? "" : text, position };
   };
-  const booked = table.rows.filter((row) => !NOT_BOOKED.test(cell(row, "status").text));
+  const booked = bookedOf(table, cell, options);
   const rows = chosenOf(booked, options, (row) => {
     const currency = cell(row, "currency").text.toUpperCase();
     return { account: cell(row, "account").text, currencies: currency === "" ? [] : [CURRENCY_SIGNS.get(currency) ?? currency] };
@@ -83,6 +86,24 @@ export function readTable(table: Table, options: ReadOptions): Omit<BookContent,
       ...(columns.reference === undefined ? ["No column holds references, so entries are matched by amount."] : []),
     ],
   };
+}
+
+/** A row that counts by mistake is `missing`, and a repair would pay it. So a status that is not known stops the book. */
+function bookedOf({ rows, columns }: Table, cell: Cell, options: ReadOptions): readonly Row[] {
+  if (options.booked !== undefined) {
+    if (columns.status === undefined) throw new InputError("it has no status column for --booked; name one with --columns status=NAME");
+    const words = new Set(options.booked.split(",").map((word) => word.trim().toLowerCase()));
+    return rows.filter((row) => words.has(cell(row, "status").text.toLowerCase()));
+  }
+  // Some banks mark only the rows that are not booked, and some only those that are.
+  const isBlankBooked = !rows.some((row) => BOOKED.test(cell(row, "status").text));
+  return rows.filter((row) => {
+    const { text, position } = cell(row, "status");
+    if (NOT_BOOKED.test(text)) return false;
+    if (BOOKED.test(text) || (text === "" && isBlankBooked)) return true;
+    const advice = "list those that mean booked with --booked WORD,WORD, or ignore the column with --columns status=";
+    throw valueError({ text, position }, `is no status that is known here; ${advice}`);
+  });
 }
 
 function entryOf(row: Row, cell: Cell, figures: Pick<Entry, "amount" | "timeMs" | "isWholeDay">): Entry {

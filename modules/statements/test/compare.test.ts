@@ -9,8 +9,8 @@ import { fc } from "../../../test/support/seeded.ts";
 import { parseCsv } from "../../oracles/prices/csv.ts";
 import { DAY_MS, sumOf } from "../books/book.ts";
 import { compare } from "../books/compare.ts";
-import { checkReportPath, reportOf, reportText, writeReport } from "../commands/books/report.ts";
-import { reportCsv, reportHtml } from "../commands/books/report_formats.ts";
+import { checkReportPath, reportOf, writeReport } from "../commands/books/report.ts";
+import { reportCsv, reportHtml, reportText } from "../commands/books/report_formats.ts";
 import { bookOf, EUR, partyOf, START_MS } from "./books.ts";
 
 const graceMs = 60_000;

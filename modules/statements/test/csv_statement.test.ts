@@ -45,6 +45,8 @@ t.test("BR27: statements as banks and spreadsheets save them give the entries of
     ['"Booking\nDate",Amount,Ref\n2026-01-05,−1234.5,7\n2026-01-13,20,\n'],
     ["When,Net,Amount,Ticket\n2026-01-05,-1234.5,1,7\n2026-01-13,20,1,\n", { columns: "time=When, amount=net,reference=Ticket" }],
     ["date,amount,ref\n2026-01-05,1234.5,7\n2026-01-13,-20,\n", { opposite: true }],
+    ["date,amount,ref,status\n2026-01-05,-1234.5,7,Sent\n2026-01-06,1,,held\n2026-01-13,20,,in\n", { booked: "sent, in" }],
+    ["date,amount,ref,status\n2026-01-05,-1234.5,7,\n2026-01-06,1,,pending\n2026-01-13,20,,\n"],
   ];
   for (const [content, flags] of forms)
     t.strictSame(figuresOf(await read(content, flags)), FIGURES, JSON.stringify(`${content}`.slice(0, 50)));
@@ -79,6 +81,8 @@ t.test("BR27: what has two readings or none makes the book unknown, with the lin
     ["date,amount,Amount\n2026-01-05,1,2", /may each be the amount/],
     ["date,net\n2026-01-05,1", /--columns amount=NAME; its columns are "date", "net"/],
     ["date,debit,inflow\n2026-01-05,1,", /--columns credit=NAME/],
+    ["date,amount,status\n2026-01-05,1,booked\n2026-01-05,1,on hold", /line 3: "on hold" is no status.*--booked/],
+    ["date,amount,status\n2026-01-05,1,cleared\n2026-01-05,1,", /line 3: "" is no status/],
     ["2026-01-05,1", /no header/],
     ["", /empty/],
     ["PK\x03\x04", /workbook/],

@@ -13,6 +13,7 @@ export interface BookFlags {
   readonly currency?: string | undefined;
   readonly statementAccount?: string | undefined;
   readonly columns?: string | undefined;
+  readonly booked?: string | undefined;
   readonly decimalMark?: "point" | "comma" | undefined;
   readonly dateOrder?: "dmy" | "mdy" | undefined;
   readonly encoding?: string | undefined;
@@ -21,6 +22,21 @@ export interface BookFlags {
   readonly from?: string | undefined;
   readonly cutOff?: string | undefined;
 }
+
+export const BOOK_FLAG_NAMES = [
+  "database",
+  "currency",
+  "statementAccount",
+  "columns",
+  "booked",
+  "decimalMark",
+  "dateOrder",
+  "encoding",
+  "utcOffset",
+  "opposite",
+  "from",
+  "cutOff",
+] as const satisfies (keyof BookFlags)[];
 
 export interface BookOptions extends ReadOptions {
   readonly encoding: string | undefined;
@@ -34,6 +50,7 @@ export const addBookOptions = (command: Command): Command =>
     .option("--currency <code>", "the book's currency that stands for the asset; default: the asset's symbol")
     .option("--statement-account <id>", "the IBAN or number of the account, if the statement has several")
     .option("--columns <list>", "what columns of other names mean, such as time=Valuta,amount=Net")
+    .option("--booked <words>", "the words of a status column that mean booked, such as paid,sent; other rows are left out")
     .addOption(new Option("--decimal-mark <mark>", "what stands before the decimals in a CSV file").choices(["point", "comma"]))
     .addOption(new Option("--date-order <order>", "whether 01/02/2026 begins with the day or the month").choices(["dmy", "mdy"]))
     .option("--encoding <name>", "the encoding of a file that is not in Unicode, such as windows-1250")
@@ -44,7 +61,7 @@ export const addBookOptions = (command: Command): Command =>
 
 /** Throws CommandFailure "usage". */
 export function bookOptionsOf(flags: BookFlags & { readonly asset: BookAsset }): BookOptions {
-  const { asset, currency, statementAccount, columns, encoding } = flags;
+  const { asset, currency, statementAccount, columns, booked, encoding } = flags;
   const offsetMs = offsetMsOf(flags.utcOffset ?? "+00");
   const [fromMs, cutOffMs] = (["from", "cutOff"] as const).map((name) => {
     const text = flags[name];
@@ -63,7 +80,7 @@ export function bookOptionsOf(flags: BookFlags & { readonly asset: BookAsset }):
   }
   const decimalMark = flags.decimalMark && ({ point: ".", comma: "," } as const)[flags.decimalMark];
   const dateOrder = flags.dateOrder && ({ dmy: "dayFirst", mdy: "monthFirst" } as const)[flags.dateOrder];
-  return { asset, currency, statementAccount, columns, encoding, decimalMark, dateOrder, offsetMs, fromMs, cutOffMs };
+  return { asset, currency, statementAccount, columns, booked, encoding, decimalMark, dateOrder, offsetMs, fromMs, cutOffMs };
 }
 
 function offsetMsOf(text: string): number {

@@ -9,7 +9,6 @@ import type { Report } from "./report_data.ts";
 import { reportCsv, reportHtml, reportJson, reportText } from "./report_formats.ts";
 
 export { type Report, reportOf } from "./report_data.ts";
-export { reportText };
 
 const FORMATS: Readonly<Record<string, (report: Report) => string>> = {
   ".html": reportHtml,

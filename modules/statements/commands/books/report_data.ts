@@ -48,7 +48,7 @@ export interface Report {
   readonly asset: string;
   readonly grace: string;
   readonly books: Sides<ReportedBook>;
-  readonly counts: Readonly<Record<BreakClass | "matched" | "timing" | "reversed" | "earlier", number>>;
+  readonly counts: Readonly<Record<BreakClass | "matched" | "timing" | "reversed" | "earlier" | "repaired", number>>;
   /** Breaks first. */
   readonly differences: readonly ReportedDifference[];
   /** The number of differences beyond `DIFFERENCES_MAX`. They are counted, but not listed. */
@@ -60,6 +60,8 @@ export interface ReportContext {
   readonly asset: BookAsset;
   /** For outside entries, such as "paid at height 12". */
   readonly repairs?: ReadonlyMap<Entry, string> | undefined;
+  /** The number of repairs that this run has paid. */
+  readonly repaired?: number | undefined;
 }
 
 const DIFFERENCES_MAX = 200_000;
@@ -72,7 +74,14 @@ export function reportOf(comparison: Comparison, context: ReportContext): Report
   const { status, matched, reversed, earlier, breaks, timing } = comparison;
   const byClass = Object.fromEntries(BREAK_CLASSES.map((name) => [name, breaks.filter((each) => each.class === name).length]));
   const classes = byClass as Record<BreakClass, number>;
-  const counts = { matched, ...classes, timing: timing.length, reversed, earlier: earlier.chain + earlier.outside };
+  const counts = {
+    matched,
+    ...classes,
+    timing: timing.length,
+    reversed,
+    earlier: earlier.chain + earlier.outside,
+    repaired: context.repaired ?? 0,
+  };
   const all = [...breaks, ...timing];
   return {
     status,
@@ -100,11 +109,13 @@ function summaryOf({ status, books, breaks }: Comparison, counts: Report["counts
     return `Nothing was compared: ${unknown.map((side) => `${BOOK_NAMES[side]} is unknown`).join(", and ")}.`;
   }
   const classes = BREAK_CLASSES.filter((name) => counts[name] > 0).map((name) => `${counts[name]} ${name}`);
+  const verdict = status === "inconclusive" ? "Inconclusive, since no entry could be compared" : "No breaks";
   return `${[
-    breaks.length === 0 ? "No breaks" : `${plural(breaks.length, "break")} (${classes.join(", ")})`,
+    breaks.length === 0 ? verdict : `${plural(breaks.length, "break")} (${classes.join(", ")})`,
     `${counts.matched} matched`,
     ...(counts.timing > 0 ? [`${counts.timing} timing`] : []),
     ...(counts.earlier > 0 ? [`${counts.earlier} not compared`] : []),
+    ...(counts.repaired > 0 ? [`${counts.repaired} repaired`] : []),
   ].join(", ")}.`;
 }
 

@@ -34,7 +34,7 @@ function restOf({ differences, omitted }: Report, shown: number, hint: string): 
   return rest > 0 ? [`${plural(rest, "more difference is", "more differences are")} not shown; ${hint}.`] : [];
 }
 
-/** Without a final line feed. The summary is last, where a long report leaves it in sight. */
+/** The report for a terminal, without a final line feed. The summary is last, where a long report leaves it in sight. */
 export function reportText(report: Report): string {
   const tableOf = (rows: readonly string[][], right: number[]): string =>
     formatTable(

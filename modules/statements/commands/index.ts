@@ -1,0 +1,19 @@
+/** The commands of statements. */
+
+import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { addReconcile } from "./reconcile.ts";
+import { addStatement } from "./statement.ts";
+
+export const commands: ModuleCommands = {
+  add(program, ending) {
+    addStatement(program);
+    addReconcile(program, ending);
+  },
+  examples: {
+    statement: ["statement watch --asset USD --from 1", "statement show 1 --asset USD"],
+    reconcile: [
+      "reconcile --account 1 --with statement.csv --report breaks.html",
+      "reconcile --account 1 --with pg:payouts --watch --repair --daily-limit 5000 --seed-file float.seed",
+    ],
+  },
+};

@@ -1,0 +1,35 @@
+/** The part of statements in a testnet: a watched account that pays, and is reconciled with an outside book at the end. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+
+export interface ReconcileSettings {
+  readonly count: number;
+  readonly breaks: number;
+}
+
+const [ENTRIES_DEFAULT, ENTRIES_MAX] = [10_000, 200_000];
+
+export const testnet: ModuleTestnet<ReconcileSettings> = {
+  options: {
+    reconcile: { type: "boolean", about: "a watched account pays, and is compared with an outside book at the end" },
+    breaks: { type: "string", value: "N", about: "differences that are planted between the two books (0)" },
+    "book-entries": { type: "string", value: "N", about: `entries of each book, up to ${ENTRIES_MAX} (${ENTRIES_DEFAULT})` },
+  },
+  help: { example: "sealstone testnet --reconcile --breaks 60 --duration 10  # finds planted breaks among 10,000 payments" },
+  parameters: { watchDeposit: 1_000_000n },
+  plan(values, { application }) {
+    const [entries, planted] = [values["book-entries"], values.breaks] as (string | undefined)[];
+    const count = integerOf(entries, { name: "--book-entries", min: 1, max: ENTRIES_MAX, fallback: ENTRIES_DEFAULT });
+    const breaks = integerOf(planted, { name: "--breaks", min: 0, max: count, fallback: 0 });
+    if (values.reconcile !== true && (entries ?? planted) !== undefined) throw usageFailure("--breaks and --book-entries need --reconcile");
+    if (values.reconcile !== true) return undefined;
+    if (application === "null") throw usageFailure("--reconcile needs --application ledger: the null application has no modules");
+    if (values["no-receipts"] === true)
+      throw usageFailure("--no-receipts goes without --reconcile: a chain with modules always certifies results");
+    const traffic = `${count} payments of a watched account`;
+    return { settings: { count, breaks }, accounts: 3, extraAssets: 0, activates: true, offOption: "no --reconcile", traffic };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startPayments(settings, context),
+};

@@ -1,0 +1,82 @@
+/** The handlers of statements. BR14 each movement of a watched account is an event. BR18 watching begins at once and ends with its block.
+ *  BR19 the events of an account form a hash chain, whose head is in the state. */
+
+import { digestOfMovement } from "../../../crypto/movement_digest.ts";
+import type { Movement } from "../../../ledger/bank/movement_journal.ts";
+import { decoded, type Handlers, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
+import type { WatchAccess } from "../../../ledger/modules/watch_access.ts";
+import { type Head, LISTED_MAX, ZERO_HASH } from "../../../types/statements/statements.ts";
+import { statements } from "../api.ts";
+
+type Context = ModuleContext<typeof statements> & { readonly watching: WatchAccess };
+
+export const state: ModuleState = { ...implement(statements, create), recordsMovements: true };
+
+function create(context: Context): Handlers<typeof statements> {
+  const { tables, bank, block, sender, parameters, watching, emit } = context;
+  return {
+    record(movements) {
+      for (const movement of movements) append(context, movement);
+      endWatching(context);
+    },
+    operations: {
+      watch: decoded(context, "watch", ({ asset }) => {
+        const key = { account: sender.id, asset };
+        if (tables.watched.has(key)) return "alreadyWatched";
+        bank.take({ amount: parameters.watchDeposit });
+        const totals = watching.totalsOf(key);
+        if (totals === undefined) return "accountNotOpen";
+        tables.watched.put(key, {
+          deposit: parameters.watchDeposit,
+          sinceMs: block.timeMs,
+          count: 0,
+          lastMs: 0,
+          digest: ZERO_HASH,
+          ...totals,
+        });
+        watching.mark({ ...key, isWatched: true });
+        emit.watchBegan({ ...key, ...totals });
+        return "ok";
+      }),
+      unwatch: decoded(context, "unwatch", ({ asset }) => {
+        const key = { account: sender.id, asset };
+        const head = tables.watched.get(key);
+        if (head === undefined || tables.endings.has(key)) return "notWatched";
+        bank.pay({ to: sender.id, amount: head.deposit });
+        tables.endings.put(key, {});
+        return "ok";
+      }),
+    },
+    queries: {
+      status: () => ({ watchDeposit: parameters.watchDeposit, count: tables.watched.count }),
+      accounts: (from) => ({
+        accounts: tables.watched.list({ limit: LISTED_MAX, from }).entries.map(({ key, value }) => ({ ...key, ...value })),
+      }),
+    },
+  };
+}
+
+function append({ tables, block, emit }: Context, movement: Movement): void {
+  const { account, asset, amount, isCredit, transaction = ZERO_HASH } = movement;
+  const head = tables.watched.get({ account, asset }) as Head;
+  const position = { sequence: head.count + 1, height: block.height, timeMs: block.timeMs };
+  const event = { ...movement, ...position, transaction, previous: head.digest, previousMs: head.lastMs };
+  emit.moved(event);
+  const totals = isCredit ? { credits: head.credits + amount } : { debits: head.debits + amount };
+  tables.watched.put(
+    { account, asset },
+    { ...head, ...totals, count: event.sequence, lastMs: event.timeMs, digest: digestOfMovement(event) },
+  );
+}
+
+function endWatching({ tables, watching, emit }: Context): void {
+  while (tables.endings.count > 0) {
+    for (const { key } of tables.endings.list({ limit: LISTED_MAX }).entries) {
+      const { debits, credits } = tables.watched.get(key) as Head;
+      tables.endings.delete(key);
+      tables.watched.delete(key);
+      watching.mark({ ...key, isWatched: false });
+      emit.watchEnded({ ...key, debits, credits });
+    }
+  }
+}
