@@ -85,6 +85,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/namespaces/test/follow.test.ts",
   "modules/settlement/test/cluster.test.ts",
   "modules/settlement/test/crash.test.ts",
+  "modules/shards/test/cluster.test.ts",
+  "modules/shards/test/random.test.ts",
   "test/node/network/older_peers.test.ts",
   "test/node/operator/operator_files.test.ts",
   "test/node/operator/validator_process.test.ts",

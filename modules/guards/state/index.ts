@@ -26,8 +26,8 @@ export const state = implement(guards, (context: GuardsContext) => ({
   queries: createQueries(context),
   callbacks: { fillListener: new GuardsListener(context) },
   activate() {
-    // SH13: the guards would not see its fills.
-    context.markets.shards.requireOnHub(() => true);
+    // SH13
+    if (context.markets.shards.hasMarketsAway()) throw new Error("guards: they see only the hub's fills, so move all markets there first");
     const { pauseSeconds, sealedSeconds, changeSeconds, lossUnitsMin } = context.parameters;
     if (
       Math.min(pauseSeconds, changeSeconds, lossUnitsMin) < 1 ||

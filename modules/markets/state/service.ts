@@ -208,6 +208,7 @@ export interface ShardsService {
   grainsAway(asset: number): number;
   /** Aborts the call with `otherShard` if one of the markets that it means is on another shard. */
   requireOnHub(isMeant: (market: Pick<Market, "market" | "base">) => boolean): void;
+  hasMarketsAway(): boolean;
   /** Whether the markets have a fill listener (X120). */
   isGuarded(): boolean;
   isMarketPinned(market: number): boolean;

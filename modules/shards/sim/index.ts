@@ -4,6 +4,7 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { shards } from "../api.ts";
 import { createFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
 import { actorsOf, parametersOf, startShardsTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -12,4 +13,5 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, shards.name) ? { spenders: actorsOf(keys) } : undefined),
   startTraffic: (context) => (namesModule(context.scenario, shards.name) ? startShardsTraffic(context) : undefined),
   createFollower,
+  mutants: MUTANTS,
 };

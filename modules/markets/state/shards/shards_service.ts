@@ -44,6 +44,7 @@ export function createShardsService(parts: Parts): ShardsService {
         if (isAway && isMeant({ market, base: markets.get(market, MARKET.base) })) declared.frame.abort(CODES.otherShard);
       }
     },
+    hasMarketsAway: () => Array.from({ length: markets.count }, (_, index) => markets.get(index + 1, MARKET.away)).some(Boolean),
     isGuarded: () => declared.calleeOf(LISTENER) !== undefined,
     isAssetPinned,
     isMarketPinned: (market) =>

@@ -1,0 +1,55 @@
+/** Planted bugs of shards. Each names the test that must find it. The random test finds its bugs by the model's invariants. */
+
+import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+
+const RANDOM = { class: "shards", test: "modules/shards/test/random.test.ts" } as const;
+const RULES = { class: "shards", test: "modules/shards/test/rules.test.ts" } as const;
+const FOLDER = "modules/markets/state/shards";
+
+export const MUTANTS: readonly Mutant[] = [
+  {
+    ...RANDOM,
+    file: `${FOLDER}/exchange.ts`,
+    name: "shards-merged-as-they-finish",
+    rule: "SH3",
+    find: "    if (move !== undefined) {",
+    replace: "    this.events.sort((left, right) => left.length - right.length);\n    if (move !== undefined) {",
+    what: "The events of the shard with the least work, which finishes first, come first.",
+  },
+  {
+    ...RULES,
+    file: `${FOLDER}/moving.ts`,
+    name: "orders-move-by-slot",
+    rule: "SH5",
+    find: "placeOf(left) - placeOf(right)",
+    replace: "left - right",
+    what: "Moved orders enter the target's book in the order of their slots.",
+  },
+  {
+    ...RULES,
+    file: `${FOLDER}/shard_books.ts`,
+    name: "failed-chain-keeps-transfer",
+    rule: "SH4",
+    find: "      this.#credits.length = creditsBefore;\n",
+    replace: "",
+    what: "A transfer in a linked chain that fails on its shard is credited all the same.",
+  },
+  {
+    ...RULES,
+    file: `${FOLDER}/hub.ts`,
+    name: "closes-with-money-on-the-way",
+    rule: "SH4",
+    find: " || this.queues.isAwaited(subaccount)",
+    replace: "",
+    what: "A subaccount can be closed in the block in which money is sent to it.",
+  },
+  {
+    ...RULES,
+    file: "ledger/fees/fee_meter.ts",
+    name: "all-shards-raise-prices",
+    rule: "SH14",
+    find: "Math.max(onHub, ...this.#shardGas)",
+    replace: "this.#counts.gas",
+    what: "The gas of all shards together raises prices, so a move adds no capacity.",
+  },
+];

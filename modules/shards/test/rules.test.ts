@@ -1,0 +1,249 @@
+/** The rules of shards, one by one. The model checks every block of every test. */
+
+import t from "tap";
+import { validatorsOf } from "../../../client/genesis.ts";
+import * as market from "../../../client/market_operations.ts";
+import { verifyHoldings, verifyOpenOrder } from "../../../client/market_proof.ts";
+import { linked } from "../../../client/operations.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
+import { orderProofCodec, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
+import { encodeReporters } from "../../../types/oracles/feeds.ts";
+import { bytesOfChunk } from "../../../types/sync/chunk.ts";
+import { encodeKeys } from "../../../types/venue/announcement.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
+import { state as feesState } from "../../fees/state/index.ts";
+import { PARAMETERS as GUARDS } from "../../guards/sim/traffic.ts";
+import { state as guardsState } from "../../guards/state/index.ts";
+import { state as marginState } from "../../margin/state/index.ts";
+import { frozenMarketsOf } from "../../markets/state/index.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as oraclesState } from "../../oracles/state/index.ts";
+import { state as settlementState } from "../../settlement/state/index.ts";
+import { state as venueState } from "../../venue/state/index.ts";
+import { shards } from "../api.ts";
+import { ACME, account, buy, GOLD, GRAINS, lazyThreads, move, openWorld, PARAMETERS, sell, send, USD } from "./world.ts";
+
+const DERIVATIVES = [
+  { state: venueState, parameters: { keys: encodeKeys([account("venue")]), threshold: 1, guardian: account("agent"), delayMs: 0 } },
+  { state: oraclesState, parameters: { reporters: encodeReporters(["ann", "bob", "cat"].map(account).sort()), feeds: "" } },
+  { state: marginState, parameters: { contracts: "", takerPpm: 0, makerPpm: 0, rebatePpm: 0 } },
+];
+const FAILED = "linkedOperationFailed";
+
+/** Market 1 is on shard 1, where everybody has money. */
+function openSplit(options) {
+  const world = openWorld(options);
+  world.moveNow(1, 1);
+  world.fund(1);
+  return world;
+}
+
+t.test("SH1: a plan activates shards and raises their number, and cannot lower it", async (t) => {
+  const world = openWorld({ parameters: null, hasTwin: true });
+  const plan = (count) => world.upgrade(plannedModuleOf(shards, { ...PARAMETERS, count }));
+  t.equal(world.ledger.snapshot().manifest[0], 4);
+  t.ok(plan(2));
+  t.strictSame(world.run("ann", send(0, 1, USD, 5), send(0, 2, USD, 5)), ["ok", "shardNotFound"]);
+  t.strictSame([plan(17), plan(1), plan(16)], [false, false, true]);
+  world.must(["ann", send(1, 15, USD, 2)]);
+  t.strictSame([world.holds("ann", 1, USD), world.holds("ann", 15, USD), world.ledger.snapshot().manifest[0]], [[3, 0], [2, 0], 5]);
+});
+
+t.test("SH2, MK35: the shard supplies the codes, links hold within a shard, and none spans two", async (t) => {
+  const world = openSplit();
+  t.strictSame(world.run("ann", sell(1, 1), sell(1, 1), sell(2, 1), sell(1, 2, { subaccount: 1 })), [
+    "ok",
+    "orderExists",
+    "ok",
+    "freeTooLow",
+  ]);
+  t.strictSame(world.run("ann", linked([send(1, 0, USD, 7), sell(1, 2), sell(1, 1)])), [FAILED, FAILED, "orderExists"]);
+  t.strictSame(world.run("ann", linked([sell(1, 3), sell(2, 3)]), sell(1, 4)), [FAILED, "otherShard", "ok"]);
+  t.strictSame(world.run("ann", linked([market.cancelAllOrders(), sell(2, 5, { size: 0 })])), [FAILED, "sizeZero"]);
+  t.strictSame(
+    world.ordersOf("ann").map(({ id }) => id),
+    [1, 1, 4],
+  );
+  world.must(["ann", market.cancelAllOrders()]);
+  t.strictSame(world.ordersOf("ann"), []);
+});
+
+t.test("SH2: a group cannot leave the hub, and a dry run leaves nothing behind", async (t) => {
+  const world = openSplit({ hasTwin: true });
+  const group = (isAllOrNone, ...operations) => ({ isAllOrNone, transactions: [world.parse(["ann", ...operations])] });
+  const groups = [group(true, sell(1, 1)), group(false, sell(1, 2), send(0, 2, USD, 1), market.cancelAfter({ height: 99 }))];
+  const [refused, tried] = world.ledger.query("dryRun", { height: 50, timeMs: world.timeMs, rules: 2, payee: account("bob"), groups });
+  t.strictSame([world.ledger.describeCode(refused.result.failed.operationCodes[0]), tried.result.receipts[0].code], ["otherShard", 0]);
+  world.block();
+  t.strictSame([world.ordersOf("ann"), world.holds("ann", 2, USD)], [[], [0, 0]]);
+});
+
+t.test("SH2, SH8: rights, quote numbers, the venue's state, order limits and cancelAfter hold on a shard", async (t) => {
+  const world = openSplit();
+  const quote = (number) => market.quoteLayer({ market: 1, ask: { price: 100, size: 1 }, number });
+  world.must(["agent", market.serve({ owner: account("ann") })], ["ann", quote(5), market.setOrderLimit({ units: 2_000 })]);
+  t.strictSame(world.run("agent", sell(1, 1), send(0, 1, USD, 1)), ["noRight", "noRight"]);
+  world.must(["ann", market.setAgent({ key: account("agent"), rights: "trade", market: 1 })]);
+  const transfers = [send(0, 1, USD, 1), send(0, 1, GOLD, 1), send(0, 1, USD, 1, { toSubaccount: 1 })];
+  t.strictSame(world.run("agent", transfers, quote(4), sell(1, 1, { size: 21 })), [
+    "ok",
+    "noRight",
+    "noRight",
+    "quoteTooOld",
+    "orderAboveLimit",
+  ]);
+  world.must(["ann", market.cancelAfter({ height: world.ledger.height + 1 })]);
+  const codes = world.block([
+    ["venue", market.setMarketState({ market: 1, state: "cancelsOnly" })],
+    ["bob", sell(1, 1)],
+  ]);
+  t.strictSame([codes[1], world.events.map(({ why, state }) => why ?? state)], [["marketClosed"], ["cancelsOnly", "silence"]]);
+});
+
+t.test("SH4: a transfer arrives in its block, and a subaccount with money elsewhere cannot close", async (t) => {
+  const world = openWorld({ hasTwin: true });
+  const close = market.closeSubaccount({ subaccount: 2 });
+  const bad = [
+    send(1, 1, USD, 1),
+    send(0, 1, USD, 0),
+    send(0, 1, 9, 1),
+    send(0, 1, USD, 1, { toSubaccount: 2 }),
+    send(0, 1, USD, GRAINS + 1),
+  ];
+  t.strictSame(world.run("ann", bad), ["sameShard", "sizeZero", "assetNotAdmitted", "subaccountNotFound", "freeTooLow"]);
+  const opened = world.run("ann", market.openSubaccount({ subaccount: 2 }), send(0, 1, USD, 9, { toSubaccount: 2 }), close);
+  t.strictSame([opened, world.run("ann", close)], [["ok", "ok", "subaccountNotEmpty"], ["subaccountNotEmpty"]]);
+  const back = (grains) => send(1, 2, USD, grains, { subaccount: 2, toSubaccount: 0 });
+  t.strictSame(world.run("ann", back(10), back(9), send(2, 0, USD, 9)), ["freeTooLow", "ok", "freeTooLow"]);
+  t.strictSame(world.run("ann", close, market.openSubaccount({ subaccount: 2 }), back(1)), ["ok", "ok", "freeTooLow"]);
+  world.must(["ann", send(2, 1, USD, 9, { toSubaccount: 2 })]);
+  t.strictSame(world.holds("ann", 1, USD, 2), [9, 0]);
+});
+
+t.test("SH5, SH9: a move keeps priority and volumes, and ends an order whose id is taken, with its money free", async (t) => {
+  const world = openSplit({ hasTwin: true });
+  world.must(["ann", sell(2, 1), sell(1, 7)]);
+  world.must(["bob", sell(2, 1)], ["ann", market.cancelOrder({ market: 2, id: 1 })]);
+  // This order takes the slot before Bob's.
+  world.must(["ann", sell(2, 2)], ["cat", buy(2, 1, { size: 1 })]);
+  world.moveNow(2, 1, [["ann", sell(2, 7, { price: 101 })]]);
+  t.match([world.moves, world.events.at(-1)], [[{ name: "moved", orders: 2, ended: 1 }], { type: "gone", why: "room", id: 7, market: 2 }]);
+  t.strictSame(world.holds("ann", 1, GOLD), [GRAINS / 10 + 10, 10]);
+  const depth = new Map();
+  world.markets().forEachChangedLevel((_, __, { price, size }) => depth.set(price, size));
+  t.strictSame(Object.fromEntries(depth), { 100: 19, 101: 0 });
+  t.equal(
+    world
+      .markets()
+      .sharding.holdingsOf({ owner: account("bob"), number: 0 })
+      .find(({ shard, asset }) => shard === 1 && asset === USD).volume,
+    100,
+  );
+  world.must(["cat", buy(2, 1)]);
+  t.strictSame(
+    world.events.map(({ size }) => size),
+    [9, 1],
+  );
+});
+
+t.test("SH5: who may move and when, and a move that does not fit is dropped", async (t) => {
+  const world = openWorld({ moveOrdersMax: 2, limits: { ordersCrowded: 7 } });
+  t.strictSame(world.run("ann", move(1, 1)), ["notPlanner"]);
+  const moves = [move(3, 1), move(1, 3), move(1, 0), move(1, 1), move(2, 1)];
+  t.strictSame(world.run("venue", moves), ["marketNotFound", "shardNotFound", "sameShard", "ok", "moveTooSoon"]);
+  world.block([["ann", sell(1, 1), sell(1, 2), sell(1, 3)]], { afterMs: PARAMETERS.noticeMs });
+  t.match([world.moves, world.run("planner", move(1, 1))], [[{ reason: "tooManyOrders" }], ["moveTooSoon"]]);
+  world.moveNow(1, 1, [["ann", market.cancelOrder({ market: 1, id: 3 })]]);
+  t.match([world.moves, world.query("placement").markets[0]], [[{ reason: "noRoom" }], { shard: 0, orders: 2 }]);
+});
+
+t.test("SH14: only the busiest shard's gas counts for prices, and the load is by shard and market", async (t) => {
+  const parameters = {
+    ...Object.fromEntries(Object.keys(feesState.api.parameters.fields).map((name) => [name, 0])),
+    weights: "markets.place=4",
+  };
+  const world = openSplit({ others: [{ state: feesState, parameters }] });
+  world.must(["ann", sell(1, 1), sell(1, 2), sell(2, 1), send(0, 1, USD, 1)]);
+  t.equal(world.ledger.query("tariff").use.paid.gas, 8_000);
+  t.strictSame(world.markets().sharding.lastLoad(), {
+    shards: [5, 8, 0],
+    markets: [
+      { market: 1, gas: 8 },
+      { market: 2, gas: 4 },
+    ],
+  });
+});
+
+t.test("SH11, SH12, MK34: a cancel on a shard is urgent, and a damaged snapshot is refused without keeping its threads", async (t) => {
+  const world = openSplit();
+  world.must(["ann", sell(1, 1)]);
+  const isUrgent = (operation) => {
+    const { bytes } = world.parse(["ann", operation]);
+    return world.ledger.plain.urgentClaims(bytes, 0, bytes.length) !== undefined;
+  };
+  const cancels = [market.cancelOrder({ market: 1, id: 1 }), market.cancelAllOrders(), market.cancelOrder({ market: 1, id: 2 })];
+  t.strictSame(cancels.map(isUrgent), [true, true, false]);
+  const [snapshot, shardThreads] = [world.ledger.snapshot(), lazyThreads()];
+  const other = world.open({ shardThreads });
+  const [plan, chunks] = [other.planOf(snapshot.manifest, snapshot.root), snapshot.chunks.map(bytesOfChunk)];
+  t.ok(chunks.every((chunk, index) => plan.isChunk(index, chunk)));
+  t.notOk(
+    other.restore({
+      ...snapshot,
+      chunks: chunks.with(
+        -8,
+        chunks.at(-8).map((byte) => byte ^ 1),
+      ),
+    }),
+  );
+  t.strictSame([other.restore(snapshot), other.root, shardThreads.openCount], [true, world.ledger.root, 2]);
+});
+
+t.test("SH13: dividends and guards keep markets and money on the hub", async (t) => {
+  const settlement = { state: settlementState, parameters: { offerDeposit: 1n, noticeSeconds: 1, allowsShortNotice: true } };
+  const world = openSplit({ others: [...DERIVATIVES, settlement], later: [{ state: guardsState }] });
+  const dividend = (asset, isPartial) =>
+    slotsOf(settlementState.api, "dividend", { asset, payAsset: USD, amount: 1_000n, recordMs: world.timeMs + 10 ** 8, isPartial });
+  const codes = [dividend(ACME, true), dividend(GOLD, false), dividend(GOLD, true)].map((slots) => world.run("issuer", slots)[0]);
+  t.strictSame(codes, ["otherShard", "holdersOmitted", "ok"]);
+  t.strictSame(
+    world.block([
+      ["planner", move(2, 1)],
+      ["ann", send(0, 1, GOLD, 1), send(1, 0, GOLD, 1)],
+    ]),
+    [["staysOnHub"], ["staysOnHub", "ok"]],
+  );
+  const guards = plannedModuleOf(guardsState.api, GUARDS);
+  t.notOk(world.upgrade(guards));
+  t.match(world.result.moduleFailures[0].message, "move all markets there first");
+  world.moveNow(1, 0);
+  world.block([["planner", move(1, 2)]], { afterMs: PARAMETERS.gapMs });
+  t.ok(world.upgrade(guards));
+  const transfers = [send(0, 1, USD, 1), send(1, 0, USD, 1, { toSubaccount: 1 }), send(1, 0, USD, 1)];
+  t.strictSame(world.block([["ann", transfers]], { afterMs: PARAMETERS.noticeMs }), [["guarded", "guarded", "ok"]]);
+  t.match(world.moves, [{ name: "moveDropped", reason: "guarded" }]);
+});
+
+t.test("SH12: a client verifies orders and holdings on any shard, and takes no shard's for another's", async (t) => {
+  const world = openSplit();
+  world.must(["ann", sell(1, 1), sell(2, 2)]);
+  const [frozen, named] = [frozenMarketsOf(world.ledger.query("frozenState")), header({ executedRoot: world.ledger.root })];
+  world.must(["ann", sell(1, 3)]);
+  const genesis = genesisWith([]);
+  const trust = { chainId: chainIdOf(genesis), validators: validatorsOf(genesis) };
+  const signed = {
+    header: blockHeaderCodec.encode(named),
+    certificate: certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })),
+  };
+  const ann = { owner: account("ann"), number: 0 };
+  for (const id of [1, 2]) {
+    const proof = orderProofCodec.encode(frozen.proveOrder({ ...ann, id }));
+    t.match(verifyOpenOrder({ ...ann, id }, { ...signed, proof }, trust), { ok: true, value: { market: id, size: 10 } });
+  }
+  const certified = { ...signed, proof: subaccountProofCodec.encode(frozen.proveSubaccount(ann, 1)) };
+  t.strictSame(verifyHoldings({ ...ann, certified, shard: 1 }, trust).value[0], { asset: ACME, free: GRAINS / 10 - 10, reserved: 10 });
+  t.equal(verifyHoldings({ ...ann, certified }, trust).reason, "wrongSubaccount");
+});
