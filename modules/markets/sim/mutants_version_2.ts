@@ -288,7 +288,7 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     name: "auction-forgotten-by-restore",
     rule: "X71",
     file: RUNNER,
-    find: "      this.#auction.note(slot, own);\n",
+    find: "    this.#auction.note(slot, market);\n",
     replace: "",
     what: "After a restore, immediateOrCancel orders outlive their auction.",
   },

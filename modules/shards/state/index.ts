@@ -1,4 +1,5 @@
-/** The operations of shards, and the schedule of moves (SH1, SH4, SH5, SH13). The markets run the shards themselves. */
+/** The operations of shards, and the schedule of moves (SH1, SH4, SH5, SH13). The markets run the shards themselves, in
+ *  modules/markets/state/shards/: their subaccounts (SH8), queries (SH11), proofs and snapshots (SH12). */
 
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import { HUB, MOVE_ORDERS_MAX, SHARDS_MAX } from "../../../types/shards/shards.ts";
