@@ -4,12 +4,14 @@ import process from "node:process";
 import type { Command } from "commander";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
+import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES, escapeControls, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
+import { peerUrlsOf } from "../../../node/command/testnet_registry.ts";
 import { DAY_MS } from "../books/book.ts";
 import type { ReconcileOptions } from "./agent/agent.ts";
 import { addBookOptions, BOOK_FLAG_NAMES, type BookFlags } from "./books/options.ts";
@@ -17,7 +19,7 @@ import { checkReportPath, type Report, writeReport } from "./books/report.ts";
 import { reportText } from "./books/report_formats.ts";
 import { ASSET_OPTION } from "./statement.ts";
 
-type Text = "account" | "asset" | "grace" | "report" | "every" | "float" | "dailyLimit" | "journal" | "seedFile";
+type Text = "account" | "peer" | "peerChain" | "asset" | "grace" | "report" | "every" | "float" | "dailyLimit" | "journal" | "seedFile";
 type Options = TrustChoice &
   JsonChoice &
   BookFlags &
@@ -36,7 +38,9 @@ export function addReconcile(program: Command, ending: Ending): void {
     .command("reconcile")
     .description("compare the proven movements of an account with an outside book; exits with 3 for breaks")
     .option("--account <id>", "the watched account: 64 hex digits; on a testnet also an index")
-    .requiredOption("--with <book>", "a CSV or camt.053 file, a directory of camt.053 files, or pg:VIEW")
+    .requiredOption("--with <book>", "a CSV or camt.053 file, a directory of camt.053 files, pg:VIEW, or bridge:NAME")
+    .option("--peer <url>", "for bridge:NAME: a node of the other chain; default on a testnet: the next cluster")
+    .option("--peer-chain <id>", "refuse any other chain at --peer")
     .option(...ASSET_OPTION)
     .option("--grace <duration>", "how far apart the two books may record one payment (default: 1h)")
     .option("--fees", "compare the account's fees too")
@@ -102,8 +106,11 @@ async function reportsOf(
   { everyMs, ...how }: Pick<ReconcileOptions, "graceMs" | "signal"> & { readonly everyMs: number | undefined },
 ): Promise<AsyncIterable<Report> | readonly Report[]> {
   const { node, asset, fees, dailyLimit, journal, seedFile } = options;
-  if (options.account === undefined) throw usageFailure("name the watched account with --account");
-  const account = await resolveAccount(options.account, { name: "--account", node });
+  const isBridge = options.with.startsWith("bridge:");
+  if (options.account === undefined && !isBridge) throw usageFailure("name the watched account with --account");
+  const peerUrl = options.peer ?? (isBridge ? peerUrlsOf(baseUrlOf(node))[0] : undefined);
+  if (isBridge && peerUrl === undefined) throw usageFailure("name a node of the bridge's other chain with --peer");
+  const account = options.account && (await resolveAccount(options.account, { name: "--account", node }));
   const float = options.float && (await resolveAccount(options.float, { name: "--float", node }));
   const from = seedFile === undefined && options.float !== float && /^\d{1,9}$/.test(options.float ?? "") ? options.float : undefined;
   if (options.repair) disableDebuggerSignal();
@@ -112,7 +119,17 @@ async function reportsOf(
     warn(`repairing reference ${reference} to ${to} with nonce ${nonce}`);
   const repair = dailyLimit === undefined ? undefined : { dailyLimit, journal, onRepair };
   const flags: BookFlags = Object.fromEntries(BOOK_FLAG_NAMES.map((name) => [name, options[name]]));
-  const given = { ...flags, ...how, account, asset, with: options.with, fees, float, repair };
+  const given = {
+    ...flags,
+    ...how,
+    account,
+    peer: peerUrl === undefined ? undefined : clientOf({ node: peerUrl, chain: options.peerChain }),
+    asset,
+    with: options.with,
+    fees,
+    float,
+    repair,
+  };
   const { keepReconciling, reconcile } = await import("./agent/agent.ts");
   return options.watch ? keepReconciling(client, { ...given, everyMs }) : [await reconcile(client, given)];
 }

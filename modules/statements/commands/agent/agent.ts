@@ -16,6 +16,7 @@ import { repairsOf } from "../../books/repairable.ts";
 import { BOOK_FLAG_NAMES, type BookFlags } from "../books/options.ts";
 import { readBook } from "../books/read_book.ts";
 import { type Report, reportOf } from "../books/report_data.ts";
+import { endOf, reconcileBridge } from "./bridge.ts";
 import { type ChainSide, readChainSide, unknownChain, withProofs } from "./chain_side.ts";
 import { floatOf } from "./float.ts";
 import { defaultJournalPath, type Journal, type JournalRow, openJournal } from "./journal.ts";
@@ -33,11 +34,13 @@ export interface RepairOptions {
 
 /** What is compared. The other options are the flags of `sealstone reconcile` that describe the outside book. */
 export interface ReconcileOptions extends BookFlags {
-  /** The watched account. */
-  readonly account: string;
+  /** The watched account. A bridge needs none. */
+  readonly account?: string | undefined;
+  /** For `bridge:NAME`: a client of the other chain. */
+  readonly peer?: Client | undefined;
   /** A symbol or a number. Default: the fee asset. */
   readonly asset?: string | number | undefined;
-  /** `pg:VIEW`, a CSV or camt.053 file, or a directory of camt.053 files. */
+  /** `bridge:NAME`, `pg:VIEW`, a CSV or camt.053 file, or a directory of camt.053 files. */
   readonly with: string;
   /** How far apart the two books may record one payment. Default: an hour. */
   readonly graceMs?: number | undefined;
@@ -51,12 +54,12 @@ export interface ReconcileOptions extends BookFlags {
 
 export const GRACE_MS = 3_600_000;
 export const EVERY_MS = 60_000;
-const KEYS = ["account", "asset", "with", "graceMs", "fees", "float", "repair", "signal", ...BOOK_FLAG_NAMES];
+const KEYS = ["account", "peer", "asset", "with", "graceMs", "fees", "float", "repair", "signal", ...BOOK_FLAG_NAMES];
 
 /** Compares once. A book that cannot be read gives the status "unknown". It throws only for wrong options, a library that is not installed,
  *  and a journal that cannot be used. */
 export async function reconcile(client: Client, options: ReconcileOptions): Promise<Report> {
-  const agent = new Agent(client, options);
+  const agent = agentOf(client, options);
   return agent.round().finally(() => agent.close());
 }
 
@@ -68,7 +71,7 @@ export async function* keepReconciling(
 ): AsyncGenerator<Report, void, undefined> {
   const { signal } = options;
   if (!(everyMs >= 1 && everyMs <= DAY_MS)) throw inputError(`\`everyMs\` is a number of ms from 1 to a day, not ${show(everyMs)}.`);
-  const agent = new Agent(client, options);
+  const agent = agentOf(client, options);
   const hasEnded = (): boolean => signal?.aborted === true;
   try {
     while (!hasEnded()) {
@@ -82,6 +85,17 @@ export async function* keepReconciling(
   }
 }
 
+function agentOf(client: Client, options: ReconcileOptions): Pick<Agent, "round" | "close"> {
+  checkOptions(client, options);
+  const { with: source, peer, graceMs = GRACE_MS, signal } = options;
+  if (source.startsWith("bridge:") !== (peer !== undefined)) throw inputError("bridge:NAME and a peer go together.");
+  if (peer === undefined) return new Agent(client, options);
+  if (options.repair !== undefined) throw inputError("A bridge is not repaired by payments. A relayer delivers what is missing.");
+  const request = { name: source.slice("bridge:".length), graceMs, signal };
+  const ends = [endOf(client, request), endOf(peer, request)] as const;
+  return { round: () => reconcileBridge(...ends, request), close: () => undefined };
+}
+
 class Agent {
   readonly #client: Client;
   readonly #options: ReconcileOptions;
@@ -91,9 +105,8 @@ class Agent {
   #journal: Journal | undefined;
 
   constructor(client: Client, options: ReconcileOptions) {
-    checkOptions(client, options);
     [this.#client, this.#options] = [client, options];
-    this.#account = idOf(options.account, "account");
+    this.#account = idOf(options.account as string, "account");
     this.#float = options.float === undefined ? options.repair && client.account : idOf(options.float, "float");
     if (this.#float === this.#account) throw inputError("The float must be another account, which only repairs use.");
     if (options.repair !== undefined && this.#float !== client.account) throw inputError("The float must be the account that signs.");

@@ -27,7 +27,8 @@ function differenceRowOf({ class: name, chain, outside, explanation, repair }: R
 const notesOf = ({ books }: Report): string[] =>
   SIDES.flatMap((side) => [books[side].reason ?? [], books[side].notes].flat().map((note) => `${side}: ${note}`));
 
-const subjectOf = ({ account, asset, grace }: Report): string => `Account ${account}, in ${asset}, with a grace period of ${grace}`;
+const subjectOf = ({ account, asset, grace }: Report): string =>
+  `${account.startsWith("bridge:") ? `The ends of ${account}` : `Account ${account}, in ${asset}`}, with a grace period of ${grace}`;
 
 function restOf({ differences, omitted }: Report, shown: number, hint: string): string[] {
   const rest = differences.length + omitted - shown;
