@@ -24,7 +24,7 @@ export const bridgeSchema: z.ZodType<BridgePlan> = renamed(
     perSecond: integer(0, 10_000).default(10).describe("Packets per second, both ways together."),
     mix: strict({ transfer: share, call: share, pledge: share })
       .default({ transfer: 4, call: 1, pledge: 0 })
-      .describe("The relative share of each kind of packet. Pledges and their releases need the module margin in cluster 1."),
+      .describe("The relative share of each kind of packet. Pledges and their releases need the modules margin and lending in cluster 1."),
     validMs: wholeDuration(1, PHASE_MS_MAX).default(600_000).describe("A packet's deadline lies this long after it is sent. Default: 10m."),
     bucket: integer(1, 1_000_000).default(1_000).describe("The rate limit at each end, in transfers of the greatest amount."),
     relayers: listOf(relayerSchema, { what: "relayers", min: 1, max: RELAYERS_MAX }).default([{ strategy: "honest" }]),

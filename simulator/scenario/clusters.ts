@@ -41,9 +41,10 @@ export function clusterMistakes(scenario: Scenario): readonly Mistake[] {
   }
   if (bridge === undefined) return mistakes;
   if (clusters === undefined) return [{ path: "bridge", message: 'connects clusters 0 and 1: needs a second one in "clusters"' }];
-  for (const [cluster, { modules }] of all.slice(0, 2).entries()) {
+  for (const [cluster, { modules, markets }] of all.slice(0, 2).entries()) {
     const choices = [...(modules?.genesis ?? []), ...(modules?.upgrades.flatMap((step) => step.modules) ?? [])];
-    const needed = cluster === 1 && bridge.mix.pledge > 0 ? ["bridges", "margin"] : ["bridges"];
+    const needed = cluster === 1 && bridge.mix.pledge > 0 ? ["venue", "bridges", "oracles", "margin", "lending"] : ["venue", "bridges"];
+    if (markets === undefined) mistakes.push({ path: pathIn(cluster, "markets"), message: "the bridge needs them: give { perSecond: 0 }" });
     for (const name of needed.filter((each) => !choices.some((choice) => choice.name === each)))
       mistakes.push({ path: pathIn(cluster, "modules"), message: `the bridge needs the module ${name}, in genesis or in an upgrade` });
   }

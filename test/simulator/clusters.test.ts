@@ -17,12 +17,13 @@ function scenarioOf(text: string) {
   return result.scenario;
 }
 
-const MODULE = "modules: { genesis: [{ name: bridges }] }";
+const MODULE = "modules: { genesis: [{ name: venue }, { name: bridges }] }, markets: {}";
+const HOME = MODULE.replace("}, markets", "}\nmarkets");
 
 t.test("SC9: each cluster is a scenario with its own seed and the shared phases, and is written as it was read", async (t) => {
   const scenario = scenarioOf(`
 seed: 7
-${MODULE}
+${HOME}
 phases: { faultsMs: 3s }
 clusters:
   - { validators: 7, ${MODULE}, faults: [{ type: stop, validator: 6, at: 1s }], byzantine: [{ validator: 1, strategy: doubleVote }] }
@@ -39,7 +40,7 @@ bridge: { validMs: 2s, forkAt: 2s, relayers: [{ down: { at: 1s, for: 500ms } }, 
 });
 
 t.test("SC9: a mistake in a further cluster or in the bridge is named by its path", async (t) => {
-  const both = `${MODULE}\nclusters: [{ ${MODULE} }]\n`;
+  const both = `${HOME}\nclusters: [{ ${MODULE} }]\n`;
   for (const [text, expected] of [
     ["clusters: [{ faults: [{ type: kill, validator: 4 }] }]", "clusters[0].faults[0].validator: must be a validator from 0 to 3"],
     ["clusters: [{}, { faults: [{ type: kill, validator: 1, at: 9s }] }]", "clusters[1].faults[0].at: must lie within the fault phase"],
@@ -48,7 +49,7 @@ t.test("SC9: a mistake in a further cluster or in the bridge is named by its pat
     ["clusters: [{}, {}, {}, {}]", "clusters: must be a list of 1 to 3"],
     ["clusters: [{ expect: break }]", "clusters[0].expect: break goes without clusters"],
     ["bridge: {}", "bridge: connects clusters 0 and 1"],
-    [`${MODULE}\nclusters: [{}]\nbridge: {}`, "clusters[0].modules: the bridge needs the module bridges"],
+    [`${HOME}\nclusters: [{}]\nbridge: {}`, "clusters[0].modules: the bridge needs the module bridges"],
     [`${both}bridge: { mix: { pledge: 1 } }`, "clusters[0].modules: the bridge needs the module margin"],
     [`${both}bridge: { mix: {} }`, "bridge.mix: must give at least one"],
     [`${both}bridge: { relayers: [{ strategy: lying }] }`, "bridge.relayers: must have an honest one"],

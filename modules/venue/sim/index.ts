@@ -23,7 +23,11 @@ const LATE = Height.of(10_000_000);
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
-  parametersOf: (keys) => ({ ...firstSignersOf(peopleOf(keys).map(({ account }) => account)), delayMs: DELAY_MS }),
+  parametersOf(keys) {
+    const signers = firstSignersOf(peopleOf(keys).map(({ account }) => account));
+    // The first key opens a scenario's bridge alone and at once.
+    return keys.scenario.bridge === undefined ? { ...signers, delayMs: DELAY_MS } : { ...signers, threshold: 1, delayMs: 0 };
+  },
   genesis: (keys) => (isSubject(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
   startTraffic: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
   createFollower,
