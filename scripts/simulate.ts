@@ -8,7 +8,7 @@ import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.t
 import { runCommand } from "../node/command/run.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
-import { type LoadedChoice, loadChoice, withChosen } from "../simulator/modules/choice.ts";
+import { type LoadedChoice, loadChoice, seedWithChosen, withChosen } from "../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
 import { createTally, describeTally, type Tally } from "../simulator/modules/tally.ts";
 import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_USAGE } from "../simulator/options.ts";
@@ -91,7 +91,7 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
   }
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
-    const scenario = withChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
+    const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
     yield { name: scenario.name, seed, scenario };
   }
 }

@@ -7,6 +7,7 @@ import type { World } from "./cluster/world.ts";
 import { kernelSimsOf } from "./modules/kernel_sim.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
 import type { ScenarioHooks } from "./scenario/corpus.ts";
+import type { Scenario } from "./scenario/manifest.ts";
 import type { GenesisHooks } from "./workload/genesis.ts";
 import type { ModelHooks } from "./workload/module_model.ts";
 import type { TrafficHooks } from "./workload/module_traffic.ts";
@@ -16,6 +17,8 @@ export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, Scena
   /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the
    *  module's own in this run. Real processes do not call it. */
   connectClusters?(run: ConnectedClusters): readonly ClusterHooks[] | undefined;
+  /** Adds further clusters to the scenario of a seed under `--module NAME`. `withModules` activates in one what the first has got. */
+  extendSeed?(scenario: Scenario, withModules: (scenario: Scenario) => Scenario): Scenario;
 }
 
 export interface ConnectedClusters {

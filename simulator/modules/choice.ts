@@ -48,6 +48,13 @@ export async function loadChoice(
   return { modules, chosen: [...chosen, original.api.name] };
 }
 
+/** `withChosen` for the scenario of a seed, which a chosen module may give further clusters. */
+export function seedWithChosen(scenario: Scenario, choice: LoadedChoice): Scenario {
+  const withModules = (each: Scenario): Scenario => withChosen(each, choice);
+  const extending = choice.modules.findLast(({ name, extendSeed }) => extendSeed !== undefined && choice.chosen.includes(name));
+  return extending?.extendSeed?.(withModules(scenario), withModules) ?? withModules(scenario);
+}
+
 /** The scenario with the chosen modules, and those that they need, active from genesis. A module that the scenario names stays as it has it. */
 export function withChosen(scenario: Scenario, { modules, chosen }: LoadedChoice): Scenario {
   const withNeeds = (name: string): readonly string[] => {

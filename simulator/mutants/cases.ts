@@ -8,7 +8,7 @@ import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
 import { EPOCH_CATALOG } from "../epochs/catalog.ts";
 import type { SimulatedModule } from "../module_sim.ts";
-import { withChosen } from "../modules/choice.ts";
+import { seedWithChosen } from "../modules/choice.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";
@@ -45,7 +45,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   if (source !== undefined) {
     const seed = index + 1;
     const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
-    return clusterCase(name, withChosen(expandSeed(seed), { modules, chosen: [source] }));
+    return clusterCase(name, seedWithChosen(expandSeed(seed), { modules, chosen: [source] }));
   }
   const epochs = index < 0 ? EPOCH_CATALOG.at(index) : undefined;
   if (epochs !== undefined) {

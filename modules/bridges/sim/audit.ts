@@ -41,7 +41,9 @@ export class EndAudit {
     const failure = result.moduleFailures?.find(({ module }) => module === bridges.name);
     if (failure !== undefined) return `bridges.${failure.handler} failed: ${failure.message}`;
     const events = eventsOf(result.moduleEvents);
-    return this.#findViolation(events) ?? this.#compareResults(block, result, events) ?? this.#compareEvents(events) ?? this.#compareBalances();
+    return (
+      this.#findViolation(events) ?? this.#compareResults(block, result, events) ?? this.#compareEvents(events) ?? this.#compareBalances()
+    );
   }
 
   #findViolation(events: readonly BridgeEvent[]): string | undefined {
@@ -68,7 +70,8 @@ export class EndAudit {
         if ((why === undefined) !== (code === 0))
           return `BR58: the ${intent.type} in ${receipt.hash} has the result ${name}; in the model it ${why === undefined ? "succeeds" : `fails, since ${why}`}`;
         if (code === 0 && intent.type === "relay") this.accepted.push(...(evidence?.finalities ?? []));
-        const refusal = intent.type === "lie" ? intent.what : `${intent.type === "relay" && intent.forged ? "forged " : ""}${intent.type} ${name}`;
+        const refusal =
+          intent.type === "lie" ? intent.what : `${intent.type === "relay" && intent.forged ? "forged " : ""}${intent.type} ${name}`;
         if (code !== 0) this.refused.set(refusal, (this.refused.get(refusal) ?? 0) + 1);
       }
     }

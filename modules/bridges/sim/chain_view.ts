@@ -149,7 +149,8 @@ export function relayFrom(
 
 export const headerOf = ({ headers }: Finality): BlockHeader => headers[0] as BlockHeader;
 
-export const activeIn = (ledger: Ledger, name: string): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.name === name);
+export const activeIn = (ledger: Ledger, name: string): ActiveModule | undefined =>
+  ledger.modules.active.find(({ api }) => api.name === name);
 
 export function balanceIn(ledger: Ledger, account: AccountId, asset: number): bigint | undefined {
   const { record } = ledger.query("account", { account, asset });

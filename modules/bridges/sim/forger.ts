@@ -51,13 +51,27 @@ export function forgeRelay({ here, there }: Pair, epoch: number): Step | undefin
   const [height, timeMs] = [Height.next(last.height), TimestampMs.of(last.timeMs + 1)];
   const transactions = thefts.map(({ user: { account: sender, nonce }, steps }) => {
     const operations = steps.flatMap(({ slots }) => slots);
-    const payload = { chainId: view.world.chainId, sender, nonce, expiryHeight: height, feeMax: BigInt(feeOf(operations.length)), operations };
+    const payload = {
+      chainId: view.world.chainId,
+      sender,
+      nonce,
+      expiryHeight: height,
+      feeMax: BigInt(feeOf(operations.length)),
+      operations,
+    };
     // Signatures are checked by those who vote for a block.
     const parsed = twin.parse(encodeTransaction(payload, () => new Uint8Array(64)));
     assert(parsed.ok, "the forger's transactions are well formed");
     return parsed.transaction;
   });
-  const block = { height, timeMs, rules: last.rules, transactions, opened: [], epoch: last.epoch && { digest: last.epoch.digest } };
+  const block = {
+    height,
+    timeMs,
+    rules: last.rules,
+    transactions,
+    opened: [],
+    epoch: last.epoch && { digest: last.epoch.digest, seats: last.epoch.seats },
+  };
   const { stateRoot: executedRoot, receipts } = twin.execute(block);
   if (receipts.slice().some(({ code, operationCodes }) => code !== 0 || operationCodes.some((each) => each !== 0))) return undefined;
   const model = headerOf(newest);

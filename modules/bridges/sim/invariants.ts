@@ -49,7 +49,8 @@ export class EndBooks {
       if (event.result === "delivered") this.forged.paid += event.amount;
       return undefined;
     }
-    if (entry?.amount !== event.amount) return `BR56: packet ${event.packet} arrives with ${event.amount}, and was sent with ${entry?.amount}`;
+    if (entry?.amount !== event.amount)
+      return `BR56: packet ${event.packet} arrives with ${event.amount}, and was sent with ${entry?.amount}`;
     entry.result = event.result;
     return undefined;
   }

@@ -26,7 +26,8 @@ const lie = (operation: "relay" | "advance" | "fork", evidence: Evidence, what: 
 const withProofs = ({ evidence }: Means, change: Partial<RelayProofs>, what: string): Step =>
   lie("relay", { ...evidence, proofs: { ...evidence.proofs, ...change } }, what);
 
-const withFinality = ({ evidence }: Means, finality: Finality, what: string): Step => lie("relay", { ...evidence, finalities: [finality] }, what);
+const withFinality = ({ evidence }: Means, finality: Finality, what: string): Step =>
+  lie("relay", { ...evidence, finalities: [finality] }, what);
 
 function from({ there, finality }: Means, first: number): Step | undefined {
   const evidence = there.view.relayOf(finality, { from: Math.max(0, first) });
@@ -41,7 +42,9 @@ const TRICKS: readonly ((means: Means) => Step | undefined)[] = [
   (means) => {
     const [bytes, ...rest] = means.evidence.proofs.packets;
     const packet = bytes && decodePacket(bytes);
-    return packet && withProofs(means, { packets: [encodePacket({ ...packet, to: means.here.cast.thief.account }), ...rest] }, "another payee");
+    return (
+      packet && withProofs(means, { packets: [encodePacket({ ...packet, to: means.here.cast.thief.account }), ...rest] }, "another payee")
+    );
   },
   (means) => {
     const { packets } = means.evidence.proofs;
@@ -69,7 +72,9 @@ const TRICKS: readonly ((means: Means) => Step | undefined)[] = [
     return evidence && lie("relay", { ...evidence, chainId: there.view.world.chainId }, "the receiver's own packets");
   },
   ({ evidence: { chainId }, finality }) =>
-    headerOf(finality).end === undefined ? lie("advance", { chainId, finalities: [finality] }, "an ordinary header as a boundary") : undefined,
+    headerOf(finality).end === undefined
+      ? lie("advance", { chainId, finalities: [finality] }, "an ordinary header as a boundary")
+      : undefined,
   ({ stream, evidence: { chainId }, finality, earlier }) =>
     lie("fork", { chainId, finalities: [finality, ...stream.pick(earlier).finalities] }, "two final headers of one chain as a fork"),
 ];
@@ -84,7 +89,11 @@ export function createLiar(pair: Pair, stream: Stream): () => readonly Step[] {
 
   function noteBoundaries(target: BridgeRecord): void {
     const { chainId } = there.view.world;
-    for (let closing = there.view.closingOf(ended); closing !== undefined && ended <= target.epoch; closing = there.view.closingOf(++ended)) {
+    for (
+      let closing = there.view.closingOf(ended);
+      closing !== undefined && ended <= target.epoch;
+      closing = there.view.closingOf(++ended)
+    ) {
       const tail = { ...closing, headers: closing.headers.slice(1) };
       if (tail.headers.length > 0) urgent.push(lie("fork", { chainId, finalities: [tail, closing] }, "a tail block as a fork"));
     }

@@ -199,7 +199,8 @@ export class EndModel {
     if (this.#balanceOf(to, asset) === undefined) return "noAccount";
     const fits = amount <= route.level;
     if (!fits && kind !== "transfer") return "overLimit";
-    if (kind === "pledge" ? isPledgeRefused(this.#received.length) : kind === "call" && !this.#call(packet, asset)) return "operationFailed";
+    if (kind === "pledge" ? isPledgeRefused(this.#received.length) : kind === "call" && !this.#call(packet, asset))
+      return "operationFailed";
     route.escrow -= amount;
     if (!fits) return this.#hold({ to, asset, amount, dueMs: this.#disputeMs + PARAMETERS.holdMs });
     route.level -= amount;
@@ -217,7 +218,8 @@ export class EndModel {
   #call({ to: remote, amount, payments }: Packet, asset: number): boolean {
     const balance = this.#balanceOf(remote, asset);
     const spent = payments.reduce((sum, payment) => sum + payment.amount, 0n);
-    if (balance === undefined || spent > balance + amount || payments.some(({ to }) => this.#balanceOf(to, asset) === undefined)) return false;
+    if (balance === undefined || spent > balance + amount || payments.some(({ to }) => this.#balanceOf(to, asset) === undefined))
+      return false;
     this.#credit(remote, asset, amount - spent);
     for (const payment of payments) this.#credit(payment.to, asset, payment.amount);
     return true;
@@ -225,5 +227,6 @@ export class EndModel {
 }
 
 function refill(route: Route, amount: bigint): void {
-  route.level = route.level + amount < route.size ? route.level + amount : route.size;
+  route.level += amount;
+  if (route.level > route.size) route.level = route.size;
 }

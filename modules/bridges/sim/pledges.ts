@@ -54,7 +54,7 @@ function sendHome(withdrawal: readonly Operation[], tokens: Omit<Parameters<type
 function pledgedIn(side: Side, market: number): readonly number[] {
   const holdings = activeIn(side.view.ledger, lending.name)?.tables.holdings;
   return Array.from({ length: SUBACCOUNTS }, (_, subaccount) => subaccount).filter((subaccount) => {
-    const slot = marketsOf(side).subaccount({ owner: side.cast.pledger.account, subaccount })?.slot;
+    const slot = marketsOf(side).subaccount({ owner: side.cast.pledger.account, number: subaccount })?.slot;
     return slot !== undefined && holdings?.has({ slot, market }) === true;
   });
 }
@@ -83,7 +83,7 @@ export function startTraders(side: Side): void {
 
 function redemptionOf(side: Side): Step | undefined {
   const { account } = side.cast.buyer;
-  const grains = marketsOf(side).holding({ owner: account, subaccount: 0, asset: VOUCHER })?.free ?? 0;
+  const grains = marketsOf(side).holding({ owner: account, number: 0, asset: VOUCHER })?.free ?? 0;
   if (grains < LOTS / 2) return undefined;
   const withdrawal = encodeMarketOperation({ type: "withdraw", subaccount: 0, asset: VOUCHER, grains });
   return sendHome([withdrawal], { sender: account, to: account, amount: BigInt(grains), validMs: side.plan.validMs });
