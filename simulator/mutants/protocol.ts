@@ -4,8 +4,8 @@ import type { Mutant } from "./mutant.ts";
 
 export interface MutationHooks<Module> {
   readonly mutants?: readonly Mutant[];
-  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. It replaces the simulated clusters. */
-  mutationCase?(index: number, modules: readonly Module[]): MutationCase;
+  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. Where it gives none, a seed with the module runs. */
+  mutationCase?(index: number, modules: readonly Module[]): MutationCase | undefined;
 }
 
 export interface MutationCase {

@@ -1,6 +1,9 @@
 /** The bridges' part of the simulator: clients and relayers between two clusters, a model, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import { runScenario } from "../../../simulator/run.ts";
+import { findScenario } from "../../../simulator/scenario/library.ts";
 import { bridgeGenesis, PARAMETERS } from "./cast.ts";
 import { connectBridge } from "./connect.ts";
 import { MUTANTS } from "./mutants.ts";
@@ -13,4 +16,18 @@ export const sim: ModuleSim = {
   connectClusters: (run) => connectBridge(run)?.hooks,
   extendSeed,
   mutants: MUTANTS,
+  mutationCase,
 };
+
+const SCENARIOS = ["relayers", "peer_epochs", "peer_forks", "home_down"];
+
+/** The chaos scenarios come before the seeds. */
+function mutationCase(index: number, modules: readonly SimulatedModule[]): MutationCase | undefined {
+  const name = SCENARIOS[index];
+  const found = name === undefined ? undefined : findScenario(name, modules);
+  if (name === undefined || found?.ok !== true) return undefined;
+  return {
+    name: { index, name, replay: ["scripts/simulate.ts", "--scenario", name] },
+    run: () => runScenario(found.scenario, { modules }).violation,
+  };
+}
