@@ -60,7 +60,7 @@ export class EndAudit {
       events.some((event) => event.name === "received" && event.packet === packet && event.result === "operationFailed");
     this.#model.beginBlock(timeMs);
     for (const receipt of receipts.slice()) {
-      const steps = receipt.code === 0 ? (this.#side.steps.get(receipt.hash) ?? []) : [];
+      const steps = receipt.operationCodes.length > 0 ? (this.#side.steps.get(receipt.hash) ?? []) : [];
       const codes = codesOf(steps, receipt.operationCodes);
       for (const [at, { intent, evidence }] of steps.entries()) {
         if (intent === undefined) continue;
