@@ -12,7 +12,7 @@ import { claimOf, relayOf, type Step, showing } from "./intents.ts";
 import { createLiar } from "./liar.ts";
 import type { Pair } from "./side.ts";
 
-const PAUSE_US = { honest: 40_000, lying: 80_000 };
+const PAUSE_US = { honest: 120_000, lying: 100_000 };
 
 /** The relayers' work towards `here`. `accepted` grows by the headers of the relays that this end accepts. */
 export function startRelayers(pair: Pair, accepted: readonly Finality[]): void {
