@@ -5,14 +5,14 @@ import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { eventsOf as lendingEventsOf } from "../../lending/sim/books.ts";
 import { castOf } from "../sim/cast.ts";
-import { connectBridge } from "../sim/connect.ts";
+import { connectBridge, type SimulatedBridge } from "../sim/connect.ts";
 import { eventsOf } from "../sim/events.ts";
 
 t.setTimeout(300_000);
 
 /** Returns the audits of both ends, and the events of bridges and lending with their cluster and simulated time. */
 function play(t, name: string) {
-  let bridge;
+  let bridge: SimulatedBridge;
   const events = [];
   function connectClusters(run) {
     bridge = connectBridge(run);
