@@ -8,10 +8,10 @@ markets: { perSecond: 0 }
 modules: { perSecond: 0, genesis: [{ name: venue }, { name: bridges }] }
 workload: { clients: 1, perSecond: 2 }
 faults:
-  - { type: kill, validator: 0, at: 6s, for: 6s }
-  - { type: kill, validator: 1, at: 6s, for: 6s }
-  - { type: kill, validator: 2, at: 6s, for: 6s }
-  - { type: kill, validator: 3, at: 6s, for: 6s }
+  - { type: kill, validator: 0, at: 6s, for: 7s }
+  - { type: kill, validator: 1, at: 6s, for: 7s }
+  - { type: kill, validator: 2, at: 6s, for: 7s }
+  - { type: kill, validator: 3, at: 6s, for: 7s }
 clusters:
   - protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
     markets: { perSecond: 0 }
