@@ -25,10 +25,9 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Validator, ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { statesOf } from "../modules/declared.ts";
+import { type DeclaredHooks, statesOf } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
@@ -48,7 +47,7 @@ export type SignatureTier = "fast" | "bls";
 
 export interface World {
   readonly scenario: Scenario;
-  readonly modules: readonly SimulatedModule[];
+  readonly modules: readonly (DeclaredHooks & GenesisHooks)[];
   readonly tier: SignatureTier;
   readonly bls: BlsSuite;
   readonly ed25519: Ed25519Suite;
@@ -85,7 +84,7 @@ export interface World {
 const REAL_SEALING = await loadSealingSuite();
 
 export interface WorldOptions {
-  readonly modules: readonly SimulatedModule[];
+  readonly modules: readonly (DeclaredHooks & GenesisHooks)[];
   readonly tier: SignatureTier;
   /** Another cluster's suite. A fast one can verify only the keys that it has seen, and a bridge verifies those of its peer. */
   readonly bls?: BlsSuite | undefined;

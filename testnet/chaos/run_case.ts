@@ -9,6 +9,7 @@ import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";
+import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
 import { assert } from "../../types/assert.ts";
 import { createClusterGroups } from "../clusters/group.ts";
@@ -175,22 +176,30 @@ const titleOf = ({ name, scenario }: ScenarioCase): string => (scenario.name ===
 
 function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
   const { name, purpose, scenario, replayCommand } = each;
-  const about = { name: titleOf(each), purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
-  const recorder = createSimulatedRecorder(about.validators);
+  const clusters = clustersOf(scenario).map((own) => ({ own, recorder: createSimulatedRecorder(own.weights.length) }));
+  const observersOf = (cluster: number) => clusters.slice(cluster, cluster + 1).map(({ recorder }) => recorder.observe);
   try {
-    const { violation, violatingFact } = runScenario(scenario, { modules, tally, observers: [recorder.observe] });
-    const recorded = recorder.finish();
+    const { violation, violatingFact } = runScenario(scenario, { modules, tally, observersOf });
     const violations = violation === undefined ? [] : [violation];
     const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
-    return {
-      result: { name, ok: violation === undefined, recoveryMs: recorded.recoveryMs ?? null, violations, ...operationsOf(tally) },
-      records: [
-        {
-          ...{ ...about, ...recorded, driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
-          violations: violations.map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
-        },
-      ],
-    };
+    const records = clusters.map(
+      ({ own: { weights, expect }, recorder }, cluster): RunRecord => ({
+        name: clusters.length === 1 ? titleOf(each) : `${titleOf(each)}, cluster ${cluster}`,
+        purpose,
+        replayCommand,
+        validators: weights.length,
+        expect,
+        ...recorder.finish(),
+        driver: "simulated",
+        invariants: expect === "break" ? BREAK_INVARIANTS : INVARIANTS,
+        violations: violations
+          .filter((found) => (found.cluster ?? 0) === cluster)
+          .map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
+      }),
+    );
+    const recoveries = records.flatMap(({ recoveryMs }) => recoveryMs ?? []);
+    const recoveryMs = recoveries.length === 0 ? null : Math.max(...recoveries);
+    return { result: { name, ok: violation === undefined, recoveryMs, violations, ...operationsOf(tally) }, records };
   } catch (error) {
     throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;
   }
