@@ -148,6 +148,7 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: bridges,
     state: () => import("./bridges/state/index.ts"),
+    sim: () => import("./bridges/sim/index.ts"),
   },
   {
     api: blobs,

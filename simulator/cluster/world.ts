@@ -45,9 +45,12 @@ export interface Ed25519Suite {
 /** fast: the doubles of fast_signatures.ts. bls: the libraries that validators use, and every message goes through its codec. */
 export type SignatureTier = "fast" | "bls";
 
+/** The part of a loaded module that a cluster is made from. */
+type WorldModule = DeclaredHooks & GenesisHooks & { readonly name: string };
+
 export interface World {
   readonly scenario: Scenario;
-  readonly modules: readonly (DeclaredHooks & GenesisHooks)[];
+  readonly modules: readonly WorldModule[];
   readonly tier: SignatureTier;
   readonly bls: BlsSuite;
   readonly ed25519: Ed25519Suite;
@@ -84,7 +87,7 @@ export interface World {
 const REAL_SEALING = await loadSealingSuite();
 
 export interface WorldOptions {
-  readonly modules: readonly (DeclaredHooks & GenesisHooks)[];
+  readonly modules: readonly WorldModule[];
   readonly tier: SignatureTier;
   /** Another cluster's suite. A fast one can verify only the keys that it has seen, and a bridge verifies those of its peer. */
   readonly bls?: BlsSuite | undefined;
