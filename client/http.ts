@@ -53,7 +53,7 @@ export type Answer<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export interface HttpAnswer {
   readonly httpStatus: number;
-  /** Undefined for an error response without JSON, as proxies send. */
+  /** Undefined for an error response without JSON, as proxies send. A Uint8Array if the request asked for bytes. */
   readonly json: unknown;
   /** What the header `Retry-After` of a refusal asks for. */
   readonly retryAfterMs?: number | undefined;
@@ -71,6 +71,8 @@ export interface HttpRequest {
   readonly body: RequestBody | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
+  /** With it, a success is bytes and no JSON, and has at most so many. */
+  readonly bytesMax?: number | undefined;
 }
 
 /** Longer responses are abandoned. The largest that a node sends to this SDK is a genesis. */
@@ -113,7 +115,7 @@ export function retryAfterMsOf(failure: RpcFailure): number {
 
 /** Any HTTP status counts as a response. `refusalOf` reads the errors. */
 export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Answer<HttpAnswer>> {
-  const { body, deadlineMs, signal } = given;
+  const { body, deadlineMs, signal, bytesMax } = given;
   const target = targetOf(given.url);
   if (target === undefined) return { ok: false, failure: BAD_ADDRESS };
   // Uses its own timer, because that of AbortSignal.timeout outlives the response and keeps some runtimes alive.
@@ -134,7 +136,7 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
       signal: ending.signal,
       redirect: "manual",
     });
-    return await readAnswer(response);
+    return await (response.ok && bytesMax !== undefined ? readBytes(response, bytesMax) : readAnswer(response));
   } catch (cause) {
     if (signal?.aborted === true) return { ok: false, failure: { type: "aborted" } };
     if (isLate) return { ok: false, failure: { type: "deadline", deadlineMs } };
@@ -163,6 +165,13 @@ export async function readAnswer(response: Response): Promise<Answer<HttpAnswer>
   if (json === undefined && response.ok) return malformed(`HTTP ${response.status} without JSON`);
   const retryAfterMs = response.ok ? undefined : retryAfterIn(response.headers);
   return { ok: true, value: { httpStatus: response.status, json, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) } };
+}
+
+async function readBytes(response: Response, bytesMax: number): Promise<Answer<HttpAnswer>> {
+  const json = await readBody(response, bytesMax);
+  return json === undefined
+    ? malformed(`the answer exceeds ${bytesMax} bytes`)
+    : { ok: true, value: { httpStatus: response.status, json } };
 }
 
 /** RFC 9110, 10.2.3: seconds, or a date. A date counts from the response's own `Date` where that can be read, as clocks differ. */

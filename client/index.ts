@@ -10,6 +10,9 @@ export { SURFACE_POINTS } from "../types/options/series.ts";
 export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
 export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
+export { type BlobCode, type BlobContent, type BlobsClient, type BlobView, blobs, type StoredBlob } from "./blobs/index.ts";
+export { createSamplingLightClient as createLightClient, type ProvenSampling, type SamplingLightClient } from "./blobs/light.ts";
+export type { BlobSample, SampleOptions, Sampling } from "./blobs/sampling.ts";
 export type { BuilderAnswer, BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 export { type BundleFlaw, groupOf, type PrepareBundleResult, type PreparedBundle, prepareBundle, tipTransfer } from "./bundles.ts";
 export {
@@ -48,14 +51,13 @@ export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_pr
 export { type Account, accountFromSeed, generateSeed, parseId } from "./keys.ts";
 export { type CollateralRequest, type CollateralTerms, type LendingClient, type LendingRequest, lending } from "./lending/index.ts";
 export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "./lending/views.ts";
-export {
-  createLightClient,
-  type LightClient,
-  type LightClientOptions,
-  type LightFlaw,
-  type Proven,
-  type ProvenKey,
-  type ProvenOutcome,
+export type {
+  LightClient,
+  LightClientOptions,
+  LightFlaw,
+  Proven,
+  ProvenKey,
+  ProvenOutcome,
 } from "./light_client.ts";
 export type { MarginDeposit } from "./margin/accounts.ts";
 export { type MarginClient, margin } from "./margin/index.ts";

@@ -61,7 +61,7 @@ export interface ProvenOutcome {
 
 export interface LightClientOptions {
   readonly rpc: Pick<Rpc, "genesis" | "status" | "certificate" | "blockTransactions" | "account" | "transaction"> &
-    Partial<Pick<Rpc, "boundaries" | "receiptProof" | "transactionBytes">>;
+    Partial<Pick<Rpc, "boundaries" | "receiptProof" | "transactionBytes" | "call">>;
   readonly chainId: ChainId;
   /** CL9: a chain with members that is older than ten days needs a validator set from a trusted source. Certificates of earlier sets then
    *  prove nothing. "genesis" trusts all sets since genesis, forever. */

@@ -16,6 +16,8 @@ export interface RouteCallOptions<T> {
   /** Reads the JSON of the response. Defaults to the route's response schema. */
   readonly read?: (json: unknown) => T | undefined;
   readonly body?: RequestBody;
+  /** For a route that responds with bytes: the most that are accepted. `read` then gets a Uint8Array. */
+  readonly bytesMax?: number;
   /** How long the node was asked to hold the request. It is added to the deadline. */
   readonly waitMs?: number;
   readonly signal?: AbortSignal | undefined;
@@ -46,10 +48,10 @@ type PathCall<T> = RouteCallOptions<T> & {
 
 /** A response with a status among `otherResponses` is read like a success, and is a refusal only if that fails. */
 export async function callPath<T>(node: RpcOptions, path: string, options: PathCall<T>): Promise<Answer<T>> {
-  const { read, body, waitMs = 0, signal, otherResponses } = options;
+  const { read, body, waitMs = 0, signal, otherResponses, bytesMax } = options;
   const fetchLike: Fetch = node.fetch ?? ((url, init) => fetch(url, init));
   const url = `${node.baseUrl.replace(/\/+$/, "")}${path}`;
-  const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal });
+  const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal, bytesMax });
   if (!answer.ok) return answer;
   const { httpStatus, json } = answer.value;
   const isSuccess = httpStatus >= 200 && httpStatus < 300;

@@ -4,13 +4,13 @@
 import { bundleHashOf, dataHashOf } from "../../crypto/namespace_log.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { ANYBODY, namespaces as api } from "../../types/namespaces/namespaces.ts";
-import { DATA_BYTES_MAX, dataBytesOf, encodeParts, isName, NAME_RULE, PARTS_MAX, type Part } from "../../types/namespaces/parts.ts";
-import { encodeUtf8 } from "../../types/schema/utf8.ts";
+import { DATA_BYTES_MAX, dataBytesOf, encodeParts, PARTS_MAX, type Part } from "../../types/namespaces/parts.ts";
 import type { ClientExtension } from "../modules/client.ts";
-import { checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
+import { checkKeys, inputError, orThrow } from "../modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
 import { follow, type NamespaceEntry, type NamespaceFollowOptions } from "./follow.ts";
+import { bytesOf, nameOf } from "./input.ts";
 
 export type { NamespaceEntry, NamespaceFollowOptions };
 
@@ -81,11 +81,6 @@ export const namespace: ClientExtension<"namespace", NamespaceClient> = {
   },
 };
 
-function nameOf(name: unknown): string {
-  if (isName(name)) return name;
-  throw inputError(`A namespace's name has ${NAME_RULE}, unlike ${show(name)}.`);
-}
-
 function partsOf(given: readonly NamespacePart[]): readonly Part[] {
   if (!Array.isArray(given as unknown) || given.length === 0 || given.length > PARTS_MAX)
     throw inputError(`A bundle is a list of 1 to ${PARTS_MAX} parts, such as [{ name: "my-rollup", data }].`);
@@ -97,10 +92,4 @@ function partsOf(given: readonly NamespacePart[]): readonly Part[] {
   if (bytes > DATA_BYTES_MAX)
     throw inputError(`The data has ${bytes} bytes, and one operation carries ${DATA_BYTES_MAX}. Send it in pieces.`);
   return parts;
-}
-
-function bytesOf(data: unknown): Uint8Array {
-  if (data instanceof Uint8Array) return data;
-  if (typeof data === "string" && data.isWellFormed()) return encodeUtf8(data);
-  throw inputError(`\`data\` is a Uint8Array or well-formed text, not ${show(data)}.`);
 }

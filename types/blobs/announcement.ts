@@ -57,6 +57,9 @@ const SIGNATURE_AT = SIGNERS_AT + SIGNERS_BYTES;
 const SET_AT = SIGNATURE_AT + SIGNATURE_BYTES;
 export const CERTIFICATE_BYTES_MAX = SET_AT + validatorSetCodec.bytesMax;
 
+/** The announcement that a certificate's message names. */
+export const announcementIn = (message: Uint8Array): Announcement | undefined => layout.decode(message, ANNOUNCEMENT_AT);
+
 export const encodeCertificate = ({ message, signers, signature, set }: BlobCertificate): Uint8Array =>
   concatBytes([message, signers, signature, validatorSetCodec.encode(set)]);
 
