@@ -25,7 +25,7 @@ const changing = (change) => async (url, init) => {
 };
 
 t.test("blobs on four validators", { skip: findErasureCode() === undefined && "the erasure code is not installed" }, async (t) => {
-  const [net, code] = await Promise.all([startTestnet({ modules: ["namespaces", "blobs"] }), loadErasureCode()]);
+  const [net, code] = await Promise.all([startTestnet({ module: "blobs" }), loadErasureCode()]);
   t.teardown(() => net.stop());
   const connect = (options, given = code) =>
     createClient({ url: net.url, ...options })
