@@ -156,6 +156,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./blobs/node/index.ts"),
     sim: () => import("./blobs/sim/index.ts"),
     testnet: () => import("./blobs/sim/testnet/index.ts"),
+    commands: () => import("./blobs/commands.ts"),
   },
   {
     api: shards,
