@@ -99,7 +99,6 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
     await page.getByRole("button", { name: "Sample 1" }).click();
     await page.locator(".sampling", { hasText: /blob 1Available\. 30 of 30 pieces, drawn from 2,048/ }).waitFor();
     t.equal(await page.locator(".sampling li.proven").count(), 30);
-    if (process.env.SHOT) await page.screenshot({ path: process.env.SHOT });
     await checkLayout(t, page);
     await page.route(/blobs\/sample/, async (route) => route.fulfill({ body: Buffer.from(flipped(await (await route.fetch()).body())) }));
     await page.getByRole("button", { name: "Draw again" }).click();
