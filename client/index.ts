@@ -188,6 +188,9 @@ export {
   type SettlementClient,
   settlement,
 } from "./settlement/index.ts";
+export type { FollowedMove, FollowMovesOptions } from "./shards/follow.ts";
+export { type ShardsClient, type ShardsView, type ShardTransfer, shards } from "./shards/index.ts";
+export type { AnnouncedMove, MoveOutcome, MoveRequest } from "./shards/moves.ts";
 export type { Signer } from "./signer.ts";
 export {
   type Statement,

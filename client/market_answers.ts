@@ -32,6 +32,7 @@ const candles = select(candlesRoute.response, ["candles"]);
 const subaccount = select(subaccountRoute.response, [
   "height",
   { holdings: ["asset", "free", "reserved", "volume?", "volumeBefore?"] },
+  "shardHoldings?",
   "timeMs?",
   { orders: OPEN_ORDER },
   "cancelAfter",
@@ -39,7 +40,7 @@ const subaccount = select(subaccountRoute.response, [
   "orderUnitsMax?",
 ]);
 const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?"]);
-const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks"]);
+const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks", "shard?"]);
 const fillsPage = select(fillsRoute.response, ["toHeight", { fills: FILL }, "next?"]);
 const latestFills = select(latestFillsRoute.response, [{ fills: FILL }]);
 const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state"]);
@@ -48,7 +49,7 @@ export type MarketList = Infer<typeof marketList>;
 /** The least value of a new order, price · size · tickValue, is `orderValueMin`. `bid` and `ask` are the best prices. */
 export type ListedMarket = MarketList["markets"][number];
 /** `timeMs` is the time of the block at `height`. A node of release 0.2.0 does not report it. */
-export type BookAnswer = Infer<typeof book>;
+export type BookAnswer = Omit<Infer<typeof book>, "shard"> & { readonly shard?: number | undefined };
 export type TickerAnswer = Infer<typeof tickerRoute.response>;
 export type Candle = Infer<typeof candles>["candles"][number];
 export type CandleSpan = InputOf<typeof candlesRoute>["span"];
@@ -66,7 +67,9 @@ export type MarketChange = Infer<typeof marketChange>;
 export type DepthChange = Infer<typeof depthEvent>;
 export type OrderChange = Omit<Extract<MarketChange, { type: "rested" }>, "type">;
 
-export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter"> {
+export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter" | "shardHoldings"> {
+  /** On a chain with shards: what it holds beside the hub. */
+  readonly shardHoldings?: Infer<typeof subaccount>["shardHoldings"];
   readonly cancelAfter: Height | undefined;
   /** For `verifyHoldings`, and some blocks older than the rest. Undefined: the node has none yet. */
   readonly certified: CertifiedAccount | undefined;

@@ -162,5 +162,8 @@ export const MODULES: readonly ModuleEntry[] = [
     api: shards,
     state: () => import("./shards/state/index.ts"),
     sim: () => import("./shards/sim/index.ts"),
+    node: () => import("./shards/node/index.ts"),
+    testnet: () => import("./shards/sim/testnet/index.ts"),
+    commands: () => import("./shards/commands/index.ts"),
   },
 ];

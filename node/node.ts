@@ -109,6 +109,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const { identity, replica, signer } = machine;
   const checkUpgrade = startUpgradeCheck(machine.application.application, log);
   const shutdown = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
+  void machine.shardWorkers?.died.then(shutdown.end);
   const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: !identity.isValidator });
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });

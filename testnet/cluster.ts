@@ -87,6 +87,7 @@ export interface ClusterOptions extends SignaturesChoice {
   readonly receipts?: boolean | undefined;
   readonly extraAssets?: NetworkPlan["extraAssets"];
   readonly forecastStepMs?: number | undefined;
+  readonly shardWorkers?: readonly number[] | undefined;
   /** More arguments of every node's launcher. */
   readonly launcherArguments?: readonly string[] | undefined;
   /** Overrides the chain's default timing. */
@@ -191,6 +192,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       receipts: options.receipts,
       extraAssets: options.extraAssets,
       forecastStepMs: options.forecastStepMs,
+      shardWorkers: options.shardWorkers,
       parameters: {
         ...{ ...parametersFor(application, builderCount), ...options.timing },
         ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),

@@ -68,6 +68,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly traffic?: string | undefined;
   /** For the configuration of every node. */
   readonly forecastStepMs?: number | undefined;
+  /** SH3: `shardWorkers` of the nodes' configurations, taken in turn. */
+  readonly shardWorkers?: readonly number[] | undefined;
   /** Tells `plantBug` what to break in every node. */
   readonly plantedBug?: number;
   /** An option that the resumed network cannot satisfy, with the reason in parentheses. */
@@ -163,6 +165,7 @@ export function clusterNeedsOf(plans: readonly ModulePlan[]) {
     extraAssets: extraAssetsOf(plans),
     launcherArguments,
     forecastStepMs: plans.find((plan) => plan.forecastStepMs)?.forecastStepMs,
+    shardWorkers: plans.find((plan) => plan.shardWorkers)?.shardWorkers,
   };
 }
 

@@ -115,6 +115,8 @@ export interface NetworkPlan extends SignaturesChoice {
   /** Assets after the fee asset, which the last `owners` accounts own. */
   readonly extraAssets?: { readonly count: number; readonly owners: number } | undefined;
   readonly forecastStepMs?: number | undefined;
+  /** The nodes take these in turn. */
+  readonly shardWorkers?: readonly number[] | undefined;
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
@@ -175,7 +177,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     route,
     isForOlderNodes,
   };
-  await writeConfigurations({ ...files, forecastStepMs: plan.forecastStepMs });
+  await writeConfigurations({ ...files, forecastStepMs: plan.forecastStepMs, shardWorkers: plan.shardWorkers });
   return files;
 }
 
@@ -185,6 +187,7 @@ export async function writeConfigurations(
   files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> & {
     readonly genesis?: Genesis;
     readonly forecastStepMs?: number | undefined;
+    readonly shardWorkers?: readonly number[] | undefined;
   },
 ): Promise<void> {
   const count = files.validators.length;
@@ -218,6 +221,7 @@ export async function writeConfigurations(
         ...found,
         listen: [addressOf(ports[node])],
         ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),
+        ...(files.shardWorkers && { shardWorkers: files.shardWorkers[node % files.shardWorkers.length] }),
         peers: await Promise.all(peers),
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },
         ...(node < count

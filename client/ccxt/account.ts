@@ -5,6 +5,7 @@ import { setMode } from "../margin/accounts.ts";
 import { healthViewOf, type PositionView } from "../margin/views.ts";
 import { holdingViewOf } from "../markets/views.ts";
 import { orThrow, show } from "../modules/errors.ts";
+import { totalHoldingsOf } from "../shards/holdings.ts";
 import type { Connection } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, rateOf, type Structure, timeOf } from "./library.ts";
@@ -23,7 +24,7 @@ export async function fetchBalance(connection: Connection, params: Params = {}):
   return markets.lookUp((catalog) => {
     // Bots read `balance.ETH.free` before they have any.
     const entries = new Map<string, Structure>(catalog.traded.map(({ symbol }) => [symbol, { free: "0", used: "0" }]));
-    const holdings = (held?.holdings ?? []).map((each) => holdingViewOf(findTradedAsset(catalog, each.asset), each));
+    const holdings = totalHoldingsOf(held).map((each) => holdingViewOf(findTradedAsset(catalog, each.asset), each));
     const margin = health && healthViewOf(catalog, { owner: account.owner, subaccount: account.number }, health);
     if (margin !== undefined) entries.set(margin.asset, { free: margin.available, total: margin.equity });
     else for (const { symbol, free, reserved } of holdings) entries.set(symbol, { free, used: reserved });

@@ -7,6 +7,7 @@ import type { CandleSpan } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import { totalHoldingsOf } from "../shards/holdings.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
 import { type DepthOptions, followDepth } from "./depth.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "./iceberg.ts";
@@ -49,7 +50,7 @@ export interface MarketsClient {
    *  is the same multiple of the minimum order. */
   limitOrders(limit: orders.Movement): Promise<Receipt>;
 
-  /** What the subaccount holds. */
+  /** What the subaccount holds, on all shards together. */
   balances(options?: OfSubaccount): Promise<readonly views.HoldingView[]>;
   /** The subaccount's open orders. */
   orders(options?: OfSubaccount & { readonly market?: MarketName | undefined }): Promise<readonly views.OpenOrderView[]>;
@@ -123,7 +124,7 @@ function accountReadsOf(context: MarketsContext): Pick<MarketsClient, "balances"
   const { client } = context;
   return {
     async balances(options = {}) {
-      const { holdings = [] } = (await context.subaccount(await context.tradedFor(options))) ?? {};
+      const holdings = totalHoldingsOf(await context.subaccount(await context.tradedFor(options)));
       return context.lookUp((catalog) => holdings.map((each) => views.holdingViewOf(findTradedAsset(catalog, each.asset), each)));
     },
     async orders(options = {}) {

@@ -2,6 +2,7 @@
 
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
+import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { findTradedAsset, formatAmount, formatGrains, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
@@ -9,9 +10,10 @@ import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setO
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
-import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import type { ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
 import type { PreparedTransaction } from "../open.ts";
+import { gatheringOf, transferOf } from "../shards/holdings.ts";
 import { parsePercent } from "../units.ts";
 import {
   decimalOf,
@@ -43,7 +45,8 @@ export interface OrderRequest extends OrderTerms, OperationOptions {
   readonly id?: number | undefined;
   /** The block time at which the order expires, in ms since 1970. */
   readonly tillMs?: number | undefined;
-  /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. */
+  /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. On a
+   *  chain with shards an earlier one may bring it to the market's shard. */
   readonly deposit?: boolean | undefined;
 }
 
@@ -73,18 +76,21 @@ export interface Movement extends OfSubaccount, OperationOptions {
 export const ORDER_MODES: readonly OrderMode[] = ["limit", "immediateOrCancel", "fillOrKill", "postOnly"];
 const TERMS_KEYS = ["market", "size", "price", "slippage", "subaccount"];
 const ORDER_KEYS = [...TERMS_KEYS, "mode", "id", "tillMs", "deposit", ...SEND_KEYS];
-/** The results of an order whose deposit was computed before another order of the same account was executed. */
-const RACES = ["subaccountExists", "freeTooLow"];
+/** The results of an order whose deposit was computed before another order of the same account was executed, or before its market
+ *  moved to another shard. */
+const RACES = ["subaccountExists", "freeTooLow", "otherShard"];
 const ATTEMPTS_MAX = 3;
 const PREVIEW_DEPTH = 100;
 const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
+
+type SentOperation = Operation | ModuleOperation;
 
 let lastId = 0;
 
 export async function preview(context: MarketsContext, terms: OrderTerms & { readonly side: Side }): Promise<OrderPreview> {
   checkKeys(terms, [...TERMS_KEYS, "side"], 'preview({ market: "ETH/USD", side: "buy", size: "0.5" })');
   const held = context.client.account === undefined ? undefined : await context.subaccount(await context.tradedFor(terms));
-  return previewIn(context, await context.market(terms.market), { ...terms, held, depth: PREVIEW_DEPTH });
+  return (await previewIn(context, await context.market(terms.market), { ...terms, held, depth: PREVIEW_DEPTH })).preview;
 }
 
 export async function placeDecimalOrder(context: MarketsContext, side: Side, request: OrderRequest): Promise<OrderResult> {
@@ -98,27 +104,44 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
   const isFunding = mayDeposit !== false && owner.owner === context.account;
   for (let attempt = 1; ; attempt++) {
     const held = await context.subaccount(owner);
-    const { ticks, lots, reserve } = await previewIn(context, market, { side, size, price, slippage, held, depth: 1 });
-    const missing = isFunding ? reserve.grains - (holdingIn(held, reserve.asset)?.free ?? 0) : 0;
+    const { preview: previewed, shard } = await previewIn(context, market, { side, size, price, slippage, held, depth: 1 });
+    const { ticks, lots, reserve } = previewed;
+    const gathering = gatheringOf(owner, { held, to: shard ?? HUB, asset: reserve.asset.asset, grains: reserve.grains });
+    const missing = isFunding ? gathering.missing : 0;
     const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
+    // SH24: money reaches another shard after that block's matching, so it needs a transaction before the order's.
+    const earlier: SentOperation[] = mayDeposit === false || gathering.missing > missing ? [] : [...gathering.transfers];
+    const isOnHub = (shard ?? HUB) === HUB;
+    if (!isOnHub && missing > 0)
+      earlier.push(...funding, transferOf(owner, { from: HUB, to: shard ?? HUB, asset: reserve.asset.asset, grains: missing }));
+    const mayRace = isFunding || (shard !== undefined && mayDeposit !== false);
     const placing = placeOrder({ ...order, subaccount: owner.number, market: market.market, price: ticks, size: lots });
     try {
       const options = { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) };
-      const receipt = await (isFunding ? sendAndProveRace(context, [...funding, placing], options) : context.send([placing], options));
+      if (earlier.length > 0) await sendAndProveRace(context, earlier, beforehand(options));
+      const operations = [...(isOnHub ? funding : []), placing];
+      const receipt = await (mayRace ? sendAndProveRace(context, operations, options) : context.send(operations, options));
       const deposited = missing > 0 ? `${formatGrains(reserve.asset, missing)} ${reserve.asset.symbol}` : undefined;
       return { ...(await outcomeOf(context, market, { ...owner, ...order, height: receipt.height })), deposited, receipt };
     } catch (error) {
       // CL21: it is proven that the transaction did nothing, so another one cannot place the order twice.
-      if (!isRace(error, "result") || !isFunding || attempt === ATTEMPTS_MAX) throw error;
+      if (!isRace(error, "result") || !mayRace || attempt === ATTEMPTS_MAX) throw error;
     }
   }
 }
+
+/** The options of the transfers that prepare an order or a withdrawal. They may span shards, so they cannot be linked (SH2). */
+const beforehand = ({ onSigned: _, fee: __, ...options }: OperationOptions): TransactionOptions => ({ ...options, atomic: false });
 
 const isRace = (error: unknown, proven: Receipt["proven"]): boolean =>
   error instanceof ClientError && error.receipt?.proven === proven && RACES.includes(error.reason);
 
 /** A failure after which the order would be signed again is proven also with `prove: false`. */
-async function sendAndProveRace(context: MarketsContext, operations: readonly Operation[], options: OperationOptions): Promise<Receipt> {
+async function sendAndProveRace(
+  context: MarketsContext,
+  operations: readonly SentOperation[],
+  options: TransactionOptions,
+): Promise<Receipt> {
   let signed: PreparedTransaction | undefined;
   function onFollowed(transaction: PreparedTransaction): void {
     signed = transaction;
@@ -180,8 +203,9 @@ export async function move(context: MarketsContext, direction: "deposit" | "with
   const grains = asInput(() => parseGrains(asset, decimalOf(amount, "amount")));
   const held = await context.subaccount(own);
   if (direction === "deposit") return context.send(await fundingOf(context, { asset, grains, held, subaccount: own.number }), how);
-  const free = holdingIn(held, asset)?.free ?? 0;
-  if (free < grains) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, free)} ${asset.symbol} free.`);
+  const { transfers, missing } = gatheringOf(own, { held, to: HUB, asset: asset.asset, grains });
+  if (missing > 0) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, grains - missing)} ${asset.symbol} free.`);
+  if (transfers.length > 0) await context.send(transfers, beforehand({ sealed: false, ...how }));
   const opening = await ownOpening(context.client, { asset: asset.asset, signal: how.signal });
   return context.send([...opening, withdraw({ subaccount: own.number, asset: asset.asset, grains })], how);
 }
@@ -198,22 +222,24 @@ async function previewIn(
   { client }: MarketsContext,
   market: MarketInfo,
   given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly depth: number },
-): Promise<OrderPreview> {
+): Promise<{ readonly preview: OrderPreview; readonly shard: number | undefined }> {
   const { side, size, price, slippage, held, depth } = given;
   if (market.series !== undefined) throw inputError(`${notPerpetual(market)}.`);
   if (market.isContract)
     throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone margin ${side}\`, or with client.use(margin).`);
   const book = await client.read((rpc) => rpc.book({ market: market.market, depth }));
-  return asInput(() =>
+  const previewed = asInput(() =>
     previewOrder(market, {
       side,
       size: decimalOf(size, "size"),
       price: price === undefined ? undefined : decimalOf(price, "price"),
       slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
       book,
-      holding: holdingIn(held, market.quote),
+      // SH1: fee levels count for each shard, and nodes report only the hub's volumes.
+      holding: (book.shard ?? HUB) === HUB ? holdingIn(held, market.quote) : undefined,
     }),
   );
+  return { preview: previewed, shard: book.shard };
 }
 
 /** For a dated future or an option that was named where it cannot be traded. */

@@ -189,7 +189,7 @@ export function candleViewOf(market: MarketInfo, { startMs, open, high, low, clo
   return { startMs, open: price(open), high: price(high), low: price(low), close: price(close), volume: formatSize(market, size), trades };
 }
 
-export function holdingViewOf(asset: TradedAsset, { free, reserved }: SubaccountAnswer["holdings"][number]): HoldingView {
+export function holdingViewOf(asset: TradedAsset, { free, reserved }: Readonly<Record<"free" | "reserved", number>>): HoldingView {
   return { asset: asset.asset, symbol: asset.symbol, free: formatGrains(asset, free), reserved: formatGrains(asset, reserved) };
 }
 

@@ -73,6 +73,8 @@ export interface NodeConfig {
   readonly builder: BuilderConfig | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
+  /** SH3: threads that execute shards; left out: none. */
+  readonly shardWorkers?: number | undefined;
   /** FE11: the block time of one step of the load forecast; left out: a second. */
   readonly forecastStepMs?: number | undefined;
   readonly blobsGb?: number | undefined;
@@ -328,6 +330,9 @@ export const configSchema = strict({
   signatureWorkers: integer(0, 64)
     .optional()
     .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
+  shardWorkers: integer(0, 15)
+    .optional()
+    .describe("Threads that execute the shards beside the hub. With 0, the default, the main thread does. No result depends on it."),
   forecastStepMs: integer(10, 60_000)
     .optional()
     .describe("The length of one step of the load forecast, on a chain with congestion fees. The default is 1000."),

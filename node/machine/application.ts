@@ -10,15 +10,13 @@ import { WrongInheritance } from "../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Switches } from "../../ledger/modules/legacy.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
-import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import { missingModulesOf } from "../../ledger/upgrades/known_modules.ts";
 import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
 import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
+import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import { switchesOf, withMembers, withSwitch } from "../config/switches.ts";
@@ -28,6 +26,7 @@ import type { CertifiedState, ExecutionListener, LedgerReader } from "../modules
 import type { Logger } from "../operator/logger.ts";
 import { createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
+import { loadPairHasher } from "./pair_hasher.ts";
 
 export interface NodeApplication {
   readonly application: Application;
@@ -54,6 +53,8 @@ export interface ApplicationChain {
   /** E16: the file with the initial state, read if genesis has an origin. */
   readonly stateFile: string;
   readonly modules: readonly NodeModuleEntry[];
+  /** SH3: left out, all shards run on the caller's thread. No root depends on it. */
+  readonly shardThreads?: LedgerOptions["shardThreads"];
 }
 
 export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): ApplicationChain {
@@ -63,7 +64,7 @@ export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly 
 /** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for a module
  *  that the configuration cannot activate on this chain. */
 export async function createApplication(chain: ApplicationChain, log: Pick<Logger, "warn">): Promise<NodeApplication> {
-  const { genesis, chainId, switches } = chain;
+  const { genesis, chainId, switches, shardThreads } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
   const modules = await loadStates(chain.modules);
@@ -75,7 +76,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
       }
       const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
       return ledgerApplication(
-        startLedger(chain.stateFile, { genesis, chainId, modules, switches, hasher, suites, indexSeed: randomBytes(32) }),
+        startLedger(chain.stateFile, { genesis, chainId, modules, switches, hasher, suites, shardThreads, indexSeed: randomBytes(32) }),
       );
     }
     case "null":
@@ -172,14 +173,4 @@ function observed(ledger: Ledger): { readonly application: Application; listen(l
     },
   };
   return { application: Object.assign(Object.create(ledger) as Ledger, reported), listen: (listener) => void listeners.push(listener) };
-}
-
-/** The native hasher where it loads; the portable one gives the same roots more slowly. */
-async function loadPairHasher(log: Pick<Logger, "warn">): Promise<PairHasher> {
-  try {
-    return (await import("../../ledger/tables/pair_hasher_native.ts")).nativePairHasher;
-  } catch (error) {
-    log.warn({ reason: messageOf(error) }, "native hashing (hashtree) does not load; the portable hasher is used");
-    return wasmPairHasher;
-  }
 }

@@ -27,6 +27,7 @@ import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
+import type { ShardWorkers } from "../modules/interface.ts";
 import type { Logger } from "../operator/logger.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
@@ -79,13 +80,17 @@ export interface Machine {
   readonly pacing: ViewPacing;
   readonly unproven: UnprovenBlocks;
   readonly meters: Meters;
+  /** Undefined if all shards run on the main thread. */
+  readonly shardWorkers: ShardWorkers | undefined;
 }
 
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const chain = chainOf(genesis, config, options.modules);
+  const parts = await loadNodeParts(options.modules);
+  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
+  const chain = { ...chainOf(genesis, config, options.modules), shardThreads: shardWorkers };
   const application = await createApplication(chain, log);
   const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
@@ -98,7 +103,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const modules = startModules(await loadNodeParts(options.modules), { chain, config, identity, application, store, log });
+  const modules = startModules(parts, { chain, config, identity, application, store, log });
   cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
@@ -144,6 +149,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     pacing,
     unproven,
     meters,
+    shardWorkers,
     keygen: sealing?.keygen,
   });
 }
@@ -163,6 +169,13 @@ function pacingOf(
   });
 }
 
+/** SH3: they start before the ledger, which may need them for its genesis. */
+async function startShardWorkers(parts: readonly NodePart[], count: number, cleanups: Cleanup[]): Promise<ShardWorkers | undefined> {
+  const workers = count === 0 ? undefined : await parts.find(({ node }) => node.startShardWorkers)?.node.startShardWorkers?.(count);
+  if (workers !== undefined) cleanups.push({ name: "shard workers", run: workers.stop });
+  return workers;
+}
+
 /** The modules listen from the first replayed block on. */
 function startModules(
   parts: readonly NodePart[],
@@ -175,11 +188,11 @@ function startModules(
   const { chain, config, identity, application, store, log } = given;
   const { ledger, certified } = application;
   const { genesis, chainId, switches } = chain;
-  const { dataDirectory, forecastStepMs, blobsGb } = config;
+  const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
   const { bls, keys } = identity;
   const signBls = (message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message);
   const own = identity.isValidator ? { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), signBls } : undefined;
-  const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, keepsHistory: config.rpc.history };
+  const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, shardWorkers, keepsHistory: config.rpc.history };
   const modules = createModuleHost(parts, ledger && ((name) => ({ ...shared, blobsGb, bls, own, ledger, configured: switches[name] })));
   application.listen(modules);
   return modules;

@@ -5,6 +5,7 @@ import type { Exchange, Inquiry } from "../../p2p/interface.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
+import type { ShardThreads } from "../../types/shards/port.ts";
 import type { NodeCore } from "../rpc/core.ts";
 import type { ServedRoute } from "../rpc/http/serve.ts";
 import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
@@ -14,6 +15,8 @@ import type { ModuleService, ServiceContext } from "./service.ts";
 export interface NodeModule<Service extends ModuleService = ModuleService> {
   /** NM1: called once, as soon as the module is active or a pending plan names it. A module with a `legacy` placement is started with the node. */
   start?(context: ServiceContext): Service | undefined;
+  /** SH3: called before the ledger is created, if the configuration asks for `shardWorkers`. */
+  startShardWorkers?(count: number): Promise<ShardWorkers>;
   /** The first words of its file names in the data directory, for the metric `store_bytes`. */
   readonly fileKinds?: readonly string[];
   /** NM4: its SQLite files that a backup includes. Leave out what it can derive again. */
@@ -30,6 +33,12 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
   /** NM7: requests between nodes. `core.exchanges` sends them. */
   readonly exchange?: Omit<Exchange, "respond"> & { respond(service: Service, request: Uint8Array): Promise<Uint8Array> };
+}
+
+export interface ShardWorkers extends ShardThreads {
+  /** Resolves when a worker has died. The node must stop then. */
+  readonly died: Promise<Error>;
+  readonly stop: () => Promise<void>;
 }
 
 export interface ModuleView<Service extends ModuleService = ModuleService> {

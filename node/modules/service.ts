@@ -36,6 +36,8 @@ export interface ServiceContext {
   readonly forecastStepMs?: number | undefined;
   /** `blobsGb` of the configuration. */
   readonly blobsGb?: number | undefined;
+  /** `shardWorkers` of the configuration. */
+  readonly shardWorkers?: number | undefined;
   readonly bls: BlsSuite;
   /** Undefined on a full node. A message must begin with a tag of the module's own, so that it is no vote. */
   readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;

@@ -113,6 +113,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./markets_2_bench.ts")).benchMarkets2(),
   },
   {
+    name: "shards",
+    about: "two busy markets on two threads beside one, and the move of a market with 10,000 orders",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./shards_bench.ts")).benchShards(),
+  },
+  {
     name: "sealing",
     about: "threshold sealing: seal, check, share, combine, open, prove, deal",
     relativeTo: "ed25519VerifyUs",

@@ -162,7 +162,7 @@ export class MarketsWorld {
   }
 }
 
-function genesisOf(accounts: readonly AccountId[]): Genesis {
+export function genesisOf(accounts: readonly AccountId[]): Genesis {
   const issuer = "22".repeat(32) as AccountId;
   const nobody = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   return {

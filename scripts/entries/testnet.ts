@@ -53,6 +53,12 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly breaks?: number | undefined;
   /** The entries of each book. Defaults to 10,000. */
   readonly bookEntries?: number | undefined;
+  /** Shards, the hub included, with makers on two markets of which one moves. */
+  readonly shards?: number | undefined;
+  /** A market with 10,000 resting orders gets busy and calm in turns, and a planner moves it. */
+  readonly hotMarket?: boolean | undefined;
+  /** Each validator's threads for shards, or a list such as "0,1,2" for the validators in turn. */
+  readonly shardWorkers?: number | string | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

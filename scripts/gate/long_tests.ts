@@ -89,6 +89,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/settlement/test/crash.test.ts",
   "modules/shards/test/cluster.test.ts",
   "modules/shards/test/random.test.ts",
+  "modules/shards/test/node.test.ts",
   "test/node/network/older_peers.test.ts",
   "test/node/operator/operator_files.test.ts",
   "test/node/operator/validator_process.test.ts",

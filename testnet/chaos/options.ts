@@ -30,7 +30,7 @@ export interface ChaosOptions extends ModuleOptions {
 /** What the command line asks for, with the loaded module list. */
 export type ChaosRunOptions = ChaosOptions &
   LoadedChoice & {
-    /** Called only for a scenario with several clusters. */
+    /** Called only for a scenario with several clusters, or with the traffic of modules. */
     readonly loadTestnetModules?: () => Promise<readonly TestnetModule[]>;
   };
 

@@ -16,6 +16,7 @@ import { createClusterGroups } from "../clusters/group.ts";
 import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
+import { planModules } from "../module_testnet.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -98,7 +99,8 @@ async function runClusters(cases: readonly ScenarioCase[], options: ChaosRunOpti
   return Promise.all(runs);
 }
 
-async function runCluster(each: Case, { runtime, modules, chosen }: ChaosRunOptions, context: ClusterContext): Promise<CaseRun> {
+async function runCluster(each: Case, options: ChaosRunOptions, context: ClusterContext): Promise<CaseRun> {
+  const { runtime, modules, chosen } = options;
   const { output, tally } = context;
   const { name, purpose, replayCommand } = each;
   const about =
@@ -123,7 +125,7 @@ async function runCluster(each: Case, { runtime, modules, chosen }: ChaosRunOpti
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
   const run = { ...context, name: `chaos-${process.pid}`, runtime, modules, chosen, output: { ...output, event }, onLook };
-  const findings = await runReal(each, run);
+  const findings = await runReal(each, run, options);
   const recorded = recorder.finish();
   const result = {
     name,
@@ -150,14 +152,25 @@ function operationsOf(tally: Tally): Pick<ScenarioResult, "operations"> {
 
 function checkedIn(each: Case): readonly string[] {
   if (each.type === "scenario") return invariantsOf(each.scenario);
-  return (each.checkout ?? each.scripted.loadedModule) === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
+  return (each.checkout ?? each.scripted.loadedModule ?? each.scripted.traffic) === undefined
+    ? PROCESS_SCENARIO_INVARIANTS
+    : SHOWN_INVARIANTS;
 }
 
-async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & LoadedChoice): Promise<readonly Finding[]> {
+async function runReal(
+  each: Case,
+  run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
+  { loadTestnetModules }: ChaosRunOptions,
+): Promise<readonly Finding[]> {
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
+    if (scripted.traffic !== undefined) {
+      const modules = (await loadTestnetModules?.()) ?? [];
+      const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
+      return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell, traffic: { modules, modulePlans, receipts: true } });
+    }
     const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
     const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
     const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];

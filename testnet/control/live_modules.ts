@@ -3,7 +3,15 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
-import { clusterNeedsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
+import {
+  clusterNeedsOf,
+  type ModulePlan,
+  type ModuleReport,
+  type ModuleRun,
+  type RunningChain,
+  startModules,
+  type TestnetModule,
+} from "../module_testnet.ts";
 import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
@@ -12,6 +20,8 @@ export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
+  /** Stops the traffic, and runs its final checks. */
+  readonly conclude: () => Promise<Readonly<Record<string, ModuleReport>>>;
   stop(): Promise<void>;
 }
 
@@ -37,20 +47,26 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
   const activated = withPlannedTraffic(activatedOf(modules, options), { modules, modulePlans });
   const shutdown = new AbortController();
-  const runs: ModuleRun[] = [];
+  const runs = new Map<string, ModuleRun>();
   return {
     genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, group, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
-      for await (const [, run] of startModules(modules, modulePlans, running)) {
+      for await (const [name, run] of startModules(modules, modulePlans, running)) {
         if (shutdown.signal.aborted) return run.stop();
-        runs.push(run);
+        runs.set(name, run);
       }
+    },
+    async conclude() {
+      for (const run of runs.values()) await run.stop();
+      return Object.fromEntries(await Promise.all([...runs].map(async ([name, run]) => [name, await run.conclude()] as const)));
     },
     async stop() {
       shutdown.abort();
-      for (const run of runs.splice(0)) await run.stop();
+      const running = [...runs.values()];
+      runs.clear();
+      for (const run of running) await run.stop();
     },
   };
 }

@@ -34,7 +34,7 @@ import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
-import { createLiveModules, type LiveModulesOptions } from "./live_modules.ts";
+import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
 import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
@@ -112,6 +112,8 @@ export interface LiveTestnet {
   conclude(untilMs: number): Promise<readonly Finding[]>;
   /** Ends the modules' traffic, as `stop` does too. */
   stopModules(): Promise<void>;
+  /** Stops the modules' traffic, and returns their reports by name. */
+  readonly concludeTraffic: LiveModules["conclude"];
   /** Shuts down all processes and removes the files. */
   stop(): Promise<void>;
   /** Kills all processes synchronously, for exit handlers. */
@@ -120,10 +122,10 @@ export interface LiveTestnet {
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
 const PAYLOAD_BYTES = 512;
+const nowMs = (): number => performance.now();
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const { chaos, validators: count, control, applicationFile, onProcess } = options;
-  const nowMs = (): number => performance.now();
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
@@ -276,6 +278,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return networkFiles;
     },
     isHealthy,
+    concludeTraffic: modules.conclude,
     get serving() {
       return cluster.serving();
     },
@@ -321,8 +324,9 @@ function clusterPartsOf(
   directory: string,
 ) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
+  const forecast = forecastStepMs === undefined ? {} : { forecastStepMs };
   const launch = stateSync && { launcherArguments: ["--state-sync", JSON.stringify(stateSync)] };
-  return { timing, chain, late, checkoutOf, forecastStepMs, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
+  return { timing, chain, late, checkoutOf, ...forecast, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
 }
 
 function processOptionsOf({ runtime, application, applicationFile, parameters, control, signatures, isDevChain, name }: LiveOptions) {

@@ -8,6 +8,7 @@ import { type Conspire, createMisbehaviour } from "../byzantine/misbehaviour.ts"
 import { setClock } from "../clock.ts";
 import { createFaultyDisk } from "../disk/faulty_disk.ts";
 import { openRoster } from "../facts/roster.ts";
+import { withDyingWorker } from "./dying_worker.ts";
 import { withFaults } from "./faulty_network.ts";
 import type { FaultFeed } from "./in_force.ts";
 
@@ -24,7 +25,7 @@ export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOpti
   const misbehaviour = createMisbehaviour({ feed, conspire, tell: createLogWriter("byzantine") });
   return {
     openStore: createFaultyDisk(feed, { self, directory }),
-    wrapMachine: misbehaviour.wrapMachine,
+    wrapMachine: (machine) => misbehaviour.wrapMachine(withDyingWorker(machine, directory)),
     openNetwork: misbehaviour.wrapNetwork(withFaults(createNetwork, feed, openRoster(directory))),
   };
 }

@@ -72,7 +72,12 @@ export function withPlannedTraffic(
   );
   return [...new Set(needed.filter((each) => !named.includes(each))), ...named].map((module) => {
     const own = modulePlans.find(({ name }) => name === module.name)?.parameters;
-    return own === undefined ? module : { ...module, parameters: { ...module.parameters, ...own } };
+    if (own === undefined) return module;
+    const { parameters, parametersOf } = module;
+    const named: Pick<TestnetModule, "parametersOf"> = parametersOf
+      ? { parametersOf: (network) => ({ ...parametersOf(network), ...own }) }
+      : {};
+    return { ...module, parameters: { ...parameters, ...own }, ...named };
   });
 }
 

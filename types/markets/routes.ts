@@ -135,13 +135,15 @@ export const marketsRoute = defineRoute({
 const level = t.object({ price: ticks, size: lots, orders: count });
 const levels = t.list(level, LIST_MAX).describe("the best price first");
 
+const shard = t.optional(count).describe("on a chain with shards: the one on which the market trades");
+
 export const bookRoute = defineRoute({
   method: "GET",
   path: "/v1/markets/:market/book",
   summary: "An order book",
   parameters: { market: marketParameter, depth: pageSize(BOOK_DEPTH_MAX, 20, "depth") },
   advice: "for example /v1/markets/1/book?depth=10",
-  response: t.object({ height, timeMs: stateTimeMs, market, bids: levels, asks: levels }).named("Book"),
+  response: t.object({ height, timeMs: stateTimeMs, market, bids: levels, asks: levels, shard }).named("Book"),
   errors: NO_MARKET,
 });
 
@@ -287,6 +289,9 @@ export const subaccountRoute = defineRoute({
       number: count,
       slot: count.describe("its index in the ledger"),
       holdings: t.list(holding, LIST_MAX),
+      shardHoldings: t
+        .optional(t.list(t.object({ shard: count, asset: count, free: count, reserved: count }), LIST_MAX))
+        .describe("on a chain with shards: what it holds on the others than the hub, in grains. `holdings` and the proof are the hub's"),
       openOrders: count,
       cancelAfter: count.describe("above this height all its orders are cancelled; 0: never"),
       quoteNumber: count.describe("a quote needs this number or a higher one"),

@@ -3,6 +3,7 @@
 import { type Catalog, findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
 import type { Fill, IcebergProgress, OrderPreview, OrderResult, SubaccountAnswer } from "../../../client/index.ts";
 import * as views from "../../../client/markets/views.ts";
+import { totalHoldingsOf } from "../../../client/shards/holdings.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
@@ -65,8 +66,9 @@ export function describeBook({ symbol, height, timeMs, bids, asks }: views.BookV
   return `${symbol} at height ${height}${timeMs === undefined ? "" : `, ${timeOf(timeMs)}`}\n${table}`;
 }
 
-export function describeSubaccount(catalog: Catalog, { holdings, orders }: Pick<SubaccountAnswer, "holdings" | "orders">): string {
-  const money = holdings.map((each) => views.holdingViewOf(findTradedAsset(catalog, each.asset), each));
+export function describeSubaccount(catalog: Catalog, subaccount: Pick<SubaccountAnswer, "holdings" | "shardHoldings" | "orders">): string {
+  const { orders } = subaccount;
+  const money = totalHoldingsOf(subaccount).map((each) => views.holdingViewOf(findTradedAsset(catalog, each.asset), each));
   const open = orders.map((each) => views.openOrderViewOf(findMarket(catalog, each.market), each));
   const rows = open.map(({ id, layer, symbol, side, size, price, placedMs }) => [
     layer === undefined ? String(id) : `quote ${layer}`,

@@ -19,6 +19,7 @@ import {
 } from "../../../types/markets/routes.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
+import { HUB } from "../../../types/shards/limits.ts";
 import { contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
@@ -59,7 +60,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
     serveMarkets(marketsRoute, (_, current, height) => listMarkets(current, height, view.core)),
     serveMarkets(bookRoute, (input, { reader, timeMs }, height) => {
       const book = reader.book(input);
-      return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book };
+      return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book, shard: reader.sharding?.shardOf(input.market) };
     }),
     serveMarkets(tickerRoute, ({ market }, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
@@ -132,7 +133,8 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const open = reader.openOrders({ owner, number });
       const times = history?.placedTimes(open.map(({ place }) => place));
       const orders = open.map((order, index) => ({ ...order, placedMs: times?.[index] ?? null }));
-      return { height, timeMs, ...subaccount, orders, ...(proven ?? NOT_PROVEN) };
+      const shardHoldings = reader.sharding?.holdingsOf({ owner, number }).filter(({ shard }) => shard !== HUB);
+      return { height, timeMs, ...subaccount, shardHoldings, orders, ...(proven ?? NOT_PROVEN) };
     }),
     serveMarkets(orderRoute, ({ id: owner, number, order: id }, { history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);

@@ -2,6 +2,7 @@
 
 import { badBlob, withhold } from "./blobs.ts";
 import { fullNodeJoins } from "./full_node_joins.ts";
+import { moveCrash } from "./move_crash.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
 import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
@@ -14,4 +15,5 @@ export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   releaseUpgrade,
   withhold,
   badBlob,
+  moveCrash,
 ];

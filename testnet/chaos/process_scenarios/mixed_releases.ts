@@ -25,6 +25,7 @@ export interface MixedReleasesOptions {
   readonly signal: AbortSignal;
   /** The modules that genesis activates: the last, and those that it needs. */
   readonly active?: readonly TestnetModule[] | undefined;
+  readonly traffic?: Pick<LiveOptions, "modules" | "modulePlans" | "receipts"> | undefined;
 }
 
 const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
@@ -38,6 +39,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
   const kept = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
     ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
+    ...options.traffic,
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

@@ -4,6 +4,7 @@
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
+import type { ModuleReport } from "../../module_testnet.ts";
 import type { NetworkFiles } from "../../network_files.ts";
 
 export interface ProcessScenario {
@@ -17,6 +18,8 @@ export interface ProcessScenario {
   readonly loadedModule?: string;
   /** Replace some of the parameters that this module has in the simulator. */
   readonly parameters?: Values;
+  /** Runs on a testnet with these options of modules, such as `{ shards: "2" }`, and with the same checks. */
+  readonly traffic?: Readonly<Record<string, string | boolean>>;
   /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
     readonly chaos?: Partial<ChaosRun>;
@@ -32,6 +35,12 @@ export interface Stage {
   /** Sets the load without announcing it. Needs `loadedModule`. */
   pace(perSecond: number): Promise<unknown>;
   status(): Promise<LiveStatus>;
+  /** Why validators have ended by themselves, for those that were not started again. */
+  exits(): Promise<readonly string[]>;
+  /** SH25: the validator's first shard worker dies in the next block that moves a market. */
+  killWorkerInMove(validator: number): Promise<void>;
+  /** Stops the modules' `traffic`, and returns their reports by name. */
+  concludeTraffic(): Promise<Readonly<Record<string, ModuleReport>>>;
   /** Waits until all validators have the blocks that were final at the call, and a new block is final. Throws CommandFailure "liveness"
    *  on a timeout. */
   goOn(): Promise<void>;

@@ -1,10 +1,13 @@
 /** The actions of a process scenario on its testnet, and the conversion of its failures into findings. */
 
+import { writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { CommandFailure, type FailureCode, failureOf } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
+import { dyingWorkerFileOf } from "../../faults/dying_worker.ts";
 import { sleepUntil } from "../waiting.ts";
 import type { Stage } from "./scenario.ts";
 
@@ -49,6 +52,12 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
       }),
     pace: (perSecond) => testnet.perform({ type: "load", perSecond }),
     status,
+    exits: async () => ((await testnet.perform({ type: "status" })) as { readonly ended: readonly string[] }).ended,
+    killWorkerInMove: (validator) =>
+      named(`a shard worker of validator ${validator} will die in the next move`, [validator], () =>
+        writeFile(dyingWorkerFileOf(dirname(testnet.files.validators[validator]?.configPath ?? "")), ""),
+      ),
+    concludeTraffic: () => testnet.concludeTraffic(),
     async goOn() {
       const { finalHeight } = await status();
       const untilMs = performance.now() + GO_ON_MS_MAX;

@@ -1,0 +1,66 @@
+/** The shards' part of a testnet: makers on two markets that move between shards, and the validators' worker threads. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { SHARDS_MAX } from "../../../../types/shards/limits.ts";
+
+export interface ShardsSettings {
+  readonly count: number;
+  readonly hasHotMarket: boolean;
+}
+
+const MAKERS = 8;
+/** A minute of the forecast passes in 1.5 s. */
+const FORECAST_STEP_MS = 25;
+/** Their traders pay fees to the venue, which the check of the makers' money cannot tell apart, or they need the hub (SH1). */
+const OTHER_TRADERS = ["markets", "perps", "options", "lenders", "runaway", "wash", "dividends"];
+
+export const testnet: ModuleTestnet<ShardsSettings> = {
+  options: {
+    shards: {
+      type: "string",
+      value: "N",
+      about: `2 to ${SHARDS_MAX} shards, with makers on two markets of which one moves; 0 for none (0)`,
+    },
+    "hot-market": {
+      type: "boolean",
+      about: "a market with 10,000 resting orders gets busy and calm in turns, and a planner moves it; needs --shards",
+    },
+    "shard-workers": {
+      type: "string",
+      value: "N",
+      about: "each validator's threads for shards, or a list such as 0,1,2 for the validators in turn (0); needs --shards",
+    },
+  },
+  help: { example: "sealstone testnet --shards 2 --hot-market --duration 30     # a planner moves a busy market" },
+  parametersOf: ({ operator }) => ({ count: 2, planner: operator, noticeMs: 1_500, gapMs: 2_000 }),
+  plan(values, { application, kept }) {
+    const count = integerOf(values.shards as string | undefined, { name: "--shards", min: 0, max: SHARDS_MAX, fallback: 0 });
+    const hasHotMarket = values["hot-market"] === true;
+    const shardWorkers = (values["shard-workers"] as string | undefined)
+      ?.split(",")
+      .map((text) => integerOf(text.trim(), { name: "--shard-workers", min: 0, max: SHARDS_MAX - 1, fallback: 0 }));
+    if (count === 0 && (hasHotMarket || shardWorkers !== undefined)) throw usageFailure("--hot-market and --shard-workers need --shards");
+    if (count === 0) return undefined;
+    const other = OTHER_TRADERS.find((name) => Number(values[name] ?? 0) > 0);
+    if (count === 1) throw usageFailure("--shards counts the hub too, so it needs at least 2");
+    if (application === "null") throw usageFailure("--shards needs --application ledger: the null application has no modules");
+    if (values["no-receipts"] === true)
+      throw usageFailure("--no-receipts goes without --shards: a chain with modules always certifies results");
+    if (other !== undefined) throw usageFailure(`--shards has its own traders, and goes without --${other}`);
+    if (kept !== undefined) throw usageFailure("--shards needs a new network, whose books are empty");
+    return {
+      settings: { count, hasHotMarket },
+      accounts: MAKERS,
+      extraAssets: 2,
+      activates: true,
+      parameters: { count },
+      offOption: "--shards 0",
+      traffic: `${MAKERS} makers on 2 markets and ${count} shards`,
+      forecastStepMs: hasHotMarket ? FORECAST_STEP_MS : undefined,
+      shardWorkers,
+    };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startShards(settings, context),
+};
