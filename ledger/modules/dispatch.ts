@@ -23,7 +23,7 @@ export class Dispatch {
   /** The ids of the accounts that cannot send, as words. */
   readonly reservedAccounts: Uint32Array[] = [];
   readonly queries: Partial<Queries> = {};
-  readonly routing: Routing = { router: undefined, position: 0, isInCall: false };
+  readonly routing: Routing = { router: undefined, position: 0 };
   fees: FeeHandler | undefined;
   readonly #caching: OperationHandler[] = [];
   readonly #byName = new Map<string, ModuleHooks>();

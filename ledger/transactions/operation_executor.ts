@@ -110,8 +110,8 @@ export class OperationExecutor {
 
   /** MK35: finds the shard of an operation or a linked chain, and counts its gas there. Returns the router's refusal, or `ok`. */
   #route(router: Router, start: number, end: number): number {
-    const { position, isInCall } = this.#dispatch.routing;
-    const mayLeave = !isInCall && !this.#runtime.isInGroup;
+    const { position } = this.#dispatch.routing;
+    const mayLeave = !this.#runtime.isInCall && !this.#runtime.isInGroup;
     const shard = router.shardOf(this.#at(start));
     for (let index = start; index < end; index = this.#endOf(index)) {
       if ((index === start || router.shardOf(this.#at(index)) === shard) && (shard === 0 || mayLeave)) continue;

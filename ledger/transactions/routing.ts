@@ -33,8 +33,6 @@ export interface Routing {
   router: Router | undefined;
   /** Of the running transaction in its block. */
   position: number;
-  /** MK30: whether a call is running, whose result is needed at once. */
-  isInCall: boolean;
 }
 
 /** Writes the failures into the outcomes of a block. Outcomes may be shared, so those that change are replaced. */

@@ -230,12 +230,7 @@ export class TransactionExecutor {
     if (payer === 0 || payer === this.#feeSlot || payer === this.#storage.depositSlot || this.#isSenderReserved()) return undefined;
     // L23: a deposit names its payer by the nonce window.
     if (accounts.senderOf(payer) === 0) accounts.setSender(payer, nonces.add(words, PAYLOAD.sender));
-    this.#dispatch.routing.isInCall = true;
-    try {
-      return this.#calls.runAll(this.#context).operationCodes;
-    } finally {
-      this.#dispatch.routing.isInCall = false;
-    }
+    return this.#calls.runAll(this.#context).operationCodes;
   }
 
   /** Undefined for the kernel's own kinds. */
