@@ -10,9 +10,10 @@ export const commands: ModuleCommands = {
     addReconcile(program, ending);
   },
   examples: {
-    statement: ["statement watch --asset USD --from 1", "statement show 1 --asset USD"],
+    statement: ["statement watch --asset USD --from 1", "statement unwatch --asset USD --from 1", "statement show 1 --asset USD"],
     reconcile: [
       "reconcile --account 1 --with statement.csv --report breaks.html",
+      "reconcile --with bridge:venue --peer http://127.0.0.1:8081",
       "reconcile --account 1 --with pg:payouts --watch --repair --daily-limit 5000 --seed-file float.seed",
     ],
   },
