@@ -62,6 +62,8 @@ export interface RealNodes {
   readonly signal: AbortSignal;
   /** Fails the run: a client has accepted something that is not so. */
   readonly report: (violation: string) => void;
+  /** Call before a client submits a transaction by itself. The auditor then expects nothing of it, but allows it in a block. */
+  readonly noteSubmitted: (bytes: Uint8Array) => void;
 }
 
 export interface ModuleTraffic {

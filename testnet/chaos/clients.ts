@@ -66,6 +66,8 @@ export interface ClientsOptions {
 
 export const CLIENT_FACTS = ["saved", "dropped", "keyLive", "pruned", "epochBegan"] as const;
 
+/** The number of all clients that submit by themselves. */
+const OWN_CLIENT = 9_999;
 const TICK_MS = 10;
 const ASK_AGAIN_MS = 200;
 const REQUEST_DEADLINE_MS = 10_000;
@@ -169,11 +171,17 @@ function askerOf(rpc: RpcClient, { serving }: ClientsOptions, stopped: AbortSign
 }
 
 /** The modules' clients that read over the RPC. */
-function createReaders(workload: Workload, { genesis, serving }: ClientsOptions) {
+function createReaders(workload: Workload, options: ClientsOptions) {
+  const { genesis, serving, tell } = options;
   const ending = new AbortController();
   const violations: string[] = [];
   const report = (violation: string): void => void (violations.length === 0 && violations.push(violation));
-  const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report };
+  const noteSubmitted = (bytes: Uint8Array): void => {
+    const sent = { validator: serving()[0]?.validator ?? 0, client: OWN_CLIENT, hash: hashOf(bytes, options) };
+    tell({ type: "submitted", atUs: nowUs(), ...sent, bytes });
+    tell({ type: "answered", atUs: nowUs(), ...sent, refusal: UNREACHABLE });
+  };
+  const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report, noteSubmitted };
   return {
     violations,
     start: () => void Promise.all(workload.readNodes(nodes)).catch((error: unknown) => report(`A reader failed: ${messageOf(error)}`)),

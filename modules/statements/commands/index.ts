@@ -10,7 +10,10 @@ export const commands: ModuleCommands = {
     addReconcile(program, ending);
   },
   examples: {
-    statement: ["statement watch --asset USD --from 1", "statement unwatch --asset USD --from 1", "statement show 1 --asset USD"],
+    statement: ["statement watch --asset USD --from 1", "statement show 1 --asset USD"],
+    "statement watch": ["statement watch --asset USD --from 1"],
+    "statement unwatch": ["statement unwatch --asset USD --seed-file owner.seed"],
+    "statement show": ["statement show 1 --asset USD --count 10"],
     reconcile: [
       "reconcile --account 1 --with statement.csv --report breaks.html",
       "reconcile --with bridge:venue --peer http://127.0.0.1:8081",

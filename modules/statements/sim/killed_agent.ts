@@ -18,6 +18,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { BREAK_CLASSES } from "../books/compare.ts";
 import { type ReconcileOptions, reconcile } from "../commands/agent/agent.ts";
 import type { Report } from "../commands/books/report_data.ts";
+import { startNotingProxy } from "./noting_proxy.ts";
 import { batchesOf, coverageOf, csvOf, namesIn, type Payment, plantBreaks } from "./planted_breaks.ts";
 
 interface Cast {
@@ -50,8 +51,8 @@ export async function runKilledAgent(nodes: RealNodes, cast: Cast): Promise<void
 async function run(nodes: RealNodes, { payees, note, ...seeds }: Cast, directory: string): Promise<void> {
   const { chainId, signal, report } = nodes;
   const { suite: bls } = await loadBlsSuite();
-  const clientOf = (account: Uint8Array) =>
-    createClient({ url: nodes.urls(), chainId, checkpoint: "genesis", bls, account }).use(statements);
+  const url = await startNotingProxy(nodes);
+  const clientOf = (account: Uint8Array) => createClient({ url, chainId, checkpoint: "genesis", bls, account }).use(statements);
   while (nodes.urls().length === 0) await pause(RETRY_MS, undefined, { signal });
   const [owner, float] = [clientOf(seeds.owner), clientOf(seeds.float)];
   await persist(() => owner.statements.watch(undefined, { sealed: false, prove: false, signal }), signal);
@@ -77,7 +78,7 @@ async function run(nodes: RealNodes, { payees, note, ...seeds }: Cast, directory
     missing.push(reference);
     rows.push({ to: payees[0], amount: BigInt(reference), reference });
     save();
-    const flags = { ...options, grace: "0", dailyLimit: DAILY_LIMIT, journal, node: nodes.urls()[0] ?? "" };
+    const flags = { ...options, grace: "0", dailyLimit: DAILY_LIMIT, journal, node: url };
     await killDuringRepair(flags, { seed: seeds.float, delayMs, signal });
   }
   note("repair of the missing payments");
