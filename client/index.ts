@@ -13,6 +13,25 @@ export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer
 export { type BlobCode, type BlobContent, type BlobsClient, type BlobView, blobs, type StoredBlob } from "./blobs/index.ts";
 export { createSamplingLightClient as createLightClient, type ProvenSampling, type SamplingLightClient } from "./blobs/light.ts";
 export type { BlobSample, SampleOptions, Sampling } from "./blobs/sampling.ts";
+export {
+  type Bridge,
+  type BridgeCall,
+  type BridgeLimit,
+  type BridgePledge,
+  type BridgeSummary,
+  type BridgesClient,
+  type BridgeTransfer,
+  type BridgeView,
+  bridges,
+  type NewRoute,
+  type PacketOptions,
+  type PacketReceipt,
+  type Relayer,
+  type RelayerEvent,
+  type RelayerOptions,
+  type Routed,
+  startRelayer,
+} from "./bridges/index.ts";
 export type { BuilderAnswer, BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 export { type BundleFlaw, groupOf, type PrepareBundleResult, type PreparedBundle, prepareBundle, tipTransfer } from "./bundles.ts";
 export {

@@ -6,7 +6,7 @@ import "./codecs.ts";
 
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/blocks/block.ts";
-import type { AccountId, ChainId, Height, StateRoot, TransactionHash } from "../types/ids.ts";
+import type { AccountId, ChainId, Epoch, Height, StateRoot, TransactionHash } from "../types/ids.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import { signedTransactionCodec, type TransactionPayload } from "../types/transactions/transaction.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
@@ -116,6 +116,8 @@ export interface NodeLightClient extends LightClient {
   /** The header of a response that the caller has fetched, if it is certified and as recent as that of a balance must be. The caller checks its own
    *  proof against `executedRoot`. */
   verifyStateRoot(shown: CertifiedBlock): Promise<Proven<StateRoot>>;
+  /** The validator set of an epoch, also of one that has ended. Those before the client's checkpoint are refused. */
+  validatorsAt(epoch: Epoch): ReturnType<LightClient["trustOf"]>;
 }
 
 export const AGE_MS_MAX = 30_000;
@@ -158,6 +160,10 @@ export function createNodeLightClient(options: LightClientOptions, knowledge: Ch
     trustOf: chain.trustOf,
     ...createTransactionProofs(rpc, chain),
     verifyBalance,
+    async validatorsAt(epoch) {
+      const known = await chain.learn();
+      return "ok" in known ? known : known.sets.at(epoch);
+    },
     async verifyStateRoot(shown) {
       const { newest } = knowledge;
       const known = await chain.trustOf(shown);

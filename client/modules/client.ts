@@ -7,17 +7,23 @@ import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Named } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { GenesisAnswer } from "../genesis.ts";
-import type { Answer } from "../http.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
-import type { CallRoute } from "../route_caller.ts";
-import type { Rpc } from "../rpc.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
 import { inputError, receiptOrThrow } from "./errors.ts";
 import type { ModuleClient, ModuleOperation, OperationMethod, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "./interface.ts";
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
-import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type Read, readRpc } from "./reads.ts";
+import {
+  chainOf,
+  createEventMethod,
+  createQueryMethod,
+  createRead,
+  createTableClient,
+  type NodeRequest,
+  type Read,
+  readRpc,
+} from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
 import { type ClientOptions, createSession, type Session } from "./session.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
@@ -47,7 +53,7 @@ export interface Client {
   /** The chain id, and the genesis that hashes to it. */
   chain(): Promise<GenesisAnswer>;
   /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word. */
-  read<Value>(request: (rpc: Rpc, call: CallRoute) => Promise<Answer<Value>>, options?: ReadOptions): Promise<Value>;
+  read<Value>(request: NodeRequest<Value>, options?: ReadOptions): Promise<Value>;
   /** Returns this client with one more member, which has the name of the module or extension. */
   use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
   use<Name extends string, Members>(extension: ClientExtension<Name, Members>): this & { readonly [K in Name]: Members };

@@ -6,6 +6,7 @@ import { createLayout } from "../../types/modules/layout.ts";
 import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
+import type { NodeLightClient } from "../light_client.ts";
 import type { CallRoute } from "../route_caller.ts";
 import type { Rpc } from "../rpc.ts";
 import { orThrow } from "./errors.ts";
@@ -35,12 +36,11 @@ export async function chainOf({ nodes }: Session): Promise<GenesisAnswer> {
   return orThrow(await nodes.ask((node) => Promise.resolve(node), undefined), { what: "The client could not connect" }).chain;
 }
 
+/** What is asked of one node. `light` verifies its responses. After a failure the next node is asked. */
+export type NodeRequest<Value> = (rpc: Rpc, call: CallRoute, light: NodeLightClient) => Promise<Answer<Value> | Failure>;
+
 /** CL15: makes a request at a node that has executed `minHeight`. Throws ClientError. */
-export async function readRpc<Value>(
-  session: Session,
-  request: (rpc: Rpc, call: CallRoute) => Promise<Answer<Value>>,
-  options: ReadOptions = {},
-): Promise<Value> {
+export async function readRpc<Value>(session: Session, request: NodeRequest<Value>, options: ReadOptions = {}): Promise<Value> {
   const { nodes, executedHeights, writtenHeight } = session;
   const { minHeight = writtenHeight, signal } = options;
   const result = await nodes.ask(async (node) => {
@@ -50,8 +50,8 @@ export async function readRpc<Value>(
       executedHeights.set(node, status.value.executedHeight);
       if (status.value.executedHeight < minHeight) return fail("behind");
     }
-    const answer = await request(node.rpc, node.call);
-    return answer.ok ? answer : unanswered(answer.failure);
+    const answer = await request(node.rpc, node.call, node.light);
+    return answer.ok || "reason" in answer ? answer : unanswered(answer.failure);
   }, signal);
   return orThrow(result, { what: "The request failed" }).value;
 }

@@ -24,13 +24,14 @@ export const withTrustOptions = (command: Command): Command =>
     )
     .addOption(nodeOption());
 
-export function clientOf(choice: TrustChoice, account?: Signer): Client {
+/** `others` are further nodes of the same chain. */
+export function clientOf(choice: TrustChoice & { readonly others?: readonly string[] }, account?: Signer): Client {
   const { chain: chainId } = choice;
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
   const checkpoint = checkpointOf(choice);
   return createClient({
-    url: baseUrlOf(choice.node),
+    url: [choice.node, ...(choice.others ?? [])].map((node) => baseUrlOf(node)),
     chainId,
     checkpoint,
     account,

@@ -85,6 +85,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/namespaces/test/cluster.test.ts",
   "modules/namespaces/test/follow.test.ts",
   "modules/blobs/test/users.test.ts",
+  "modules/bridges/test/users.test.ts",
   "modules/settlement/test/cluster.test.ts",
   "modules/settlement/test/crash.test.ts",
   "modules/shards/test/cluster.test.ts",

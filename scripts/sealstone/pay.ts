@@ -3,15 +3,18 @@
 
 import type { Command } from "commander";
 import type { Receipt } from "../../client/index.ts";
-import { clientOf, executed, orFail, printable, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
+import { type PacketChoice, withPacketOptions } from "../../modules/bridges/commands/options.ts";
+import { payOverBridge } from "../../modules/bridges/commands/packets.ts";
+import { clientOf, executed, orFail, printable, withTrustOptions } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
-import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../node/cli/testnet_account.ts";
+import { fromOption, readSigner, resolveAccount } from "../../node/cli/testnet_account.ts";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { integerOf } from "../../node/command/options.ts";
-import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
+import { formatTable, printResult } from "../../node/command/result.ts";
 
-interface PayOptions extends TrustChoice, SignerChoice, JsonChoice {
+interface PayOptions extends Omit<PacketChoice, "bridge"> {
+  readonly bridge?: string;
   readonly to: string;
   readonly amount?: string;
   readonly asset?: string;
@@ -36,10 +39,13 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--reference <number>", "your number for the payment, below 2^53; needs a chain with the module statements")
     .option("--open", "open the payee's account in this asset if it has none; you pay the deposit")
     .option("--sealed", "encrypt the payment, so that nobody can read it before its position is final")
-    .option("--prove", "wait a few more blocks, until the validators have certified the result");
-  withTrustOptions(command).action(async (amount: string | undefined, asset: string | undefined, options: PayOptions) => {
-    ending.exitCode = await pay({ amount, asset }, options);
-  });
+    .option("--prove", "wait a few more blocks, until the validators have certified the result")
+    .option("--bridge <name>", "pay an account of the chain at the other end of this bridge, and wait for the proven result");
+  withTrustOptions(withPacketOptions(command)).action(
+    async (amount: string | undefined, asset: string | undefined, options: PayOptions) => {
+      ending.exitCode = await pay({ amount, asset }, options);
+    },
+  );
 }
 
 async function pay(
@@ -52,6 +58,9 @@ async function pay(
   const asset = words.asset ?? options.asset;
   const reference = integerOf(options.reference, { name: "--reference", min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 0 }) || undefined;
   const to = await resolveAccount(options.to, { name: "--to", node: options.node });
+  if (options.bridge !== undefined && reference !== undefined) throw usageFailure("a payment over a bridge carries no --reference");
+  if (options.bridge !== undefined) return payOverBridge({ to, amount, asset }, { ...options, bridge: options.bridge });
+  if ((options.valid ?? options.wait) !== undefined) throw usageFailure("--valid and --wait are for a payment with --bridge");
   const client = clientOf(options, await readSigner(options));
   const what =
     typeof amount === "string"

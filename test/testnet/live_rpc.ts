@@ -8,11 +8,12 @@ import { description, findError } from "../node/rpc/described.ts";
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
 /** Of builders' nodes, of open markets, of chains whose validators change, and of a venue with keys. */
-const NOT_THERE = /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|namespaces|blobs|shards/;
+const NOT_THERE =
+  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|shards/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
 const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
 
-const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1" };
+const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1", bridge: "venue" };
 
 /** `paid`: an account that was paid. */
 export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Promise<void> {

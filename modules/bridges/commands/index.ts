@@ -1,0 +1,31 @@
+/** The commands of bridges and pledges. `sealstone pay --bridge` calls `payOverBridge` of packets.ts. */
+
+import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { addReading, addVenue } from "./bridge.ts";
+import { addCall, addPledges } from "./packets.ts";
+import { addRelay } from "./relay.ts";
+
+export const commands: ModuleCommands = {
+  add(program, ending) {
+    const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.accounts);
+    addReading(bridge);
+    addCall(bridge, ending);
+    addVenue(bridge);
+    addRelay(program);
+    addPledges(program, ending);
+  },
+  examples: {
+    bridge: ["bridge show", "pay 12.50 USD --bridge venue --from 1 --to 2 --open"],
+    "bridge show": ["bridge show", "bridge show venue --json"],
+    "bridge claim": ["bridge claim venue 7 --from 1"],
+    "bridge call": ['bridge call venue --carry "5 USD" --pay "5 HUSD" --to 2 --from 1'],
+    "bridge open": ["bridge open venue --peer https://other.example --peer-chain CHAIN_ID --seed-file venue.seed"],
+    "bridge route": ["bridge route venue USD --limit 10000 --from 0", "bridge route venue USD --voucher HUSD --limit 10000 --from 0"],
+    "bridge limit": ["bridge limit venue USD --limit 500 --seed-file guardian.seed"],
+    "bridge freeze": ["bridge freeze venue --seed-file guardian.seed"],
+    relay: ["relay --from 9", "relay --node https://a.example --node https://b1.example,https://b2.example --seed-file relayer.seed"],
+    pledge: ["pledge 2 ETH --bridge venue --from 1"],
+    release: ["release 2 ETH --bridge venue --from 1"],
+  },
+};

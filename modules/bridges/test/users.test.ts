@@ -1,0 +1,113 @@
+/** Users, a venue and relayers use the SDK and the commands against two clusters of one real validator each. */
+
+import { setTimeout } from "node:timers/promises";
+import t from "tap";
+import { bridges, createClient, startRelayer, transfer } from "../../../client/index.ts";
+import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { NO_THAW } from "../../../types/bridges/bridges.ts";
+
+t.setTimeout(120_000);
+
+const parameters = { packetFee: 1, gasFee: 1, holdMs: 1_000, ...NO_THAW };
+const testnet = await startTestnet({ clusters: 2, validators: 1, markets: 1, makers: 0, takers: 0, module: "bridges", parameters });
+const bls = createBlstSuite();
+const urls = testnet.clusters.map(({ urls }) => urls[0]);
+const clientsOf = (index, more) => urls.map((url) => createClient({ url, bls, account: testnet.accounts[index], ...more }).use(bridges));
+const [venues, [ann, annThere], [bob, bobThere]] = [0, 1, 2].map((index) => clientsOf(index));
+const [NAME, QUICK] = ["test", { sealed: false, prove: false }];
+const events = [];
+const relayers = [];
+const relay = (index, options) =>
+  relayers.push(startRelayer({ ends: clientsOf(index), bridge: NAME, onEvent: (event) => events.push(event), ...options }));
+const stopRelayers = () => Promise.all(relayers.splice(0).map((relayer) => relayer.stop()));
+t.teardown(async () => {
+  await stopRelayers();
+  await testnet.stop();
+});
+
+async function until(isMet) {
+  for (const endMs = Date.now() + 20_000; !(await isMet()); await setTimeout(50))
+    if (Date.now() > endMs) throw new Error(`still not ${isMet}: ${JSON.stringify(events.slice(-5))}`);
+}
+
+relay(8);
+await Promise.all(venues.map((venue, end) => venue.bridges.open({ name: NAME, peer: venues[1 - end] }, QUICK)));
+const terms = { bridge: NAME, asset: "USD", limit: "100", minimum: "0.5" };
+await venues[0].bridges.route(terms, QUICK);
+const { asset: voucher } = await venues[1].bridges.route({ ...terms, home: venues[0], symbol: "TUSD" }, QUICK);
+await until(() => events.filter(({ state }) => state === "open").length === 2);
+const bridge = ann.bridges.connect(NAME, annThere);
+const vouchersOf = async ({ account }) => (await bobThere.read((rpc) => rpc.account({ account, asset: voucher }, { nonces: 0 }))).available;
+const usd = await ann.asset("USD");
+const units = (whole) => BigInt(whole) * 10n ** BigInt(usd.decimals);
+
+t.test("BR10, BR48: with two racing relayers, each payment arrives once, and vouchers go home", async (t) => {
+  relay(9);
+  t.match(await bridge.send({ amount: "10 USD", to: bob.account }), { packet: 0, result: "delivered", isDelivered: true });
+  const sent = await Promise.all(Array.from({ length: 12 }, () => bridge.send({ amount: "1 USD", to: bob.account })));
+  t.equal(new Set(sent.filter(({ isDelivered }) => isDelivered).map(({ packet }) => packet)).size, 12);
+  t.match(await bobThere.bridges.connect(NAME, bob).send({ amount: "2 TUSD", to: ann.account }), { result: "delivered" });
+  t.equal(await vouchersOf(bob), units(20));
+  t.same(
+    events.filter(({ type }) => type === "error" || type === "fork"),
+    [],
+  );
+});
+
+t.test("BR48: a failure resolves with its refund, and a call runs as the remote account", async (t) => {
+  const pay = (whole) => [transfer({ to: bob.account, asset: voucher, amount: units(whole) })];
+  t.match(await bridge.call({ amount: "3 USD", operations: pay(3) }), { result: "delivered" });
+  const results = await Promise.all([
+    bridge.call({ amount: "3 USD", operations: pay(4) }),
+    bridge.send({ amount: "1 USD", to: "ab".repeat(32), open: false }),
+    bridge.send({ amount: "1 USD", to: bob.account, validMs: 1 }),
+  ]);
+  t.same(
+    results.map(({ result, isDelivered }) => isDelivered || result),
+    ["operationFailed", "noAccount", "expired"],
+  );
+  t.match((await ann.bridges.show(NAME)).routes, [{ held: "23 USD", leaving: "0 USD" }]);
+});
+
+t.test("BR10, BR49: a packet waits for a relayer, and one above the limit is paid as a claim", async (t) => {
+  await stopRelayers();
+  const error = await bridge.send({ amount: "500 USD", to: bob.account, waitMs: 300 }).catch((thrown) => thrown);
+  t.match(error, { type: "unfinished", reason: "packetPending" });
+  relay(8, { delayMs: 50 });
+  t.match(await bridge.result(error.receipt), { result: "claim", isDelivered: true });
+  await until(() => events.some(({ type }) => type === "claimed"));
+  t.equal(await vouchersOf(bob), units(523));
+});
+
+t.test("BR47: nothing is sent over a bridge with a false checkpoint, or that cannot deliver", async (t) => {
+  const refused = (sending, reason) => t.rejects(sending, { type: "notSent", reason }, reason);
+  const { chainId: peerChain } = await ann.chain();
+  const forged = { peerChain, checkpointEpoch: 0, checkpointSetHash: "ab".repeat(32), checkpointMs: Date.now() };
+  await venues[1].bridges.module.open({ bridge: "forged", ...forged }, QUICK);
+  await venues[0].bridges.open({ name: "forged", peer: venues[1] }, QUICK);
+  const payment = { amount: "1 USD", to: bob.account };
+  await refused(ann.bridges.connect("forged", annThere).send(payment), "falseCheckpoint");
+  await refused(ann.bridges.connect(NAME, bob).send(payment), "otherPeer");
+  await refused(bridge.send({ ...payment, amount: "0.49 USD" }), "belowMinimum");
+  await refused(ann.bridges.connect(NAME, createClient({ url: urls[1], bls })).send({ ...payment, to: "cd".repeat(32) }), "payeeNotFound");
+});
+
+t.test("BR48: a node that shows another packet's ticket gets no result believed", async (t) => {
+  const earlier = await bridge.send({ amount: "1 USD", to: bob.account, validMs: 1 });
+  const lying = (url, init) => fetch(String(url).replace(/transaction=\w+/, `transaction=${earlier.hash}`), init);
+  const sending = clientsOf(1, { fetch: lying })[0].bridges.connect(NAME, annThere).send({ amount: "1 USD", to: bob.account });
+  await t.rejects(sending, { reason: "packetPending" });
+});
+
+t.test("BR46: the commands pay and show, the metrics count, and a frozen end takes nothing", async (t) => {
+  const run = (line) => runSealstone(...line.split(" "), "--node", urls[0], "--json");
+  const paid = await run(`pay 2 USD --bridge ${NAME} --from 1 --to 3 --open --peer ${urls[1]}`);
+  t.match(paid, { code: 0, json: { result: "delivered" } });
+  t.equal(await vouchersOf({ account: testnet.accounts[3].id }), units(2));
+  t.match((await run(`bridge show ${NAME}`)).json, { state: "open", routes: [{ symbol: "USD", limit: "100 USD" }] });
+  t.match(await (await fetch(`${urls[1]}/metrics`)).text(), /bridge_state\{bridge="test",state="open"\} 1/);
+  await venues[1].bridges.freeze(NAME, QUICK);
+  await t.rejects(bridge.send({ amount: "1 USD", to: bob.account }), { reason: "bridgeFrozen" });
+});

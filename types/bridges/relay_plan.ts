@@ -1,0 +1,35 @@
+/** BR10, BR45: what a relayer sends next in one direction of a bridge. It follows from the two ends alone, so a relayer keeps no state. */
+
+import type { BlockHeader } from "../blocks/block.ts";
+import type { BridgeRecord } from "./bridges.ts";
+import { bridgeStateOf } from "./terms.ts";
+
+/** An idle end gets a header this often, which leaves half an hour for outages within the hour of BR10. */
+export const REFRESH_MS = 1_800_000;
+
+/** advance: the proof of the end of the target's `epoch`. relay: `header`, with the packets from the target's `received` on. */
+export type RelayStep = "advance" | "relay" | "wait";
+
+export interface RelayEnds {
+  /** The end that is proven, in the state that `header` names. */
+  readonly source: Pick<BridgeRecord, "sent" | "received">;
+  readonly header: Pick<BlockHeader, "epoch" | "height" | "timeMs">;
+  /** The end that gets the operation, and the time of its chain. */
+  readonly target: BridgeRecord;
+  readonly timeMs: number;
+}
+
+export function planRelay({ source, header, target, timeMs }: RelayEnds): RelayStep {
+  if (!takesRelays(target, timeMs)) return "wait";
+  if (header.epoch > target.epoch) return "advance";
+  if (header.epoch < target.epoch || header.timeMs < target.checkpointMs) return "wait";
+  return lacks(target, source) || (needsHeader(target, timeMs) && header.height > target.height) ? "relay" : "wait";
+}
+
+export const takesRelays = (target: BridgeRecord, timeMs: number): boolean => ["unproven", "open"].includes(bridgeStateOf(target, timeMs));
+
+/** Whether the source has packets or results that the target has not got. */
+export const lacks = (target: Pick<BridgeRecord, "received" | "settled">, source: RelayEnds["source"]): boolean =>
+  source.sent > target.received || source.received > target.settled;
+
+export const needsHeader = ({ height, headerMs }: BridgeRecord, timeMs: number): boolean => height === 0 || timeMs - headerMs >= REFRESH_MS;
