@@ -94,7 +94,7 @@ t.test("a node part's routes and fields are in responses, in OpenAPI and in the 
   t.ok(components.schemas.Account.properties.initial);
   t.match(
     (await call(app, "/v1/nothing")).body.error.advice,
-    "/v1/accounts, /v1/markets, /v1/members, /v1/venue, /v1/fees, /v1/notes, /v1/sealing",
+    "/v1/accounts, /v1/markets, /v1/members, /v1/venue, /v1/fees, /v1/shards, /v1/notes, /v1/sealing",
   );
 });
 
