@@ -6,6 +6,8 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import type { RealNodes } from "../../../simulator/workload/module_traffic.ts";
+import { transactionBatchCodec } from "../../../types/message.ts";
+import { submitBatchRoute } from "../../../types/rpc/transactions.ts";
 
 /** Returns its URL. It closes when the run ends. */
 export async function startNotingProxy({ urls, signal, noteSubmitted }: RealNodes): Promise<string> {
@@ -13,6 +15,8 @@ export async function startNotingProxy({ urls, signal, noteSubmitted }: RealNode
     const { method = "GET", url = "/" } = request;
     const body = method === "POST" ? new Uint8Array(await buffer(request)) : null;
     if (body !== null && /^\/v1\/transactions(\?|$)/.test(url)) noteSubmitted(body);
+    const batch = body !== null && url.startsWith(submitBatchRoute.path) ? transactionBatchCodec.decode(body) : undefined;
+    for (const bytes of batch?.ok === true ? batch.value : []) noteSubmitted(bytes);
     const headers = { "content-type": request.headers["content-type"] ?? "application/json" };
     const response = await fetch(`${urls()[0]}${url}`, { method, body, headers, signal });
     return { status: response.status, bytes: await response.bytes() };
