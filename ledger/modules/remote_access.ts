@@ -11,7 +11,7 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import { idWords, PENDING } from "../tables/record_layout.ts";
-import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
+import { isReferenceSafe, OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { CallRunner, RemoteAccess, RemoteCall } from "./remote.ts";
 import type { ModuleRuntime } from "./runtime.ts";
@@ -48,6 +48,8 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
 /** Puts the call into the reader as one linked chain, since every executor reads its sender and operations there. */
 function runCall({ sender, nonce, slots }: RemoteCall, { state, reader }: RemoteParts, executor: CallRunner) {
   const count = slots.length / OPERATION_BYTES;
+  // L11: every executor relies on this check of the parser, which a call has not passed.
+  for (let slot = 0; slot < count; slot++) if (!isReferenceSafe(slots, slot * OPERATION_BYTES)) return { code: CODES.reservedField, slot };
   const repeated = findRepeatedPend(state, { sender, nonce, slots });
   if (repeated >= 0) return { code: MODULE_CODES.vetoed, slot: repeated };
   const { words, operationCount } = reader;

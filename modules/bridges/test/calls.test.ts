@@ -12,9 +12,14 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import { state as feesState } from "../../fees/state/index.ts";
 import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
 import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as shardsState } from "../../shards/state/index.ts";
+import { state as statementsState } from "../../statements/state/index.ts";
 import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
 
 const START = 10n ** 18n;
+/** The first free number. */
+const MARKET = 4;
 const REMOTE = remoteAccountOf(BRIDGE, idOf("alice"));
 const pay = (name, amount, asset = VOUCHER) => transfer({ to: idOf(name), asset, amount });
 
@@ -78,6 +83,51 @@ t.test("MK30: a call can use the ledger and the markets, and its pending transfe
   t.equal(peer.send("bob", [voidPending({ payer: REMOTE, nonce: 1, index: 0 })]), "ok");
 });
 
+t.test("MK30, L11: a slot that no transaction could carry fails, and hides no movement from a statement", async (t) => {
+  const later = [{ state: statementsState, parameters: { watchDeposit: 0n } }];
+  const { home, peer, call, outcome } = openCalls({ peer: { later } });
+  peer.must(["bob", slotsOf(statementsState.api, "watch", { asset: VOUCHER })]);
+  const operations = encodeCallOperations([pay("bob", 1n), pay("bob", 2n)]);
+  new DataView(operations.buffer).setBigUint64(120, 2n ** 53n, true);
+  home.must(["alice", op("call", { asset: COIN, amount: 10n, gas: 2, operations })]);
+  t.equal(outcome(), "reservedField at 1");
+  call([{ ...pay("bob", 3n), reference: 2 ** 53 - 1 }], { amount: 10n });
+  t.equal(outcome(), "delivered");
+  t.same([peer.has("bob", VOUCHER), home.has("alice", COIN)], [3n, START - 10n]);
+});
+
+t.test("MK30, MK35: a call that names a market of another shard fails, and is refunded", async (t) => {
+  const parameters = { count: 2, planner: idOf("dave"), noticeMs: 10_000, gapMs: 60_000 };
+  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }] } });
+  const spot = openMarket({ market: MARKET, base: COIN, quote: VOUCHER, lot: 1, tickValue: 1 });
+  peer.must(["venue", [admitAsset({ asset: VOUCHER, grainDigits: 0, unit: 1 }), spot]]);
+  peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 1_000n })]]);
+  const funding = [
+    { type: "subaccountOpen", subaccount: 0 },
+    { type: "deposit", subaccount: 0, asset: VOUCHER, grains: 1_000 },
+  ];
+  const buy = () => encodeMarketOperation(order("buy", 1, 100, { market: MARKET }));
+  call([...funding.map(encodeMarketOperation), buy()], { amount: 1_000n });
+  t.equal(outcome(), "delivered", "while the market is on the hub");
+  peer.must(["dave", slotsOf(shardsState.api, "move", { market: MARKET, to: 1 })]);
+  peer.run([], parameters.noticeMs);
+  const transferOf = (from, to) =>
+    slotsOf(shardsState.api, "transfer", { subaccount: 0, toSubaccount: 0, from, to, asset: VOUCHER, grains: 500 });
+  call(transferOf(0, 1));
+  t.equal(outcome(), "delivered", "the hub runs a transfer that starts there");
+  peer.addTwin();
+  for (const [operations, slot] of [
+    [[buy()], 0],
+    [[pay("bob", 10n), buy()], 1],
+    [transferOf(1, 0), 0],
+  ]) {
+    call(operations, { amount: 10n });
+    t.equal(outcome(), `otherShard at ${slot}`);
+    t.equal(home.resultsOf("settled").at(-1), "operationFailed");
+  }
+  t.same([home.has("alice", COIN), peer.has(REMOTE, VOUCHER), peer.has("bob", VOUCHER)], [START - 1_000n, 0n, 0n]);
+});
+
 t.test("BR32: a call can send its tokens back, and a failure takes that packet back too", async (t) => {
   const { home, peer, call, send, settle } = openCalls();
   const back = op("send", { asset: VOUCHER, amount: 100n, to: idOf("carol") });
@@ -114,7 +164,6 @@ t.test("BR9: the relayer pays for the gas, a call beyond its limit fails, and a 
   t.equal(peer.record.received, 5);
 });
 
-const MARKET = 4;
 const LOT = 10_000n;
 
 /** The voucher is collateral on the peer: a lot is worth a dollar and counts for 80 cents, up to 10,000 dollars. */
