@@ -22,7 +22,7 @@ export const CHAPTERS: readonly Chapter[] = [
       "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs gateway modules applications http dashboard",
     ),
   },
-  { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals settlement shards fees genesis rent keys") },
+  { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals settlement bridges shards fees genesis rent keys") },
   { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator") },
   {
     title: "Operate",
