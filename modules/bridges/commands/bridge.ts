@@ -74,7 +74,12 @@ export function addVenue(parent: Command): void {
     .argument("<asset>", "as this chain calls it")
     .action(async (bridge: string, asset: string, options: LimitOptions) => {
       const changed = await explained((await signerOf(options)).limit({ bridge, asset, ...limitOf(options) }));
-      reportGoverned(options, changed, ["set", "to set"], `the limit of ${bridge} to ${options.limit} ${asset}`);
+      reportGoverned(
+        options,
+        changed,
+        ["set", "to set"],
+        `the limit of ${bridge} to ${options.limit} ${asset} (a raise applies after 48 hours)`,
+      );
     });
   withKey(parent.command("freeze"))
     .description("for the guardian or the venue: stop this end for a day, at most once a week")

@@ -3,6 +3,7 @@
 import { type Command, Option } from "commander";
 import { type Bridge, bridges, type Client, ClientError, type PacketReceipt, type Signer } from "../../../client/index.ts";
 import { clientOf, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
@@ -42,7 +43,7 @@ export async function peerOf(
   choice: PeerChoice,
   { chain, signer }: { readonly chain?: string | undefined; readonly signer?: Signer | undefined },
 ) {
-  const urls = choice.peer === undefined ? peerUrlsOf(choice.node) : [choice.peer];
+  const urls = choice.peer === undefined ? peerUrlsOf(baseUrlOf(choice.node)) : [choice.peer];
   const pinned = { chain: choice.chain === undefined ? undefined : chain, checkpoint: choice.peerCheckpoint };
   const clients = urls.map((node) => clientOf({ node, ...pinned }, signer));
   if (clients.length === 1) return clients[0] as Client;
