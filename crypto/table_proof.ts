@@ -78,12 +78,14 @@ function readEntry(table: TableApi, key: Values, records: readonly TableRecord[]
   return isAdjacent ? { ok: true, value: undefined } : { ok: false, reason: "notAdjacent" };
 }
 
-function stateRootOf(proof: TableProof, id: number): Uint8Array {
+/** The state root that a proof of the module `id` leads to. */
+export function stateRootOf(proof: TableProof, id: number): Uint8Array {
   const modules = climb(rootOf(proof.moduleLeaves), id, proof.moduleSiblings);
   return climb(hashPair(proof.metaRoot, hashPair(modules, MODULES_TAG)), META_FIELD, proof.stateSiblings);
 }
 
-function tableRootOf({ slot, record, siblings }: TableRecord, count: number): Uint8Array {
+/** The root of a table of `count` records that this one leads to. */
+export function tableRootOf({ slot, record, siblings }: TableRecord, count: number): Uint8Array {
   const length = new Uint8Array(32);
   new DataView(length.buffer).setUint32(0, count, true);
   const leaf = rootOf([0, 32, 64, 96].map((at) => record.subarray(at, at + 32)));
@@ -91,7 +93,7 @@ function tableRootOf({ slot, record, siblings }: TableRecord, count: number): Ui
 }
 
 /** The root over a power of two of leaves. */
-function rootOf(leaves: readonly Uint8Array[]): Uint8Array {
+export function rootOf(leaves: readonly Uint8Array[]): Uint8Array {
   const half = leaves.length / 2;
   return half < 1 ? (leaves[0] as Uint8Array) : hashPair(rootOf(leaves.slice(0, half)), rootOf(leaves.slice(half)));
 }

@@ -60,6 +60,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly extraAssets: number;
   /** A new genesis activates the module, and those that it needs. */
   readonly activates?: boolean;
+  /** Further modules that the traffic uses, by name. */
+  readonly alsoActivates?: readonly string[];
   /** Replace some of the module's default parameters there. */
   readonly parameters?: Readonly<Record<string, number | string | boolean>>;
   /** The option that switches this traffic off, for advice when a network has too few accounts. */

@@ -69,6 +69,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly dormant?: number | undefined;
   /** The length of a day of rent for them. Defaults to 100. */
   readonly dayMs?: number | undefined;
+  /** Payments a second over the bridge between cluster 0 and each other one. Needs `clusters`. */
+  readonly packets?: number | undefined;
+  /** Margin accounts on cluster 1 whose collateral is pledged on cluster 0. Needs `clusters`. */
+  readonly pledges?: number | undefined;
   /** Price feeds with automatic reporters. Defaults to one for each perpetual. */
   readonly feeds?: number | undefined;
   /** So many reporters send wrong prices. */

@@ -67,8 +67,8 @@ export function withPlannedTraffic(
   named: readonly TestnetModule[],
   { modules, modulePlans }: { readonly modules: readonly TestnetModule[]; readonly modulePlans: readonly ModulePlan[] },
 ): readonly TestnetModule[] {
-  const needed = modulePlans.flatMap(({ name, activates }) =>
-    activates ? activatedOf(modules, { moduleName: name, application: "ledger" }) : [],
+  const needed = modulePlans.flatMap(({ name, activates, alsoActivates = [] }) =>
+    [...alsoActivates, ...(activates ? [name] : [])].flatMap((moduleName) => activatedOf(modules, { moduleName, application: "ledger" })),
   );
   return [...new Set(needed.filter((each) => !named.includes(each))), ...named].map((module) => {
     const own = modulePlans.find(({ name }) => name === module.name)?.parameters;

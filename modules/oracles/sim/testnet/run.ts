@@ -130,7 +130,7 @@ async function pathsOf({ feeds, replay, holds }: FeedSettings, { isMeasured }: M
 }
 
 /** The liars agree on a side, which changes every ten seconds. */
-async function runReporters(
+export async function runReporters(
   senders: Senders,
   reporters: readonly Client[],
   { feeds, lying }: { readonly feeds: readonly RunningFeed[]; readonly lying: number },

@@ -1,0 +1,105 @@
+/** BR64: the lying relayer and the forger of a chaos scenario on real processes, each with the check of what it has achieved. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { readRecord } from "../../../../client/bridges/end.ts";
+import type { Client } from "../../../../client/modules/client.ts";
+import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
+import type { NetworkFiles } from "../../../../testnet/network_files.ts";
+import { type Evidence, evidenceCodec } from "../../../../types/bridges/evidence.ts";
+import type { Packet } from "../../../../types/bridges/packet.ts";
+import { VALID_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { AMOUNT_MAX, PARAMETERS } from "../cast.ts";
+import { fetchRelay, forgeRelay, liesOf, type TrueRelay } from "./false_relays.ts";
+import { type Both, balancesOf, heldOf, isSoWithin, type Link, orUndefined, type Route, SIDES } from "./link.ts";
+
+export const unsafe = (detail: string): AcrossFinding => ({ invariant: "conservation", kind: "safety", validators: [], detail });
+export const unfinished = (detail: string): AcrossFinding => ({ invariant: "progress", kind: "liveness", validators: [], detail });
+
+const LIE_EVERY_MS = 400;
+const FORGED_MAX = 128;
+
+/** Resolves with the name of the relay's result. */
+async function submit({ bridge, senders, ends }: Link, side: 0 | 1, client: Client, evidence: Evidence): Promise<string | undefined> {
+  const relay = ends[side].raw.operations.relay({ bridge, evidence: evidenceCodec.encode(evidence) });
+  return (await senders[side].send(client, [relay]))?.results[0];
+}
+
+/** Returns the final check: relays were refused, and none was taken. */
+export function startLiar(link: Link, { clients, isDown }: { readonly clients: Both<Client>; isDown(): boolean }) {
+  const taken = new Set<string>();
+  const refused = new Map<string, number>();
+  for (const side of SIDES) {
+    let [turn, first]: [number, TrueRelay?] = [0];
+    link.senders[side].repeat(LIE_EVERY_MS, async () => {
+      const relay = isDown() ? undefined : await orUndefined(fetchRelay(link, side, link.senders[side].signal));
+      if (relay === undefined) return;
+      first ??= relay;
+      const lies = [...liesOf(relay), ...(first.target.epoch < relay.target.epoch ? [["a retired set", first] as const] : [])];
+      const [what, evidence] = lies[turn++ % lies.length] ?? [];
+      const result = evidence && (await submit(link, side, clients[side], evidence));
+      if (what === undefined || result === undefined) return;
+      if (result === "ok") taken.add(what);
+      else refused.set(what, (refused.get(what) ?? 0) + 1);
+    });
+  }
+  return () => ({
+    text: `false relays refused: ${[...refused].map(([what, count]) => `${count} with ${what}`).join(", ")}`,
+    findings: [
+      ...[...taken].map((what) => unsafe(`The bridge took a relay with ${what}.`)),
+      ...(refused.size === 0 ? [unfinished("No false relay got a result.")] : []),
+    ],
+  });
+}
+
+interface Theft {
+  readonly link: Link;
+  readonly route: Route;
+  /** The thief at home, and the files of the peer. */
+  readonly thief: Client;
+  readonly files: NetworkFiles;
+  readonly withinMs: number;
+}
+
+/** Forges payouts of the whole escrow. A relayer must freeze the bridge, and the thief must get no more than the bucket held, also when
+ *  it asks for its claims after the hold. */
+export async function steal({ link, route, thief, files, withinMs }: Theft) {
+  const [{ bridge, senders, ends }, account] = [link, thief.account as AccountId];
+  const { signal } = senders[0];
+  const [before] = await balancesOf(link, route, account);
+  const { nextClaim } = await readRecord(ends[0]);
+  let wanted = 0n;
+  const forge = async (): Promise<boolean> => {
+    const count = Math.min(FORGED_MAX, Number((await heldOf(link, route))[0] / BigInt(AMOUNT_MAX)));
+    const relay = await fetchRelay(link, 0, signal);
+    wanted = BigInt(count * AMOUNT_MAX);
+    if (relay === undefined || wanted <= route.size) return false;
+    const forged = new Array<Packet>(count).fill(payoutOf(route, account));
+    return (await submit(link, 0, thief, await forgeRelay(relay, { forged, files }))) === "ok";
+  };
+  if (!(await isSoWithin(withinMs, forge, signal))) return { text: "no theft", findings: [unfinished("Home took no forged relay.")] };
+  const isFrozen = await isSoWithin(withinMs, async () => (await readRecord(ends[0])).frozenMs > 0, signal);
+  await sleep(PARAMETERS.holdMs);
+  const length = Math.min(2 * FORGED_MAX, (await readRecord(ends[0])).nextClaim - nextClaim);
+  const claims = Array.from({ length }, (_, at) => ends[0].raw.operations.claim({ bridge, claim: nextClaim + at }));
+  if (claims.length > 0) await senders[0].send(thief, claims);
+  const loss = (await balancesOf(link, route, account))[0] - before;
+  const text = `${wanted} were forged, and the thief got ${loss}; the bucket holds ${route.size}`;
+  const findings = [...(loss > route.size ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []), ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")])];
+  return { text, findings };
+}
+
+const payoutOf = ({ assets, decimals }: Route, account: AccountId): Packet => ({
+  kind: "transfer",
+  isFromHome: false,
+  decimals,
+  homeAsset: assets[0],
+  amount: BigInt(AMOUNT_MAX),
+  deadlineMs: Date.now() + VALID_MS_DEFAULT,
+  sender: account,
+  to: account,
+  market: 0,
+  subaccount: 0,
+  gas: 0,
+  operations: new Uint8Array(0),
+});

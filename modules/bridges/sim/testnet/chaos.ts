@@ -1,0 +1,161 @@
+/** BR63: the `bridge` of a chaos scenario on real processes, with the SDK's clients and relayers. */
+
+import { type Relayer, startRelayer } from "../../../../client/bridges/relayer/index.ts";
+import { createClient } from "../../../../client/modules/client.ts";
+import { openAccount, transfer } from "../../../../client/operations.ts";
+import { remoteAccountOf } from "../../../../crypto/bridges/packets.ts";
+import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import type { BridgePlan, RelayerPlan } from "../../../../simulator/scenario/manifest.ts";
+import { createStream } from "../../../../simulator/trace/streams.ts";
+import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts";
+import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "../../../../testnet/chaos/across.ts";
+import { ED25519 } from "../../../../testnet/chaos/chain.ts";
+import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
+import { encodeCallOperations } from "../../../../types/bridges/packet.ts";
+import type { Client } from "../../../../client/modules/client.ts";
+import { oracles } from "../../../oracles/api.ts";
+import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { peopleOf } from "../../../venue/sim/index.ts";
+import { AMOUNT_MAX, BRIDGE, type Cast, castOf, OWN_ASSET, REFILL_SECONDS, VOUCHER } from "../cast.ts";
+import { startLiar, steal, unfinished, unsafe } from "./adversaries.ts";
+import * as links from "./link.ts";
+import { paymentOf } from "./payments.ts";
+import { countPledges, listVoucher, type Pledger, pledgeAndBorrow, pledgedOf } from "./pledges.ts";
+
+interface Run extends Pick<AcrossContext, "output" | "signal"> {
+  readonly clusters: links.Both<ChaosCluster>;
+  readonly plan: BridgePlan;
+  readonly cast: Cast;
+  readonly link: links.Link;
+  readonly route: links.Route;
+  clientsOf(actor: Actor): links.Both<Client>;
+}
+
+interface Outcome {
+  readonly text: string;
+  readonly findings: readonly AcrossFinding[];
+}
+
+const CALL_GAS = 1_000;
+const PLEDGES = 4;
+/** The first feed of margin's reporters. */
+const FEED = 1;
+
+/** Opens the bridge before the scenario's clock starts. */
+export async function prepareBridge(context: AcrossContext): Promise<AcrossClients> {
+  const { suite: bls } = await loadBlsSuite();
+  const clusters = links.both((side) => context.clusters[side] as ChaosCluster);
+  const keys = links.both((side) => ({ scenario: clusters[side].scenario, ed25519: ED25519 }));
+  const plan = clusters[0].scenario.bridge as BridgePlan;
+  const urls = links.both((side) => clusters[side].testnet.serving.map(({ rpc }) => rpc));
+  const clientOf = (side: 0 | 1, { account: id, sign }: Actor) => createClient({ url: urls[side], bls, account: { id, sign } });
+  const senders = links.both((side) => createSenders({ targets: () => clusters[side].testnet.serving }));
+  const link = links.linkOf(BRIDGE, senders, links.both((side) => clientOf(side, peopleOf(keys[side])[0] as Actor)));
+  const size = BigInt(plan.bucket * AMOUNT_MAX);
+  const route = { assets: [OWN_ASSET, VOUCHER] as const, decimals: 0, size, ratePerSecond: size / BigInt(REFILL_SECONDS) };
+  const cast = castOf(keys[0]);
+  const holders = [...cast.users, cast.pledger].map(({ account }) => account);
+  const run = { ...context, clusters, plan, cast, link, route, clientsOf: (actor: Actor) => links.both((side) => clientOf(side, actor)) };
+  await links.openLink(link);
+  await links.openRoute(link, route, [...holders, cast.thief.account]);
+  for (const side of links.SIDES) {
+    const remote = cast.users.map(({ account }) => remoteAccountOf(BRIDGE, account));
+    const openings = remote.flatMap((account) => [FEE_ASSET, route.assets[side]].map((asset) => openAccount({ account, asset })));
+    await senders[side].require(link.ends[side].client, openings);
+  }
+  const first = startRelayer({ ends: run.clientsOf(cast.thief) });
+  await links.requireSoon("the bridge has no relay", () => links.isOpen(link), context.signal).finally(() => first.stop());
+  const findImbalance = await links.startBooks(link, route, holders);
+  return { run: () => runBridge(run, findImbalance) };
+}
+
+async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promise<string | undefined>): Promise<readonly AcrossFinding[]> {
+  const { plan, cast, link, route, clusters, signal } = run;
+  const { faultsMs, settleMsMax } = clusters[0].scenario.phases;
+  const [startMs, fromMs] = [performance.now(), Date.now()];
+  const elapsedMs = (): number => performance.now() - startMs;
+  const until = (atMs: number): Promise<void> => sleepUntil(startMs + atMs, signal);
+  const isDown = ({ down }: RelayerPlan): boolean =>
+    down !== undefined && elapsedMs() >= down.atMs && elapsedMs() < Math.min(faultsMs, down.atMs + down.forMs);
+  const relayers = new Map<number, Relayer>();
+  const liars = plan.relayers.flatMap((each, at) => {
+    const clients = run.clientsOf(cast.relayers[at] as Actor);
+    if (each.strategy === "lying") return [startLiar(link, { clients, isDown: () => isDown(each) })];
+    link.senders[0].repeat(50, async () => {
+      if (!isDown(each)) return relayers.has(at) || relayers.set(at, startRelayer({ ends: clients }));
+      await relayers.get(at)?.stop();
+      return relayers.delete(at);
+    });
+    return [];
+  });
+  const pledger = { link, route, clients: run.clientsOf(cast.pledger) };
+  const stop = () => Promise.all(link.senders.map((senders) => senders.stop()));
+  try {
+    startUsers(run, () => elapsedMs() < faultsMs);
+    const theft = { link, route, thief: run.clientsOf(cast.thief)[0], files: clusters[1].testnet.files, withinMs: settleMsMax };
+    const [stolen, pledged] = await Promise.all([
+      plan.forkAtMs === undefined ? undefined : until(plan.forkAtMs).then(() => steal(theft)),
+      plan.mix.pledge === 0 ? undefined : runPledges(run, pledger, () => faultsMs - elapsedMs()),
+      // Relayers that were down until the heal start again meanwhile.
+      until(faultsMs + 200),
+    ]);
+    await stop();
+    const outcomes: Outcome[] = [stolen ?? [], pledged ?? [], liars.map((conclude) => conclude())].flat();
+    // A frozen bridge settles nothing more.
+    if (stolen === undefined) outcomes.push(await checkBooks(run, { fromMs, check: async () => findImbalance(pledged && (await pledgedOf(pledger))) }));
+    for (const { text } of outcomes) run.output.say(`bridge: ${text}`);
+    return outcomes.flatMap(({ findings }) => findings);
+  } finally {
+    await stop().finally(() => Promise.all([...relayers.values()].map((relayer) => relayer.stop())));
+  }
+}
+
+/** Each user pays itself, by a transfer or by a call that passes the tokens on. Home sends more, so that the escrow grows. */
+function startUsers({ plan, cast, link, route, clusters, clientsOf }: Run, isBusy: () => boolean): void {
+  const stream = createStream(clusters[0].scenario.seed, "bridge users");
+  const { transfer: transfers, call: calls, pledge: pledges } = plan.mix;
+  const perSecond = (plan.perSecond * (transfers + calls)) / Math.max(1, transfers + calls + pledges);
+  for (const user of perSecond > 0 ? cast.users : []) {
+    const clients = clientsOf(user);
+    for (const side of links.SIDES) {
+      link.senders[side].repeat((2_000 * cast.users.length) / perSecond, async () => {
+        if (!isBusy()) return;
+        const terms = { amount: BigInt(stream.between(1, side === 0 ? AMOUNT_MAX : AMOUNT_MAX / 4)), validMs: plan.validMs };
+        const operations = encodeCallOperations([transfer({ to: user.account, asset: route.assets[links.otherOf(side)], ...terms })]);
+        const operation = stream.chance(calls / (transfers + calls))
+          ? link.ends[side].raw.operations.call({ bridge: BRIDGE, asset: route.assets[side], ...terms, gas: CALL_GAS, operations })
+          : paymentOf({ link, route, clients }, side, terms);
+        link.senders[side].own(link.senders[side].send(clients[side], [operation]));
+      });
+    }
+  }
+}
+
+/** Where the scenario sets prices and kills all of home, a seizure must be seen while none of home's validators serves. */
+async function runPledges({ clusters: [home, peer], link, signal }: Run, pledger: Pledger, leftMs: () => number): Promise<Outcome> {
+  const venue = link.ends[1].client.use(oracles);
+  const hasFeed = async () => readValue(await venue.oracles.feeds({}))?.feeds.some(({ status }) => status === "valid") === true;
+  await links.requireSoon("cluster 1 has no price", hasFeed, signal);
+  const market = await listVoucher(pledger, { quote: OWN_ASSET, feed: FEED, unit: 1, lot: 1, tickValue: 1 });
+  await pledgeAndBorrow(pledger, { market, lot: 1, count: PLEDGES });
+  const isHomeDown = (): boolean => home.testnet.serving.length === 0;
+  const isSeen = await links.isSoWithin(leftMs(), async () => isHomeDown() && (await countPledges(pledger)).seized > 0 && isHomeDown(), signal);
+  const killed = new Set(home.scenario.faults.flatMap(({ action }) => (action.type === "kill" ? [action.validator] : [])));
+  const isDue = peer.scenario.modules?.prices !== undefined && killed.size === home.scenario.weights.length;
+  const { seized, released } = await countPledges(pledger);
+  return {
+    text: `${released} pledges released in part, ${seized} seized${isSeen ? " while home was down" : ""}`,
+    findings: isDue && !isSeen ? [unfinished("No pledge was seized while home was down.")] : [],
+  };
+}
+
+async function checkBooks({ link, clusters, plan, signal }: Run, books: { readonly fromMs: number; check(): Promise<string | undefined> }): Promise<Outcome> {
+  if (!(await links.isSoWithin(clusters[0].scenario.phases.settleMsMax, () => links.isDrained(link), signal)))
+    return { text: "not drained", findings: [unfinished("Packets have no result, or claims are unpaid, after the faults ended.")] };
+  const [error, { delivered, refunded }, [{ epoch }]] = [await books.check(), await links.countResults(link, books.fromMs), await links.recordsOf(link)];
+  const findings = [
+    ...(error === undefined ? [] : [unsafe(`The ends of the bridge do not add up: ${error}.`)]),
+    ...(delivered === 0 && plan.perSecond > 0 ? [unfinished("No packet was delivered.")] : []),
+  ];
+  return { text: `${delivered} packets delivered, ${refunded} refunded; home trusts the peer's epoch ${epoch}`, findings };
+}

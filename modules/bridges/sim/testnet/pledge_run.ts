@@ -1,0 +1,79 @@
+/** BR62: `testnet --pledges`. The collateral has a feed of its own, whose price halves while all of home's validators are suspended. */
+
+import { admitAsset } from "../../../../client/market_operations.ts";
+import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { lending } from "../../../../types/lending/lending.ts";
+import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../../types/oracles/feeds.ts";
+import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
+import { oracles } from "../../../oracles/api.ts";
+import { runReporters } from "../../../oracles/sim/testnet/run.ts";
+import { readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { type Both, both, fundOnPeer, isDrained, isSoWithin, type Link, openRoute, type Route, requireSoon, startBooks } from "./link.ts";
+import { countPledges, listVoucher, pledgeAndBorrow, pledgedOf } from "./pledges.ts";
+
+export interface PledgesSummary {
+  /** Accounts that lost their collateral while home was down. */
+  readonly seized: number;
+  readonly released: number;
+  /** What home has locked equals the vouchers, pledged and seized ones included. */
+  readonly backed: boolean;
+}
+
+const FEED = { symbol: "PLEDGED", decimals: 4 };
+const PRICE = 100;
+const SUPPLY_UNITS = 1_000_000;
+const SEIZURE_MS_MAX = 20_000;
+
+/** `from` is the index of the pledger among the module's accounts, and the reporters follow it. Resolves with the final check once home
+ *  is up again. On a testnet that stays up, the price stays and nothing is suspended. */
+export async function startPledgeRun(
+  { link, route, count, from }: { readonly link: Link; readonly route: Route; readonly count: number; readonly from: number },
+  [home, peer]: Both<ModuleContext>,
+): Promise<() => Promise<ModuleReport>> {
+  const [own, senders] = [home.accounts[from] as FundedAccount, link.senders[1]];
+  const [rich, ...reporters] = peer.accounts.slice(from) as [FundedAccount, ...FundedAccount[]];
+  const pledger = { link, route, clients: both((side) => link.senders[side].clientOf(own)) };
+  await fundOnPeer(link, { from: rich, account: own.account });
+  await openRoute(link, route, [own.account]);
+  const findImbalance = await startBooks(link, route, [own.account]);
+  let price = PRICE;
+  const feed = await startFeed(link, { reporters, price: () => price });
+  const market = await listVoucher(pledger, { quote: FEE_ASSET, feed, unit: UNIT, lot: UNIT, tickValue: 1_000 });
+  const lender = senders.clientOf(rich).use(lending);
+  await senders.require(lender, [lender.lending.operations.supply({ asset: FEE_ASSET, grains: SUPPLY_UNITS * UNIT })]);
+  await pledgeAndBorrow(pledger, { market, lot: UNIT, count });
+  await requireSoon("the releases have no results", () => isDrained(link), senders.signal);
+  const validators = Array.from({ length: home.cluster?.size ?? 0 }, (_, validator) => validator);
+  let counts: Awaited<ReturnType<typeof countPledges>>;
+  try {
+    for (const validator of validators) home.cluster?.pause(validator);
+    if (validators.length > 0) {
+      home.say(`suspended, while the price of ${count} pledges halves on cluster 1`);
+      price /= 2;
+      await isSoWithin(SEIZURE_MS_MAX, async () => (await countPledges(pledger)).seized === count, senders.signal);
+    }
+    counts = await countPledges(pledger);
+  } finally {
+    for (const validator of validators) home.cluster?.resume(validator);
+  }
+  return async () => {
+    const error = await findImbalance(await pledgedOf(pledger));
+    const summary: PledgesSummary = { ...counts, backed: error === undefined };
+    const backing = error === undefined ? "all vouchers are backed" : `NOT BACKED: ${error}`;
+    return { summary, text: `${counts.seized} seized while home was down, ${counts.released} released; ${backing}` };
+  };
+}
+
+/** Also admits the quote asset. Resolves with the feed's number. */
+async function startFeed(link: Link, { reporters, price }: { readonly reporters: readonly FundedAccount[]; price(): number }): Promise<number> {
+  const [senders, venue] = [link.senders[1], link.ends[1].client.use(oracles)];
+  const terms = { ...FEED, jumpPpm: JUMP_PPM_DEFAULT, reporters: encodeReporters(reporters.map(({ account }) => account)) };
+  const admission = admitAsset({ asset: FEE_ASSET, grainDigits: 0, unit: UNIT });
+  await senders.require(venue, [admission, venue.oracles.operations.setFeed(terms)], ["assetAdmitted"]);
+  const feed = readValue(await venue.oracles.feeds({}))?.feeds.find(({ symbol }) => symbol === FEED.symbol)?.feed ?? 0;
+  const clients = reporters.map((account) => senders.clientOf(account));
+  senders.own(runReporters(senders, clients, { feeds: [{ ...FEED, feed, price }], lying: 0 }));
+  return feed;
+}
