@@ -85,7 +85,10 @@ export async function steal({ link, route, thief, files, withinMs }: Theft) {
   if (claims.length > 0) await senders[0].send(thief, claims);
   const loss = (await balancesOf(link, route, account))[0] - before;
   const text = `${wanted} were forged, and the thief got ${loss}; the bucket holds ${route.size}`;
-  const findings = [...(loss > route.size ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []), ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")])];
+  const findings = [
+    ...(loss > route.size ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
+    ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")]),
+  ];
   return { text, findings };
 }
 

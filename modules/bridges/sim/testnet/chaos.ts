@@ -1,6 +1,7 @@
 /** BR63: the `bridge` of a chaos scenario on real processes, with the SDK's clients and relayers. */
 
 import { type Relayer, startRelayer } from "../../../../client/bridges/relayer/index.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { createClient } from "../../../../client/modules/client.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { remoteAccountOf } from "../../../../crypto/bridges/packets.ts";
@@ -12,7 +13,6 @@ import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "
 import { ED25519 } from "../../../../testnet/chaos/chain.ts";
 import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
 import { encodeCallOperations } from "../../../../types/bridges/packet.ts";
-import type { Client } from "../../../../client/modules/client.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { peopleOf } from "../../../venue/sim/index.ts";
@@ -50,7 +50,11 @@ export async function prepareBridge(context: AcrossContext): Promise<AcrossClien
   const urls = links.both((side) => clusters[side].testnet.serving.map(({ rpc }) => rpc));
   const clientOf = (side: 0 | 1, { account: id, sign }: Actor) => createClient({ url: urls[side], bls, account: { id, sign } });
   const senders = links.both((side) => createSenders({ targets: () => clusters[side].testnet.serving }));
-  const link = links.linkOf(BRIDGE, senders, links.both((side) => clientOf(side, peopleOf(keys[side])[0] as Actor)));
+  const link = links.linkOf(
+    BRIDGE,
+    senders,
+    links.both((side) => clientOf(side, peopleOf(keys[side])[0] as Actor)),
+  );
   const size = BigInt(plan.bucket * AMOUNT_MAX);
   const route = { assets: [OWN_ASSET, VOUCHER] as const, decimals: 0, size, ratePerSecond: size / BigInt(REFILL_SECONDS) };
   const cast = castOf(keys[0]);
@@ -102,7 +106,8 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
     await stop();
     const outcomes: Outcome[] = [stolen ?? [], pledged ?? [], liars.map((conclude) => conclude())].flat();
     // A frozen bridge settles nothing more.
-    if (stolen === undefined) outcomes.push(await checkBooks(run, { fromMs, check: async () => findImbalance(pledged && (await pledgedOf(pledger))) }));
+    if (stolen === undefined)
+      outcomes.push(await checkBooks(run, { fromMs, check: async () => findImbalance(pledged && (await pledgedOf(pledger))) }));
     for (const { text } of outcomes) run.output.say(`bridge: ${text}`);
     return outcomes.flatMap(({ findings }) => findings);
   } finally {
@@ -139,8 +144,12 @@ async function runPledges({ clusters: [home, peer], link, signal }: Run, pledger
   const market = await listVoucher(pledger, { quote: OWN_ASSET, feed: FEED, unit: 1, lot: 1, tickValue: 1 });
   await pledgeAndBorrow(pledger, { market, lot: 1, count: PLEDGES });
   const isHomeDown = (): boolean => home.testnet.serving.length === 0;
-  const isSeen = await links.isSoWithin(leftMs(), async () => isHomeDown() && (await countPledges(pledger)).seized > 0 && isHomeDown(), signal);
-  const killed = new Set(home.scenario.faults.flatMap(({ action }) => (action.type === "kill" ? [action.validator] : [])));
+  const isSeen = await links.isSoWithin(
+    leftMs(),
+    async () => isHomeDown() && (await countPledges(pledger)).seized > 0 && isHomeDown(),
+    signal,
+  );
+  const killed = new Set(home.scenario.faults.flatMap(({ action }) => (action.type === "crash" ? [action.validator] : [])));
   const isDue = peer.scenario.modules?.prices !== undefined && killed.size === home.scenario.weights.length;
   const { seized, released } = await countPledges(pledger);
   return {
@@ -149,10 +158,17 @@ async function runPledges({ clusters: [home, peer], link, signal }: Run, pledger
   };
 }
 
-async function checkBooks({ link, clusters, plan, signal }: Run, books: { readonly fromMs: number; check(): Promise<string | undefined> }): Promise<Outcome> {
+async function checkBooks(
+  { link, clusters, plan, signal }: Run,
+  books: { readonly fromMs: number; check(): Promise<string | undefined> },
+): Promise<Outcome> {
   if (!(await links.isSoWithin(clusters[0].scenario.phases.settleMsMax, () => links.isDrained(link), signal)))
     return { text: "not drained", findings: [unfinished("Packets have no result, or claims are unpaid, after the faults ended.")] };
-  const [error, { delivered, refunded }, [{ epoch }]] = [await books.check(), await links.countResults(link, books.fromMs), await links.recordsOf(link)];
+  const [error, { delivered, refunded }, [{ epoch }]] = [
+    await books.check(),
+    await links.countResults(link, books.fromMs),
+    await links.recordsOf(link),
+  ];
   const findings = [
     ...(error === undefined ? [] : [unsafe(`The ends of the bridge do not add up: ${error}.`)]),
     ...(delivered === 0 && plan.perSecond > 0 ? [unfinished("No packet was delivered.")] : []),

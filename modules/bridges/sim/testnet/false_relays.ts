@@ -53,8 +53,13 @@ export async function fetchRelay({ bridge, ends }: Link, side: 0 | 1, signal: Ab
 
 /** Each says what is false about it. */
 export function liesOf(relay: TrueRelay): readonly (readonly [what: string, evidence: Evidence])[] {
-  const { proofs, finalities: [finality] } = relay;
-  const packets = proofs.packets.flatMap((bytes) => decodePacket(bytes) ?? []).map((each) => encodePacket({ ...each, amount: each.amount + 1n }));
+  const {
+    proofs,
+    finalities: [finality],
+  } = relay;
+  const packets = proofs.packets
+    .flatMap((bytes) => decodePacket(bytes) ?? [])
+    .map((each) => encodePacket({ ...each, amount: each.amount + 1n }));
   const results = proofs.results.map((code) => (code === 0 ? 3 : 0));
   const certificate = { ...finality.certificate, signers: Signers.of([ValidatorIndex.of(0)]) };
   return [
@@ -65,8 +70,21 @@ export function liesOf(relay: TrueRelay): readonly (readonly [what: string, evid
 }
 
 /** A second header for the relay's height, signed by all of the set, under whose state root the peer has sent `forged`. */
-export async function forgeRelay(relay: TrueRelay, { forged, files }: { readonly forged: readonly Packet[]; readonly files: NetworkFiles }) {
-  const { chainId, target, finalities: [{ set, headers: [original], certificate }] } = relay;
+export async function forgeRelay(
+  relay: TrueRelay,
+  { forged, files }: { readonly forged: readonly Packet[]; readonly files: NetworkFiles },
+) {
+  const {
+    chainId,
+    target,
+    finalities: [
+      {
+        set,
+        headers: [original],
+        certificate,
+      },
+    ],
+  } = relay;
   assert(original !== undefined, "a relay has a header");
   const packets = forged.map(encodePacket);
   const sentHead = packets.reduce(nextHeadOf, target.receivedHead);
@@ -74,9 +92,13 @@ export async function forgeRelay(relay: TrueRelay, { forged, files }: { readonly
   const header = { ...original, executedRoot: root };
   const ballot = { ...certificate.ballot, blockHash: hashHeader(header) };
   const { suite: bls } = await loadBlsSuite();
-  const keys = await Promise.all(files.validators.map(({ index }) => readKeyFile(join(files.directory, `v${index}`, "keys.json"), TESTNET_PASSPHRASE)));
+  const keys = await Promise.all(
+    files.validators.map(({ index }) => readKeyFile(join(files.directory, `v${index}`, "keys.json"), TESTNET_PASSPHRASE)),
+  );
   const message = ballotSigningBytes(domainOf(chainId, validatorSetContext(set)), ballot);
-  const own = keys.filter(({ blsSecretKey }) => set.validators.some(({ blsPublicKey }) => bytesEqual(blsPublicKey, bls.publicKeyOf(blsSecretKey))));
+  const own = keys.filter(({ blsSecretKey }) =>
+    set.validators.some(({ blsPublicKey }) => bytesEqual(blsPublicKey, bls.publicKeyOf(blsSecretKey))),
+  );
   const signature = bls.aggregate(own.map(({ blsSecretKey }) => bls.sign(blsSecretKey, message))) as Uint8Array;
   const signers = Signers.of(set.validators.map((_, index) => ValidatorIndex.of(index)));
   const proofs = { ...relay.proofs, record, first: target.received, previous: target.receivedHead, packets, next: new Uint8Array(0) };

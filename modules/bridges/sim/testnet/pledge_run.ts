@@ -21,7 +21,7 @@ export interface PledgesSummary {
   readonly backed: boolean;
 }
 
-const FEED = { symbol: "PLEDGED", decimals: 4 };
+const FEED = { symbol: "PLEDGED/USD", decimals: 4 };
 const PRICE = 100;
 const SUPPLY_UNITS = 1_000_000;
 const SEIZURE_MS_MAX = 20_000;
@@ -67,7 +67,10 @@ export async function startPledgeRun(
 }
 
 /** Also admits the quote asset. Resolves with the feed's number. */
-async function startFeed(link: Link, { reporters, price }: { readonly reporters: readonly FundedAccount[]; price(): number }): Promise<number> {
+async function startFeed(
+  link: Link,
+  { reporters, price }: { readonly reporters: readonly FundedAccount[]; price(): number },
+): Promise<number> {
   const [senders, venue] = [link.senders[1], link.ends[1].client.use(oracles)];
   const terms = { ...FEED, jumpPpm: JUMP_PPM_DEFAULT, reporters: encodeReporters(reporters.map(({ account }) => account)) };
   const admission = admitAsset({ asset: FEE_ASSET, grainDigits: 0, unit: UNIT });

@@ -54,8 +54,12 @@ export async function pledgeAndBorrow(
   const subaccounts = Array.from({ length: count }, (_, subaccount) => subaccount);
   const terms = { bridge, validMs: VALID_MS_DEFAULT };
   const share = BigInt(LOTS * lot);
-  await senders[1].require(trader, subaccounts.map((subaccount) => openSubaccount({ subaccount })));
-  const pledge = (subaccount: number) => ends[0].raw.operations.pledge({ ...terms, asset: route.assets[0], amount: 2n * share, market, subaccount });
+  await senders[1].require(
+    trader,
+    subaccounts.map((subaccount) => openSubaccount({ subaccount })),
+  );
+  const pledge = (subaccount: number) =>
+    ends[0].raw.operations.pledge({ ...terms, asset: route.assets[0], amount: 2n * share, market, subaccount });
   await senders[0].require(clients[0], subaccounts.map(pledge));
   const [{ sent }] = await recordsOf(link);
   await requireSoon("the pledges have not arrived", async () => (await recordsOf(link))[1].received >= sent, senders[1].signal);

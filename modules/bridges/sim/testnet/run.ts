@@ -41,7 +41,10 @@ interface Started {
   readonly findImbalance: () => Promise<string | undefined>;
 }
 
-export async function startBridges(settings: Readonly<Record<"packets" | "pledges", number>>, contexts: readonly ModuleContext[]): Promise<ModuleRun> {
+export async function startBridges(
+  settings: Readonly<Record<"packets" | "pledges", number>>,
+  contexts: readonly ModuleContext[],
+): Promise<ModuleRun> {
   const { suite: bls } = await loadBlsSuite();
   const [home, ...peers] = contexts as readonly [ModuleContext, ...ModuleContext[]];
   const all = contexts.map((context) => createSenders(context, bls));
@@ -50,18 +53,23 @@ export async function startBridges(settings: Readonly<Record<"packets" | "pledge
   const started: Started[] = [];
   const relay = (at: number): void => {
     const clusters = [0, at + 1] as const;
-    const ends = links.both((side) => (all[clusters[side]] as Senders).clientOf(contexts[clusters[side]]?.accounts[2 * at] as FundedAccount));
+    const ends = links.both((side) =>
+      (all[clusters[side]] as Senders).clientOf(contexts[clusters[side]]?.accounts[2 * at] as FundedAccount),
+    );
     const onEvent = (event: { readonly end: 0 | 1 }): void => {
       if ("height" in event) relayed[clusters[event.end]] = (relayed[clusters[event.end]] ?? 0) + 1;
     };
     relayers.push(startRelayer({ ends, onEvent }));
   };
   const stopRelayers = async (): Promise<void> => void (await Promise.all(relayers.splice(0).map((relayer) => relayer.stop())));
-  const stop = () => Promise.all(all.map((senders) => senders.stop())).then(stopRelayers, (error) => stopRelayers().then(() => Promise.reject(error)));
+  const stop = () =>
+    Promise.all(all.map((senders) => senders.stop())).then(stopRelayers, (error) => stopRelayers().then(() => Promise.reject(error)));
   try {
     for (const [at, peer] of peers.entries()) {
       relay(at);
-      started.push(await startBridge({ at, packets: settings.packets, contexts: [home, peer], senders: [all[0], all[at + 1]] as links.Both<Senders> }));
+      started.push(
+        await startBridge({ at, packets: settings.packets, contexts: [home, peer], senders: [all[0], all[at + 1]] as links.Both<Senders> }),
+      );
     }
     const pledged = { link: (started[0] as Started).link, route: PLEDGES, count: settings.pledges, from: 2 * peers.length };
     const concludePledges = settings.pledges > 0 ? await startPledgeRun(pledged, [home, peers[0] as ModuleContext]) : undefined;
@@ -98,7 +106,7 @@ async function startBridge(given: {
   const own = contexts[0].accounts[2 * at + 1] as FundedAccount;
   await links.openLink(link);
   await links.openRoute(link, USERS, contexts[1].files.devAccounts?.map(({ account }) => account) ?? []);
-  const naming = venues[1].use(symbols).symbols.operations.nameAsset({ asset: USERS.assets[1], symbol: "VUSD" });
+  const naming = venues[1].use(symbols).symbols.operations.nameAsset({ asset: USERS.assets[1], symbol: "HUSD" });
   await senders[1].send(venues[1], [naming]);
   await links.requireSoon("the bridge has no relay", () => links.isOpen(link), senders[0].signal);
   contexts[0].say(`bridge "${link.bridge}" to cluster ${at + 1} is open, with a relayer`);
@@ -111,7 +119,10 @@ async function startBridge(given: {
   return { link, findImbalance, begin: () => startPayments(payer, packets) };
 }
 
-async function summarize(started: readonly Started[], { fromMs, untilMs, delays }: { readonly fromMs: number; readonly untilMs: number; readonly delays: readonly (readonly number[])[] }): Promise<ModuleReport> {
+async function summarize(
+  started: readonly Started[],
+  { fromMs, untilMs, delays }: { readonly fromMs: number; readonly untilMs: number; readonly delays: readonly (readonly number[])[] },
+): Promise<ModuleReport> {
   const errors = await Promise.all(
     started.map(async ({ link, findImbalance }) =>
       (await links.isSoWithin(DRAIN_MS_MAX, () => links.isDrained(link))) ? findImbalance() : "packets still wait for their results",
