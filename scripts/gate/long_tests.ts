@@ -6,6 +6,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/engine/builder/packing_ledger.test.ts",
   "test/applications/nodes.test.ts",
   "modules/bridges/test/cluster.test.ts",
+  "modules/bridges/test/testnet.test.ts",
   "modules/margin/test/chaos.test.ts",
   "modules/margin/test/cluster.test.ts",
   "modules/margin/test/command.test.ts",

@@ -22,10 +22,12 @@ export function listLibrary(modules: readonly ScenarioHooks[]): readonly Library
 
 const filesOf = (modules: readonly ScenarioHooks[]) => [...listScenarioFiles("drills", modules), ...listScenarioFiles("corpus", modules)];
 
+const isNamed = (name: string, typed: string): boolean => name === typed || name === typed.replaceAll("-", "_");
+
 /** A scenario by its name here, or by its file. */
 export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks[]): ScenarioFileResult {
   const library = filesOf(modules);
-  const known = library.find(({ name }) => name === nameOrFile || name === nameOrFile.replaceAll("-", "_"));
+  const known = library.find(({ name }) => isNamed(name, nameOrFile));
   if (known !== undefined) return readScenarioFile(known.file);
   if (path.extname(nameOrFile) !== "" || nameOrFile.includes("/")) return readScenarioFile(nameOrFile);
   const hint = meantHint(
@@ -42,7 +44,7 @@ export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks
 
 /** What the scenario is for, by its name or file; empty where its file does not say. */
 export function purposeIn(nameOrFile: string, modules: readonly ScenarioHooks[]): string {
-  return purposeOf(filesOf(modules).find(({ name }) => name === nameOrFile)?.file ?? nameOrFile);
+  return purposeOf(filesOf(modules).find(({ name }) => isNamed(name, nameOrFile))?.file ?? nameOrFile);
 }
 
 /** Comment lines that are for editors and maintainers: the schema, and the rules of the specifications that a scenario tests. */
