@@ -149,6 +149,7 @@ export const MODULES: readonly ModuleEntry[] = [
     api: bridges,
     state: () => import("./bridges/state/index.ts"),
     sim: () => import("./bridges/sim/index.ts"),
+    testnet: () => import("./bridges/sim/testnet/index.ts"),
     node: () => import("./bridges/node/index.ts"),
     commands: () => import("./bridges/commands/index.ts"),
   },

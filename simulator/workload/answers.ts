@@ -45,6 +45,8 @@ export interface Answers {
   /** Submissions that running validators have not answered. */
   unanswered(atUs: number): { readonly validator: number; readonly client: number; readonly atUs: number } | undefined;
   noteSubmitted(fact: FactOf<"submitted">): void;
+  /** A transaction of a final block. Undefined if no client has submitted it. */
+  findFinal(hash: TransactionHash, bytes: Uint8Array): Submitted | undefined;
   /** Returns a message if an honest validator must not have given this answer. */
   noteAnswered(fact: FactOf<"answered">): string | undefined;
   noteDropped(fact: FactOf<"dropped">): void;
@@ -70,6 +72,8 @@ export function createAnswers(options: {
   readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
   /** The sealing key may have changed between an answer and its report. */
   readonly answersAreLate?: boolean;
+  /** On real processes a bridge's clients are the SDK's, which record nothing. Their transactions become known when they are final. */
+  readonly hasOutsideClients?: boolean;
   readonly pricesMove?: boolean;
   readonly isHonest: (validator: number) => boolean;
   readonly verify: VerifyEd25519;
@@ -115,6 +119,12 @@ export function createAnswers(options: {
 
   return {
     submitted,
+    findFinal(hash, bytes) {
+      if (submitted.has(hash) || options.hasOutsideClients !== true) return submitted.get(hash);
+      const entry = read({ type: "submitted", atUs: 0, validator: 0, client: 0, bytes, hash });
+      if (entry !== undefined) submitted.set(hash, entry);
+      return entry;
+    },
     unanswered(atUs) {
       for (const [validator, waiting] of owed) {
         for (const [name, sinceUs] of waiting) {

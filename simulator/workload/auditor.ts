@@ -109,6 +109,7 @@ class Audit {
       isLedger: this.#isLedger,
       readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
+      hasOutsideClients: answersAreLate && scenario.bridge !== undefined,
       pricesMove: hasMovingPrices(scenario, modules),
       isHonest,
       verify: cluster.verifyEd25519,
@@ -255,11 +256,11 @@ class Audit {
     const { header, blockHash } = block;
     const transactions: AuditedBlock["transactions"][number][] = [];
     for (const { hash, bytes } of block.transactions) {
-      const known = this.#answers.submitted.get(hash);
-      if (known === undefined && (this.#hasChangingSets ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
+      if (!this.#answers.submitted.has(hash) && (this.#hasChangingSets ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
         transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }
+      const known = this.#answers.findFinal(hash, bytes);
       const error = findFinalError(known, bytes, { isLedger: this.#isLedger });
       if (error !== undefined) {
         const detail = `The final block ${blockHash} at height ${header.height} holds transaction ${hash}, ${error}.`;

@@ -8,10 +8,10 @@ import { loadedFrom } from "../../support/loaded_files.ts";
 
 const read = (name: string): string => readFileSync(join(PROJECT_ROOT, name), "utf8");
 
-t.test("Dockerfile.dockerignore: lets in every source that a validator and its threads may load", async (t) => {
+t.test("Dockerfile.dockerignore: lets in every source that a validator, its threads and a relayer may load", async (t) => {
   const lines = read("testnet/export/Dockerfile.dockerignore").split("\n");
   const allowed = lines.filter((line) => line.startsWith("!")).map((line) => line.slice(1));
-  const loaded = ["scripts/validator.ts", "node/ingress/signature_worker.ts", "modules/shards/node/threads/worker.ts"].flatMap((entry) => [
+  const loaded = ["scripts/validator.ts", "node/ingress/signature_worker.ts", "modules/shards/node/threads/worker.ts", "scripts/sealstone.ts"].flatMap((entry) => [
     ...loadedFrom(entry),
   ]);
   t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");

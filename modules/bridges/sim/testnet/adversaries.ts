@@ -9,8 +9,9 @@ import { type Evidence, evidenceCodec } from "../../../../types/bridges/evidence
 import type { Packet } from "../../../../types/bridges/packet.ts";
 import { VALID_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { eventsSince } from "../../../oracles/sim/testnet/senders.ts";
 import { AMOUNT_MAX, PARAMETERS } from "../cast.ts";
-import { fetchRelay, forgeRelay, liesOf, type TrueRelay } from "./false_relays.ts";
+import { fetchRelay, forgeRelay, type Lie, liesOf, type TrueRelay } from "./false_relays.ts";
 import { type Both, balancesOf, heldOf, isSoWithin, type Link, orUndefined, type Route, SIDES } from "./link.ts";
 
 export const unsafe = (detail: string): AcrossFinding => ({ invariant: "conservation", kind: "safety", validators: [], detail });
@@ -25,31 +26,40 @@ async function submit({ bridge, senders, ends }: Link, side: 0 | 1, client: Clie
   return (await senders[side].send(client, [relay]))?.results[0];
 }
 
-/** Returns the final check: relays were refused, and none was taken. */
+/** Returns the final check: relays were refused, and none was taken. It first repeats its oldest relay once more if that set has retired. */
 export function startLiar(link: Link, { clients, isDown }: { readonly clients: Both<Client>; isDown(): boolean }) {
   const taken = new Set<string>();
   const refused = new Map<string, number>();
+  const oldest: (TrueRelay | undefined)[] = [];
+  const retiredOf = (side: 0 | 1, epoch: number): readonly Lie[] => {
+    const relay = oldest[side];
+    return relay !== undefined && relay.target.epoch < epoch ? [["a retired set", relay]] : [];
+  };
+
+  async function lie(side: 0 | 1, [what, evidence]: Lie): Promise<void> {
+    const result = await submit(link, side, clients[side], evidence);
+    if (result === "ok") taken.add(what);
+    else if (result !== undefined) refused.set(what, (refused.get(what) ?? 0) + 1);
+  }
+
   for (const side of SIDES) {
-    let [turn, first]: [number, TrueRelay?] = [0];
+    let turn = 0;
     link.senders[side].repeat(LIE_EVERY_MS, async () => {
       const relay = isDown() ? undefined : await orUndefined(fetchRelay(link, side, link.senders[side].signal));
       if (relay === undefined) return;
-      first ??= relay;
-      const lies = [...liesOf(relay), ...(first.target.epoch < relay.target.epoch ? [["a retired set", first] as const] : [])];
-      const [what, evidence] = lies[turn++ % lies.length] ?? [];
-      const result = evidence && (await submit(link, side, clients[side], evidence));
-      if (what === undefined || result === undefined) return;
-      if (result === "ok") taken.add(what);
-      else refused.set(what, (refused.get(what) ?? 0) + 1);
+      oldest[side] ??= relay;
+      const lies = [...liesOf(relay), ...retiredOf(side, relay.target.epoch)];
+      if (lies.length > 0) await lie(side, lies[turn++ % lies.length] as Lie);
     });
   }
-  return () => ({
-    text: `false relays refused: ${[...refused].map(([what, count]) => `${count} with ${what}`).join(", ")}`,
-    findings: [
+  return async () => {
+    for (const side of SIDES) for (const each of retiredOf(side, (await readRecord(link.ends[side])).epoch)) await lie(side, each);
+    const findings = [
       ...[...taken].map((what) => unsafe(`The bridge took a relay with ${what}.`)),
       ...(refused.size === 0 ? [unfinished("No false relay got a result.")] : []),
-    ],
-  });
+    ];
+    return { text: `false relays refused: ${[...refused].map(([what, count]) => `${count} with ${what}`).join(", ")}`, findings };
+  };
 }
 
 interface Theft {
@@ -84,9 +94,14 @@ export async function steal({ link, route, thief, files, withinMs }: Theft) {
   const claims = Array.from({ length }, (_, at) => ends[0].raw.operations.claim({ bridge, claim: nextClaim + at }));
   if (claims.length > 0) await senders[0].send(thief, claims);
   const loss = (await balancesOf(link, route, account))[0] - before;
-  const text = `${wanted} were forged, and the thief got ${loss}; the bucket holds ${route.size}`;
+  const results = (await eventsSince(ends[0].raw.events.received, 0)).flatMap(({ fields }) =>
+    fields.to === account ? [fields.result] : [],
+  );
+  const counts = [...new Set(results)].map((name) => `${results.filter((each) => each === name).length} ${name}`);
+  const text = `${wanted} were forged (${counts.join(", ")}), and the thief got ${loss}; the bucket holds ${route.size}`;
   const findings = [
     ...(loss > route.size ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
+    ...(results.includes("claim") ? [] : [unfinished(`No forged payout reached the rate limit: ${text}.`)]),
     ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")]),
   ];
   return { text, findings };

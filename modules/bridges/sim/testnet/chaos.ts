@@ -104,10 +104,11 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
       until(faultsMs + 200),
     ]);
     await stop();
-    const outcomes: Outcome[] = [stolen ?? [], pledged ?? [], liars.map((conclude) => conclude())].flat();
+    const outcomes: Outcome[] = [stolen ?? [], pledged ?? []].flat();
     // A frozen bridge settles nothing more.
     if (stolen === undefined)
       outcomes.push(await checkBooks(run, { fromMs, check: async () => findImbalance(pledged && (await pledgedOf(pledger))) }));
+    for (const conclude of liars) outcomes.push(await conclude());
     for (const { text } of outcomes) run.output.say(`bridge: ${text}`);
     return outcomes.flatMap(({ findings }) => findings);
   } finally {

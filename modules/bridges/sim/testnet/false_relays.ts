@@ -51,8 +51,10 @@ export async function fetchRelay({ bridge, ends }: Link, side: 0 | 1, signal: Ab
   return { chainId: trust.chainId, finalities: [finality], proofs: shown, target };
 }
 
-/** Each says what is false about it. */
-export function liesOf(relay: TrueRelay): readonly (readonly [what: string, evidence: Evidence])[] {
+/** `what` is false about the relay. */
+export type Lie = readonly [what: string, evidence: Evidence];
+
+export function liesOf(relay: TrueRelay): readonly Lie[] {
   const {
     proofs,
     finalities: [finality],
