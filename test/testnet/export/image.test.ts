@@ -11,9 +11,12 @@ const read = (name: string): string => readFileSync(join(PROJECT_ROOT, name), "u
 t.test("Dockerfile.dockerignore: lets in every source that a validator, its threads and a relayer may load", async (t) => {
   const lines = read("testnet/export/Dockerfile.dockerignore").split("\n");
   const allowed = lines.filter((line) => line.startsWith("!")).map((line) => line.slice(1));
-  const loaded = ["scripts/validator.ts", "node/ingress/signature_worker.ts", "modules/shards/node/threads/worker.ts", "scripts/sealstone.ts"].flatMap((entry) => [
-    ...loadedFrom(entry),
-  ]);
+  const loaded = [
+    "scripts/validator.ts",
+    "node/ingress/signature_worker.ts",
+    "modules/shards/node/threads/worker.ts",
+    "scripts/sealstone.ts",
+  ].flatMap((entry) => [...loadedFrom(entry)]);
   t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");
   t.same(
     loaded.filter((file) => !allowed.some((path) => file === path || file.startsWith(`${path}/`))),
