@@ -69,11 +69,13 @@ interface Theft {
   readonly thief: Client;
   readonly files: NetworkFiles;
   readonly withinMs: number;
+  /** Keeps the honest relayers down during `work`. */
+  withoutRelayers(work: () => Promise<boolean>): Promise<boolean>;
 }
 
 /** Forges payouts of the whole escrow. A relayer must freeze the bridge, and the thief must get no more than the bucket held, also when
  *  it asks for its claims after the hold. */
-export async function steal({ link, route, thief, files, withinMs }: Theft) {
+export async function steal({ link, route, thief, files, withinMs, withoutRelayers }: Theft) {
   const [{ bridge, senders, ends }, account] = [link, thief.account as AccountId];
   const { signal } = senders[0];
   const [before] = await balancesOf(link, route, account);
@@ -83,11 +85,15 @@ export async function steal({ link, route, thief, files, withinMs }: Theft) {
     const count = Math.min(FORGED_MAX, Number((await heldOf(link, route))[0] / BigInt(AMOUNT_MAX)));
     const relay = await fetchRelay(link, 0, signal);
     wanted = BigInt(count * AMOUNT_MAX);
-    if (relay === undefined || wanted <= route.size) return false;
+    // At a height that home has accepted, a second header freezes the bridge by itself and pays nothing.
+    if (relay === undefined || relay.finalities[0].headers.some(({ height }) => height <= relay.target.height)) return false;
     const forged = new Array<Packet>(count).fill(payoutOf(route, account));
     return (await submit(link, 0, thief, await forgeRelay(relay, { forged, files }))) === "ok";
   };
-  if (!(await isSoWithin(withinMs, forge, signal))) return { text: "no theft", findings: [unfinished("Home took no forged relay.")] };
+  const isWorthIt = await isSoWithin(withinMs, async () => (await heldOf(link, route))[0] >= route.size + BigInt(AMOUNT_MAX), signal);
+  if (!isWorthIt) return { text: "no theft", findings: [unfinished("The escrow never exceeded the bucket, so a fork shows nothing.")] };
+  if (!(await withoutRelayers(() => isSoWithin(withinMs, forge, signal))))
+    return { text: "no theft", findings: [unfinished("Home took no forged relay.")] };
   const isFrozen = await isSoWithin(withinMs, async () => (await readRecord(ends[0])).frozenMs > 0, signal);
   await sleep(PARAMETERS.holdMs);
   const length = Math.min(2 * FORGED_MAX, (await readRecord(ends[0])).nextClaim - nextClaim);

@@ -37,6 +37,8 @@ interface Outcome {
 }
 
 const CALL_GAS = 1_000;
+/** The time for a relay that was under way when its relayer stopped. */
+const LAST_RELAY_MS = 1_500;
 const PLEDGES = 4;
 /** The first feed of margin's reporters. */
 const FEED = 1;
@@ -82,11 +84,20 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
   const isDown = ({ down }: RelayerPlan): boolean =>
     down !== undefined && elapsedMs() >= down.atMs && elapsedMs() < Math.min(faultsMs, down.atMs + down.forMs);
   const relayers = new Map<number, Relayer>();
+  let isHeldBack = false;
+  const withoutRelayers = (work: () => Promise<boolean>): Promise<boolean> => {
+    isHeldBack = true;
+    return sleepUntil(performance.now() + LAST_RELAY_MS, signal)
+      .then(work)
+      .finally(() => {
+        isHeldBack = false;
+      });
+  };
   const liars = plan.relayers.flatMap((each, at) => {
     const clients = run.clientsOf(cast.relayers[at] as Actor);
     if (each.strategy === "lying") return [startLiar(link, { clients, isDown: () => isDown(each) })];
     link.senders[0].repeat(50, async () => {
-      if (!isDown(each)) return relayers.has(at) || relayers.set(at, startRelayer({ ends: clients }));
+      if (!isDown(each) && !isHeldBack) return relayers.has(at) || relayers.set(at, startRelayer({ ends: clients }));
       await relayers.get(at)?.stop();
       return relayers.delete(at);
     });
@@ -98,7 +109,7 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
     startUsers(run, () => elapsedMs() < faultsMs);
     const theft = { link, route, thief: run.clientsOf(cast.thief)[0], files: clusters[1].testnet.files, withinMs: settleMsMax };
     const [stolen, pledged] = await Promise.all([
-      plan.forkAtMs === undefined ? undefined : until(plan.forkAtMs).then(() => steal(theft)),
+      plan.forkAtMs === undefined ? undefined : until(plan.forkAtMs).then(() => steal({ ...theft, withoutRelayers })),
       plan.mix.pledge === 0 ? undefined : runPledges(run, pledger, () => faultsMs - elapsedMs()),
       // Relayers that were down until the heal start again meanwhile.
       until(faultsMs + 200),
