@@ -4,6 +4,7 @@ import t from "tap";
 import { renderHtmlReport } from "../../simulator/report/html_report.ts";
 import { runScenario } from "../../simulator/run.ts";
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
+import { purposeIn } from "../../simulator/scenario/library.ts";
 import { mistakesText, readScenario } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import { shrink } from "../../simulator/shrink.ts";
@@ -131,4 +132,8 @@ clusters: [{ faults: [{ type: pause, validator: 2, at: 100ms }, { type: kill, va
   });
   t.match([shrunk.actions, shrunk.scenario.faults.length, shrunk.scenario.clusters[0].faults], [1, 0, [{ action: { type: "crash" } }]]);
   t.ok(readScenario(writeScenario(shrunk.scenario), { format: "yaml" }).ok);
+});
+
+t.test("purposeIn: a scenario's name may be typed with hyphens, as chaos takes it", async (t) => {
+  t.match(purposeIn("peer-forks", modules), /^A quorum of the peer/);
 });
