@@ -130,3 +130,7 @@ export async function validatorsAt(client: Client, epoch: number, signal?: Abort
 
 /** For what the SDK finds wrong before anything is signed. */
 export const refusal = (reason: string, advice: string): ClientError => new ClientError(advice, { type: "notSent", reason, advice });
+
+export function ignoreClientError(error: unknown): undefined {
+  if (!(error instanceof ClientError)) throw error;
+}

@@ -5,7 +5,7 @@ import { isDelivery, type PacketResult, pageOf, resultIn } from "../../types/bri
 import { pause } from "../events.ts";
 import { ClientError } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
-import { type End, proveEnd, WAIT_MS } from "./end.ts";
+import { type End, ignoreClientError, proveEnd, WAIT_MS } from "./end.ts";
 import type { Ends } from "./pairing.ts";
 
 /** The receipt of the transaction that sent a packet, with the packet's proven result. */
@@ -27,6 +27,11 @@ export interface ResultOptions {
 type Awaited = PacketResult | "forgotten" | undefined;
 type AwaitResult = (packet: number, signal: AbortSignal) => Promise<Awaited>;
 
+interface Sent {
+  readonly packet: number;
+  readonly peerChain: string;
+}
+
 const RESULT_WAIT_MS = 60_000;
 const RETRY_MS = 250;
 
@@ -35,8 +40,10 @@ export function createResults({ here, peer }: Ends): (receipt: Receipt, options:
   const atHome = createWatcher(here, { table: "outcomes", counter: "settled" });
 
   /** A delivery counts as soon as the peer proves it, a failure only with its refund. */
-  async function resultOf(packet: number, signal: AbortSignal): Promise<Awaited> {
-    const early = await atPeer(packet, signal).catch(ignoreClientError);
+  async function resultOf({ packet, peerChain }: Sent, signal: AbortSignal): Promise<Awaited> {
+    // A third chain may have a bridge of the same name, with other packets.
+    const isPeer = (await peer.client.chain().catch(ignoreClientError))?.chainId === peerChain;
+    const early = isPeer ? await atPeer(packet, signal).catch(ignoreClientError) : undefined;
     if (early !== undefined && early !== "forgotten" && isDelivery(early)) return early;
     while (!signal.aborted) {
       const result = await atHome(packet, signal).catch(ignoreClientError);
@@ -52,8 +59,8 @@ export function createResults({ here, peer }: Ends): (receipt: Receipt, options:
     const timer = setTimeout(() => ending.abort(), waitMs);
     const signal = AbortSignal.any([ending.signal, ...(options.signal === undefined ? [] : [options.signal])]);
     try {
-      const packet = await packetOf(here, receipt, signal);
-      const result = packet === undefined ? undefined : await resultOf(packet, signal);
+      const sent = await packetOf(here, receipt, signal);
+      const [packet, result] = [sent?.packet, sent && (await resultOf(sent, signal))];
       if (packet !== undefined && result !== undefined && result !== "forgotten")
         return { ...receipt, packet, result, isDelivered: isDelivery(result) };
       const retry = (again: Pick<ResultOptions, "signal"> = {}) => follow(receipt, { waitMs, signal: again.signal });
@@ -64,15 +71,14 @@ export function createResults({ here, peer }: Ends): (receipt: Receipt, options:
   };
 }
 
-function ignoreClientError(error: unknown): undefined {
-  if (!(error instanceof ClientError)) throw error;
-}
-
 /** The ticket proves which packet a transaction has sent. A node that named another one could make a payment look refunded. */
-async function packetOf(end: End, { hash, height }: Receipt, signal: AbortSignal): Promise<number | undefined> {
+async function packetOf(end: End, { hash, height }: Receipt, signal: AbortSignal): Promise<Sent | undefined> {
   while (!signal.aborted) {
     const proven = await proveEnd(end, { height, transaction: hash, signal }).catch(ignoreClientError);
-    if (proven !== undefined) return [...proven.tickets.values()].find(({ transaction }) => transaction === hash)?.packet;
+    if (proven !== undefined) {
+      const ticket = [...proven.tickets.values()].find(({ transaction }) => transaction === hash);
+      return ticket && { packet: ticket.packet, peerChain: proven.record.peerChain };
+    }
     await pause(RETRY_MS, signal);
   }
   return undefined;

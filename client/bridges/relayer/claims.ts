@@ -2,18 +2,21 @@
 
 import { ClientError, orThrow } from "../../modules/errors.ts";
 import { READ } from "../end.ts";
-import { type Direction, RELAYING } from "./events.ts";
+import { type Direction, pauseAfterFees, RELAYING } from "./events.ts";
 
 const CLAIMS_AT_ONCE = 64;
 /** A claim whose payee has no account would only cost fees. It is looked at again after this time. */
 const BLOCKED_MS = 60_000;
 
 /** Each call takes the next page of claims, so that those which cannot be paid hold back no others. */
-export function createClaimPayer({ target: { bridge, client, raw }, signal, report }: Direction): () => Promise<void> {
+export function createClaimPayer({ target: { bridge, client, raw }, signal, report }: Direction): (nowMs: number) => Promise<void> {
   let from = 0;
   let blocked = { claims: new Set<number>(), untilMs: 0 };
-  return async () => {
-    if (Date.now() >= blocked.untilMs) blocked = { claims: new Set(), untilMs: Date.now() + BLOCKED_MS };
+  /** BR50: transactions in a row that have paid no claim. */
+  let misses = { count: 0, untilMs: 0 };
+  return async (nowMs) => {
+    if (nowMs < misses.untilMs) return;
+    if (nowMs >= blocked.untilMs) blocked = { claims: new Set(), untilMs: nowMs + BLOCKED_MS };
     const claims = orThrow(await raw.claimsOf({ bridge, from }, { signal }), READ).value?.claims ?? [];
     const due = claims.filter(({ claim, isDue }) => isDue && !blocked.claims.has(claim)).slice(0, CLAIMS_AT_ONCE);
     const last = (due.length === CLAIMS_AT_ONCE ? due : claims).at(-1);
@@ -26,13 +29,18 @@ export function createClaimPayer({ target: { bridge, client, raw }, signal, repo
     }
     if (payable.length === 0) return;
     const operations = payable.map((claim) => raw.operations.claim({ bridge, claim }));
+    misses = { count: misses.count + 1, untilMs: nowMs + pauseAfterFees(misses.count) };
     // Another relayer may have paid some of them.
-    const { height, results } = await client.send(operations, { ...RELAYING, atomic: false, signal }).catch((error: unknown) => {
-      if (error instanceof ClientError && error.receipt !== undefined) return error.receipt;
-      for (const claim of payable) blocked.claims.delete(claim);
-      throw error;
-    });
+    const { height, results } = await client
+      .send(operations, { ...RELAYING, prove: true, atomic: false, signal })
+      .catch((error: unknown) => {
+        if (error instanceof ClientError && error.receipt !== undefined) return error.receipt;
+        for (const claim of payable) blocked.claims.delete(claim);
+        throw error;
+      });
     const paid = results.filter((result) => result === "ok").length;
-    if (paid > 0) report({ type: "claimed", height, claims: paid });
+    if (paid === 0) return;
+    misses = { count: 0, untilMs: 0 };
+    report({ type: "claimed", height, claims: paid });
   };
 }

@@ -32,12 +32,15 @@ export interface Direction {
   report(update: RelayerUpdate): void;
 }
 
-/** Relays go alone and open (BR3). A node that lies about their results only delays the next attempt. */
+/** Relays go alone and open (BR3). BR50 bounds what a lie about their results costs. */
 export const RELAYING = { sealed: false, prove: false } as const;
 
 const PAUSE_MS = { min: 100, max: 2_000, maxAfterFee: 30_000 } as const;
 
-/** Repeats `step` until the signal aborts. It returns how long to pause. Pauses after errors double, and grow longer if they cost fees. */
+/** After so many earlier operations in a row that cost a fee and had no effect. */
+export const pauseAfterFees = (count: number): number => Math.min(PAUSE_MS.min * 2 ** count, PAUSE_MS.maxAfterFee);
+
+/** Repeats `step` until the signal aborts. It returns how long to pause. Pauses after errors double, and grow longer if they may cost fees. */
 export async function repeat({ signal, report }: Pick<Direction, "signal" | "report">, step: () => Promise<number>): Promise<void> {
   let failures = 0;
   let reported: string | undefined;
@@ -50,7 +53,8 @@ export async function repeat({ signal, report }: Pick<Direction, "signal" | "rep
       if (!(error instanceof ClientError)) throw error;
       if (!signal.aborted && reported !== error.reason) report({ type: "error", reason: error.reason, message: error.message });
       reported = error.reason;
-      pauseMs = Math.min(PAUSE_MS.min * 2 ** failures++, error.type === "executed" ? PAUSE_MS.maxAfterFee : PAUSE_MS.max);
+      pauseMs = pauseAfterFees(failures++);
+      if (error.type !== "executed" && error.type !== "unfinished") pauseMs = Math.min(pauseMs, PAUSE_MS.max);
     }
     if (pauseMs > 0) await pause(pauseMs, signal);
   }

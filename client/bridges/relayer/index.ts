@@ -103,7 +103,7 @@ function watch(direction: Direction): Promise<void> {
     const end = status?.bridges.find(({ bridge }) => bridge === target.bridge);
     if (status === undefined || end === undefined || end.state === "frozen" || end.state === "expired") return 4 * WATCH_MS;
     const isClear = await checkHeaders(end, { sinceMs: status.timeMs - Math.max(LOOK_BACK_MS_MIN, status.holdMs) });
-    if (isClear && end.state === "open" && end.openClaims > 0) await payClaims();
+    if (isClear && end.state === "open" && end.openClaims > 0) await payClaims(Date.now());
     return WATCH_MS;
   });
 }

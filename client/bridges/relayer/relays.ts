@@ -15,6 +15,7 @@ import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts
 import { fail, withAdvice } from "../../modules/failures.ts";
 import { boundaryOf, failureOf, readRecord, recordOf, refusal, validatorsAt, WAIT_MS } from "../end.ts";
 import { type Direction, RELAYING, repeat } from "./events.ts";
+import { createTargetReader, type TargetReader } from "./target.ts";
 
 interface Shown {
   readonly step: RelayStep;
@@ -32,6 +33,7 @@ const SPARE_BYTES = 128;
 
 export function relayAll(direction: Direction): Promise<void> {
   const { target, signal, delayMs, report } = direction;
+  const reader = createTargetReader(direction);
   let state: BridgeState | undefined;
   /** The space beside the last validator set. */
   let bytesMax = EVIDENCE_BYTES_MAX;
@@ -39,7 +41,8 @@ export function relayAll(direction: Direction): Promise<void> {
   let overdue: RelayEnds["source"] | undefined;
 
   return repeat(direction, async () => {
-    const record = await readRecord(target, signal);
+    const record = await reader.read(Date.now());
+    if (typeof record === "number") return record;
     const timeMs = Date.now();
     if (state !== bridgeStateOf(record, timeMs)) {
       state = bridgeStateOf(record, timeMs);
@@ -51,7 +54,7 @@ export function relayAll(direction: Direction): Promise<void> {
     if (!isOverdue) overdue = undefined;
     const shown = await fetchRelay(direction, { record, bytesMax, waitMs: isDue ? 0 : WAIT_MS });
     if (shown.step === "wait") return isDue || lacks(record, shown.source) ? 10 * IDLE_PAUSE_MS : IDLE_PAUSE_MS;
-    if (shown.step === "advance") return advance(direction, record);
+    if (shown.step === "advance") return advance(direction, record, reader);
     if (delayMs > 0 && !isOverdue) {
       overdue = shown.source;
       return delayMs;
@@ -63,7 +66,10 @@ export function relayAll(direction: Direction): Promise<void> {
     if (evidenceBytesOf(evidence) > EVIDENCE_BYTES_MAX) return IDLE_PAUSE_MS;
     const relay = target.raw.operations.relay({ bridge: target.bridge, evidence: evidenceCodec.encode(evidence) });
     const { height } = await target.client.send([relay], { ...RELAYING, signal });
-    report({ type: "relayed", height, packets: shown.proofs.packets.length, results: Math.max(0, shown.source.received - record.settled) });
+    const { first, packets } = shown.proofs;
+    const received = Math.max(record.received, first + packets.length);
+    reader.expect({ height: shown.header.height, received, settled: shown.source.received }, height);
+    report({ type: "relayed", height, packets: packets.length, results: Math.max(0, shown.source.received - record.settled) });
     return 0;
   });
 }
@@ -104,7 +110,7 @@ function fetchRelay(
 const STALLED_MS = 10_000;
 
 /** Installs the next validator set. Losing the race for that is no error. */
-async function advance(direction: Direction, record: BridgeRecord): Promise<number> {
+async function advance(direction: Direction, record: BridgeRecord, reader: TargetReader): Promise<number> {
   const { source, target, signal, report } = direction;
   const [set, boundary] = [await trustedSetOf(direction, record), await boundaryOf(source.client, record.epoch, signal)];
   if (boundary === undefined || (await readRecord(target, signal)).epoch !== record.epoch) return 10 * IDLE_PAUSE_MS;
@@ -114,6 +120,7 @@ async function advance(direction: Direction, record: BridgeRecord): Promise<numb
     .catch(async (error: unknown) => {
       if ((await readRecord(target, signal)).epoch === record.epoch) throw error;
     });
+  reader.expect({ epoch: record.epoch + 1 }, result?.height ?? 0);
   if (result !== undefined) report({ type: "advanced", height: result.height, epoch: record.epoch + 1 });
   return 0;
 }

@@ -1,0 +1,78 @@
+/** The relayer and a sender beside nodes that lie or are of the wrong chain. The clients are mocks, whose `read` stands for a proof. */
+
+import t from "tap";
+import { createClaimPayer } from "../../../client/bridges/relayer/claims.ts";
+import { createTargetReader } from "../../../client/bridges/relayer/target.ts";
+import { createResults } from "../../../client/bridges/results.ts";
+import { PACKET_RESULTS } from "../../../types/bridges/packet.ts";
+
+const { signal } = new AbortController();
+const recordAt = (received) => ({ epoch: 0, height: 5, received, settled: 0 });
+
+/** `chain.word` is the node's word for `received`, and `chain.received` the truth. */
+function openTarget(chain) {
+  const raw = { bridges: { get: async () => ({ ok: true, value: recordAt(chain.word), height: 9 }) } };
+  const client = { read: async () => ({ record: recordAt(chain.received), proofs: chain.proofs++ }) };
+  const reader = createTargetReader({ target: { bridge: "venue", raw, client }, signal });
+  const read = (nowMs = 0) => reader.read(nowMs).then((record) => record.received ?? `pause ${record}`);
+  return { expect: (received) => reader.expect({ received }, 9), read };
+}
+
+t.test("BR50: a node that hides a relay does not have it sent again, and an honest one costs no proof", async (t) => {
+  const chain = { word: 3, received: 3, proofs: 0 };
+  const { expect, read } = openTarget(chain);
+  expect(3);
+  t.same([await read(), chain.proofs], [3, 0]);
+  chain.received = 7;
+  expect(7);
+  t.same([await read(), await read(), chain.proofs], [7, 7, 2]);
+});
+
+t.test("BR50: relays without effect are paid for ever more rarely", async (t) => {
+  const chain = { word: 3, received: 3, proofs: 0 };
+  const { expect, read } = openTarget(chain);
+  const pauses = [];
+  for (let round = 0; round < 11; round++) {
+    expect(7);
+    pauses.push(await read());
+    t.equal(await read(), 3);
+  }
+  t.same([pauses[0], pauses[1], pauses[10]], ["pause 100", "pause 200", "pause 30000"]);
+  expect(3);
+  await read();
+  expect(7);
+  t.equal(await read(), "pause 100", "one that has an effect ends that");
+});
+
+t.test("BR50: a node that claims that all has arrived holds the relayer back for 10 s", async (t) => {
+  const { read } = openTarget({ word: 99, received: 3, proofs: 0 });
+  t.same([await read(0), await read(9_999), await read(10_000)], [99, 99, 3]);
+});
+
+t.test("BR50: claims that a node invents are paid for ever more rarely", async (t) => {
+  let [nowMs, claim] = [0, 0];
+  const sent = [];
+  const raw = { claimsOf: async () => ({ ok: true, value: { claims: [{ claim: claim++, isDue: true }] } }), operations: { claim: Object } };
+  const client = {
+    read: async () => ({ available: 0n }),
+    send: async (_, { prove }) => ({ height: sent.push(nowMs), results: [prove ? "claimNotFound" : "ok"] }),
+  };
+  const pay = createClaimPayer({ target: { bridge: "venue", raw, client }, signal, report: () => t.fail("nothing was paid") });
+  for (; nowMs < 120_000; nowMs += 500) await pay(nowMs);
+  t.same([sent.length, sent.at(-1) - sent.at(-2)], [12, 30_000]);
+});
+
+t.test("BR48: a result counts only on the chain that the bridge leads to", { timeout: 10_000 }, async (t) => {
+  const endOf = (chainId, record, entries) => ({
+    bridge: "venue",
+    client: { chain: async () => ({ chainId }), read: async () => ({ record, ...entries }) },
+  });
+  const pageOf = (result) => new Map([[0, { codes: Uint8Array.of(PACKET_RESULTS.indexOf(result)) }]]);
+  const tickets = new Map([[0, { packet: 0, transaction: "hash" }]]);
+  const here = endOf("home", { peerChain: "peer", settled: 1 }, { tickets, outcomes: pageOf("expired") });
+  const resultBeside = async (chainId) => {
+    const peer = endOf(chainId, { received: 1 }, { results: pageOf("delivered") });
+    return (await createResults({ here, peer })({ hash: "hash", height: 1 }, {})).result;
+  };
+  t.same([await resultBeside("peer"), await resultBeside("third")], ["delivered", "expired"]);
+});
