@@ -1,13 +1,16 @@
-/** Collects what a relay shows of one end of a bridge (BR4). Whoever holds that chain's state runs it: a node, a simulator or a test. */
+/** Collects what a relay shows of one end of a bridge (BR4). A node, a simulator or a test does that with the chain's state.
+ *  The other end and the relayer check it. */
 
 import { type BridgeRecord, bridges } from "../../types/bridges/bridges.ts";
 import { type Evidence, evidenceBytesOf, type RelayProofs } from "../../types/bridges/evidence.ts";
 import { encodePacket, type PacketFields, pageOf } from "../../types/bridges/packet.ts";
 import { BLOCK_CALL_GAS_MAX, EVIDENCE_BYTES_MAX, PAGE_RESULTS, RELAY_PACKETS_MAX } from "../../types/bridges/terms.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import { ZERO_HASH } from "../../types/ids.ts";
+import { type StateRoot, ZERO_HASH } from "../../types/ids.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { sha256 } from "../hashes.ts";
+import { verifyTableProof } from "../table_proof.ts";
+import { nextHeadOf } from "./packets.ts";
 
 export interface RelaySource {
   /** `prove` of the frozen modules, for the state that the relay's header names. */
@@ -62,6 +65,28 @@ export function collectRelayProofs(source: RelaySource, request: RelayRequest): 
   const next = packet === record.sent ? NO_BYTES : source.prove(bridges.name, "outbox", { bridge, packet })?.proof;
   const previous = source.tables.outbox?.get({ bridge, packet: first })?.previous as string;
   return next && { ...none, first, previous, packets, next };
+}
+
+/** An end's record, with the state root that it is proven under. */
+export interface ProvenRecord {
+  readonly bridge: string;
+  readonly root: StateRoot;
+  readonly peer: BridgeRecord;
+}
+
+/** BR31: whether these are the results that the record names. */
+export const areResultsOf = (peer: BridgeRecord, results: Uint8Array): boolean =>
+  results.length === peer.received - peer.acknowledged && toHex(sha256(results)) === peer.resultsHash;
+
+/** BR31: the heads before each packet and after the last. Undefined: they do not lead to a head that is proven. */
+export function provenHeadsOf({ bridge, root, peer }: ProvenRecord, { first, previous, packets, next }: RelayProofs): string[] | undefined {
+  const packet = first + packets.length;
+  if (packet > peer.sent) return undefined;
+  const heads = [previous];
+  for (const bytes of packets) heads.push(nextHeadOf(heads.at(-1) as string, bytes));
+  if (packet === peer.sent) return heads.at(-1) === peer.sentHead ? heads : undefined;
+  const entry = verifyTableProof({ root, api: bridges, table: bridges.tables.outbox, key: { bridge, packet }, proof: next });
+  return entry.ok && entry.value?.previous === heads.at(-1) ? heads : undefined;
 }
 
 /** The result bytes from `acknowledged` up to `received`. They are fewer if a page is missing. */

@@ -1,7 +1,7 @@
 /** BR10, BR45: carries packets, results and validator sets in one direction. It waits at the source's node for news, and has one relay
  *  under way at a time, so the packets that are sent meanwhile form the next batch. */
 
-import { proofsBytesMaxOf } from "../../../crypto/bridges/relay_proofs.ts";
+import { areResultsOf, proofsBytesMaxOf, provenHeadsOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
@@ -17,12 +17,22 @@ import { boundaryOf, failureOf, readRecord, recordOf, refusal, validatorsAt, WAI
 import { type Direction, RELAYING, repeat } from "./events.ts";
 import { createTargetReader, type TargetReader } from "./target.ts";
 
-interface Shown {
+export interface Shown {
   readonly step: RelayStep;
   readonly source: BridgeRecord;
   readonly header: BlockHeader;
   readonly certificate: Certificate;
   readonly proofs: RelayProofs;
+  /** The source has the packet that the target needs next, and its node has not shown it. */
+  readonly isWithheld: boolean;
+}
+
+export interface Wanted {
+  readonly record: BridgeRecord;
+  readonly bytesMax: number;
+  readonly waitMs: number;
+  /** False: a node that withholds the next packet is passed over. */
+  readonly isPatient: boolean;
 }
 
 const STOPPED_PAUSE_MS = 1_000;
@@ -39,6 +49,7 @@ export function relayAll(direction: Direction): Promise<void> {
   let bytesMax = EVIDENCE_BYTES_MAX;
   /** What the source had when the delay began. */
   let overdue: RelayEnds["source"] | undefined;
+  let withheldSinceMs: number | undefined;
 
   return repeat(direction, async () => {
     const record = await reader.read(Date.now());
@@ -52,7 +63,9 @@ export function relayAll(direction: Direction): Promise<void> {
     const isDue = needsHeader(record, timeMs);
     const isOverdue = overdue !== undefined && (isDue || lacks(record, overdue));
     if (!isOverdue) overdue = undefined;
-    const shown = await fetchRelay(direction, { record, bytesMax, waitMs: isDue ? 0 : WAIT_MS });
+    const isPatient = timeMs - (withheldSinceMs ?? timeMs) < STALLED_MS;
+    const shown = await fetchRelay(direction, { record, bytesMax, waitMs: isDue ? 0 : WAIT_MS, isPatient });
+    withheldSinceMs = shown.isWithheld ? (withheldSinceMs ?? timeMs) : undefined;
     if (shown.step === "wait") return isDue || lacks(record, shown.source) ? 10 * IDLE_PAUSE_MS : IDLE_PAUSE_MS;
     if (shown.step === "advance") return advance(direction, record, reader);
     if (delayMs > 0 && !isOverdue) {
@@ -67,17 +80,17 @@ export function relayAll(direction: Direction): Promise<void> {
     const relay = target.raw.operations.relay({ bridge: target.bridge, evidence: evidenceCodec.encode(evidence) });
     const { height } = await target.client.send([relay], { ...RELAYING, signal });
     const { first, packets } = shown.proofs;
-    const received = Math.max(record.received, first + packets.length);
+    const received = packets.length === 0 ? record.received : first + packets.length;
     reader.expect({ height: shown.header.height, received, settled: shown.source.received }, height);
     report({ type: "relayed", height, packets: packets.length, results: Math.max(0, shown.source.received - record.settled) });
     return 0;
   });
 }
 
-/** The certificate is checked only if something will be sent. A node that shows a false one is passed over, and costs no fee. */
-function fetchRelay(
+/** BR50: all is checked if something will be sent. A node that shows anything false is passed over, and costs no fee. */
+export function fetchRelay(
   { source: { bridge, client }, signal, knownHeaders }: Direction,
-  { record: target, bytesMax, waitMs }: { readonly record: BridgeRecord; readonly bytesMax: number; readonly waitMs: number },
+  { record: target, bytesMax, waitMs, isPatient }: Wanted,
 ): Promise<Shown> {
   const question = { bridge, received: target.received, settled: target.settled, bytesMax, waitMs };
   return client.read<Shown>(
@@ -93,14 +106,19 @@ function fetchRelay(
       const timeMs = Date.now();
       const planned = planRelay({ source, header, target, timeMs });
       // Packets that the source has settled since are not shown. The target has them, and its node will say so.
-      const isEmpty = proofs.packets.length === 0 && source.received <= target.settled && !needsHeader(target, timeMs);
+      const { first, packets } = proofs;
+      const isWithheld = source.sent > target.received && (first > target.received || first + packets.length <= target.received);
+      if (isWithheld && !isPatient) return fail("stale", "The node does not show the next packet. Name another node too.");
+      const isEmpty = (isWithheld || packets.length === 0) && source.received <= target.settled && !needsHeader(target, timeMs);
       const step = planned === "relay" && isEmpty ? "wait" : planned;
       if (step !== "wait") {
+        const arePacketsProven = packets.length === 0 || provenHeadsOf({ bridge, root: header.executedRoot, peer: source }, proofs);
+        if (!arePacketsProven || !areResultsOf(source, proofs.results)) return fail("wrongRoot");
         const certified = await light.verifyStateRoot(answer.value);
         if (!certified.ok) return withAdvice(certified);
         knownHeaders.set(hashHeader(header), true);
       } else if (timeMs - header.timeMs > STALLED_MS) return fail("stale");
-      return { ok: true, value: { step, source, header, certificate: certificate.value, proofs } };
+      return { ok: true, value: { step, source, header, certificate: certificate.value, proofs, isWithheld } };
     },
     { signal },
   );

@@ -1,15 +1,12 @@
 /** The operation `relay` (BR4): checks what it shows of the peer's state, settles our packets, and then runs the peer's. */
 
-import { nextHeadOf } from "../../../crypto/bridges/packets.ts";
-import { sha256 } from "../../../crypto/hashes.ts";
+import { areResultsOf, type ProvenRecord, provenHeadsOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { verifyTableProof } from "../../../crypto/table_proof.ts";
 import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
 import type { RelayProofs } from "../../../types/bridges/evidence.ts";
 import { decodePacket, PACKET_RESULTS, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
 import { BLOCK_CALL_GAS_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
-import { toHex } from "../../../types/bytes.ts";
 import type { StateRoot } from "../../../types/ids.ts";
-import type { TableApi, Values } from "../../../types/modules/declaration.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { bridges } from "../api.ts";
 import { type BridgeError, type BridgesContext, clockOf, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
@@ -58,26 +55,22 @@ export function relay(context: BridgesContext, { bridge, evidence }: Input<"rela
 /** Checks the proofs against a root that is not trusted yet, and changes nothing. */
 function updateOf(end: End, root: StateRoot, proofs: RelayProofs): Update | BridgeError {
   const { context, bridge, record } = end;
-  const peer = provenValueOf(root, bridges.tables.bridges, { bridge }, proofs.record) as BridgeRecord | undefined;
+  const entry = verifyTableProof({ root, api: bridges, table: bridges.tables.bridges, key: { bridge }, proof: proofs.record });
+  const peer = entry.ok ? (entry.value as BridgeRecord | undefined) : undefined;
   if (peer === undefined) return "badProof";
   if (peer.peerChain !== context.chainId) return "otherPeer";
   const results = newResultsOf(end, peer, proofs.results);
   if (typeof results === "string") return results;
   const acknowledged = Math.max(record.acknowledged, Math.min(peer.settled, record.received));
-  const packets = proofs.packets.length === 0 ? [] : newPacketsOf(end, { root, peer }, proofs);
+  const packets = proofs.packets.length === 0 ? [] : newPacketsOf(end, { bridge, root, peer }, proofs);
   if (typeof packets === "string") return packets;
   // The outbox of an honest peer holds no more, so the ring keeps every result that it lacks.
   return record.received + packets.length > acknowledged + OUTBOX_RECORDS ? "badProof" : { results, packets, acknowledged };
 }
 
-function provenValueOf(root: StateRoot, table: TableApi, key: Values, proof: Uint8Array): Values | undefined {
-  const verdict = verifyTableProof({ root, api: bridges, table, key, proof });
-  return verdict.ok ? verdict.value : undefined;
-}
-
 function newResultsOf(end: End, peer: BridgeRecord, shown: Uint8Array): Uint8Array | BridgeError {
   const { sent, settled } = end.record;
-  if (shown.length !== peer.received - peer.acknowledged || toHex(sha256(shown)) !== peer.resultsHash) return "badProof";
+  if (!areResultsOf(peer, shown)) return "badProof";
   if (peer.received <= settled) return shown.subarray(0, 0);
   // BR31: they must be the results of these very packets.
   if (peer.received > sent || peer.acknowledged > settled || peer.receivedHead !== sentHeadAt(end, peer.received)) return "badResults";
@@ -86,18 +79,11 @@ function newResultsOf(end: End, peer: BridgeRecord, shown: Uint8Array): Uint8Arr
 }
 
 /** BR31: the packets must hash to a proven head, and continue those that have run. */
-function newPacketsOf(
-  { bridge, record }: End,
-  { root, peer }: { readonly root: StateRoot; readonly peer: BridgeRecord },
-  { first, previous, packets, next }: RelayProofs,
-): readonly Fresh[] | BridgeError {
+function newPacketsOf({ record }: End, proven: ProvenRecord, proofs: RelayProofs): readonly Fresh[] | BridgeError {
+  const { first, packets } = proofs;
   if (first > record.received) return "packetGap";
-  const packet = first + packets.length;
-  if (packet > peer.sent) return "badProof";
-  const proven = packet === peer.sent ? peer.sentHead : provenValueOf(root, bridges.tables.outbox, { bridge, packet }, next)?.previous;
-  const heads = [previous];
-  for (const bytes of packets) heads.push(nextHeadOf(heads.at(-1) as string, bytes));
-  if (heads.at(-1) !== proven) return "badProof";
+  const heads = provenHeadsOf(proven, proofs);
+  if (heads === undefined) return "badProof";
   const skipped = record.received - first;
   if (skipped >= packets.length) return [];
   if (heads[skipped] !== record.receivedHead) return "badProof";

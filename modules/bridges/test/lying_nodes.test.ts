@@ -2,9 +2,13 @@
 
 import t from "tap";
 import { createClaimPayer } from "../../../client/bridges/relayer/claims.ts";
+import { fetchRelay } from "../../../client/bridges/relayer/relays.ts";
 import { createTargetReader } from "../../../client/bridges/relayer/target.ts";
 import { createResults } from "../../../client/bridges/results.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { PACKET_RESULTS } from "../../../types/bridges/packet.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
+import { openPair } from "./world.ts";
 
 const { signal } = new AbortController();
 const recordAt = (received) => ({ epoch: 0, height: 5, received, settled: 0 });
@@ -60,6 +64,27 @@ t.test("BR50: claims that a node invents are paid for ever more rarely", async (
   const pay = createClaimPayer({ target: { bridge: "venue", raw, client }, signal, report: () => t.fail("nothing was paid") });
   for (; nowMs < 120_000; nowMs += 500) await pay(nowMs);
   t.same([sent.length, sent.at(-1) - sent.at(-2)], [12, 30_000]);
+});
+
+t.test("BR50: a node that alters or withholds packets or results is passed over before any fee", async (t) => {
+  const { home, peer, send } = openPair();
+  for (const amount of [10n, 20n, 30n]) send(home, "alice", "bob", amount);
+  const finality = home.finality([home.header({ timeMs: Date.now() })]);
+  const proofsOf = (from, countMax) => home.relayEvidence(from, { finality, countMax }).proofs;
+  const certified = { header: blockHeaderCodec.encode(finality.headers[0]), certificate: certificateCodec.encode(finality.certificate) };
+  const record = { ...peer.record, activeMs: Date.now(), headerMs: Date.now() };
+  async function stepOn(proofs, isPatient = true) {
+    const call = async () => ({ ok: true, value: { ...certified, ...proofs } });
+    const client = { read: (request) => request(undefined, call, { verifyStateRoot: async () => ({ ok: true }) }) };
+    const answer = await fetchRelay({ source: { bridge: "venue", client }, signal, knownHeaders: new Map() }, { record, isPatient });
+    return answer.ok ? answer.value.step : answer.reason;
+  }
+  const [all, some] = [proofsOf(0), proofsOf(0, 2)];
+  t.same([await stepOn(all, false), await stepOn(some, false)], ["relay", "relay"]);
+  t.equal(await stepOn({ ...all, packets: all.packets.toReversed() }), "wrongRoot");
+  t.equal(await stepOn({ ...some, next: all.record }), "wrongRoot");
+  t.equal(await stepOn({ ...all, results: Uint8Array.of(0) }), "wrongRoot");
+  for (const withheld of [proofsOf(0, 0), proofsOf(1)]) t.same([await stepOn(withheld), await stepOn(withheld, false)], ["wait", "stale"]);
 });
 
 t.test("BR48: a result counts only on the chain that the bridge leads to", { timeout: 10_000 }, async (t) => {
