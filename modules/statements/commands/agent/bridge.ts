@@ -116,5 +116,5 @@ const bookOf = ({ record: { sent, settled, received }, chainId, height, timeMs }
   name: `chain ${chainId}`,
   entries: sent + received,
   cutOff: new Date(timeMs).toISOString(),
-  notes: [`After block ${height} it has sent ${sent} packets, settled ${settled} of them, and run ${received}.`],
+  notes: [`After block ${height} it has sent ${plural(sent, "packet")}, settled ${settled} of them, and run ${received}.`],
 });
