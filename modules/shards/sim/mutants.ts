@@ -45,6 +45,15 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...RULES,
+    file: `${FOLDER}/shards_service.ts`,
+    name: "hook-transfers-between-shards",
+    rule: "SH4",
+    find: "  if (isModuleAccount(sender, 0)) return CODES.noRight;\n",
+    replace: "",
+    what: "A shard refuses a hook's transfer, and the kernel writes that into the receipt of some transaction.",
+  },
+  {
+    ...RULES,
     file: "ledger/fees/fee_meter.ts",
     name: "all-shards-raise-prices",
     rule: "SH14",

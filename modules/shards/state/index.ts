@@ -69,7 +69,7 @@ function announce(context: Context, { market, to }: Input<"move">) {
   return "ok";
 }
 
-/** SH13: nothing keeps a market from returning to the hub. */
+/** SH13: no module keeps a market from returning to the hub. */
 function obstacleTo({ markets }: Context, { market, to }: Input<"move">): "staysOnHub" | "guarded" | undefined {
   if (to === HUB) return undefined;
   if (markets.shards.isMarketPinned(market)) return "staysOnHub";

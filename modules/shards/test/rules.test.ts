@@ -7,9 +7,12 @@ import { verifyHoldings, verifyOpenOrder } from "../../../client/market_proof.ts
 import { linked } from "../../../client/operations.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
 import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { orderProofCodec, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
+import { encodePayload } from "../../../types/modules/layout.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { encodeReporters } from "../../../types/oracles/feeds.ts";
 import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
@@ -17,8 +20,9 @@ import { certificateCodec } from "../../../types/votes/vote.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { PARAMETERS as GUARDS } from "../../guards/sim/traffic.ts";
 import { state as guardsState } from "../../guards/state/index.ts";
+import { state as lendingState } from "../../lending/state/index.ts";
 import { state as marginState } from "../../margin/state/index.ts";
-import { frozenMarketsOf } from "../../markets/state/index.ts";
+import { frozenMarketsOf, marketsOf } from "../../markets/state/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { state as settlementState } from "../../settlement/state/index.ts";
@@ -28,7 +32,10 @@ import { ACME, account, buy, GOLD, GRAINS, lazyThreads, move, openWorld, PARAMET
 
 const DERIVATIVES = [
   { state: venueState, parameters: { keys: encodeKeys([account("venue")]), threshold: 1, guardian: account("agent"), delayMs: 0 } },
-  { state: oraclesState, parameters: { reporters: encodeReporters(["ann", "bob", "cat"].map(account).sort()), feeds: "" } },
+  {
+    state: oraclesState,
+    parameters: { reporters: encodeReporters(["ann", "bob", "cat", "issuer"].map(account).sort()), feeds: "ACME/USD:0,GOLD/USD:0" },
+  },
   { state: marginState, parameters: { contracts: "", takerPpm: 0, makerPpm: 0, rebatePpm: 0 } },
 ];
 const FAILED = "linkedOperationFailed";
@@ -121,6 +128,34 @@ t.test("SH4: a transfer arrives in its block, and a subaccount with money elsewh
   t.strictSame(world.run("ann", close, market.openSubaccount({ subaccount: 2 }), back(1)), ["ok", "ok", "freeTooLow"]);
   world.must(["ann", send(2, 1, USD, 9, { toSubaccount: 2 })]);
   t.strictSame(world.holds("ann", 1, USD, 2), [9, 0]);
+});
+
+t.test("SH4: a full table of holdings refuses a transfer, but not one to a holding that the hub has", async (t) => {
+  // The hub has 19 holdings.
+  const world = openWorld({ limits: { holdingsMax: 20 } });
+  const there = send(0, 1, USD, 1);
+  t.strictSame(world.run("ann", Array(21).fill(there)).slice(19), ["ok", "noRoom"]);
+  world.must(["ann", market.openSubaccount({ subaccount: 2 }), market.openSubaccount({ subaccount: 3 })]);
+  const back = (toSubaccount) => send(1, 0, USD, 1, { toSubaccount });
+  t.strictSame(world.run("ann", back(2), back(3)), ["ok", "noRoom"]);
+  t.strictSame(world.run("ann", back(3), back(2), back(0)), ["noRoom", "ok", "ok"]);
+  t.strictSame(
+    [world.holds("ann", 1, USD), world.holds("ann", 0, USD, 2)],
+    [
+      [17, 0],
+      [2, 0],
+    ],
+  );
+});
+
+t.test("SH4: a module's hook cannot transfer, since no receipt could take the shard's code", async (t) => {
+  const world = openSplit({ others: DERIVATIVES.slice(0, 1), markets: { venue: moduleAccountOf(venueState.api.id) } });
+  const { transfer } = shards.operations;
+  const payload = encodePayload(transfer, { subaccount: 0, toSubaccount: 0, from: 1, to: 0, asset: USD, grains: 1 });
+  world.must(["venue", slotsOf(venueState.api, "announce", { module: shards.id, operation: transfer.number, payload })]);
+  world.block();
+  const { code } = venueState.api.events.enacted.decode(world.result.moduleEvents[0].payload, 0);
+  t.equal(world.ledger.describeCode(code), "noRight");
 });
 
 t.test("SH5, SH9: a move keeps priority and volumes, and ends an order whose id is taken, with its money free", async (t) => {
@@ -225,6 +260,44 @@ t.test("SH13: dividends and guards keep markets and money on the hub", async (t)
   const transfers = [send(0, 1, USD, 1), send(1, 0, USD, 1, { toSubaccount: 1 }), send(1, 0, USD, 1)];
   t.strictSame(world.block([["ann", transfers]], { afterMs: PARAMETERS.noticeMs }), [["guarded", "guarded", "ok"]]);
   t.match(world.moves, [{ name: "moveDropped", reason: "guarded" }]);
+});
+
+t.test("SH13: collateral is sold on the hub, and a margin subaccount has all its money there", async (t) => {
+  const world = openSplit({ others: DERIVATIVES, later: [{ state: lendingState }] });
+  const plan = (collateral) => world.upgrade(plannedModuleOf(lendingState.api, { collateral, periodSeconds: 5 }));
+  t.notOk(plan("ACME/USD:1"));
+  world.block([["planner", move(2, 1)]], { afterMs: PARAMETERS.gapMs });
+  t.ok(plan("GOLD/USD:2"));
+  world.block([], { afterMs: PARAMETERS.noticeMs });
+  t.match(world.moves, [{ name: "moveDropped", market: 2, reason: "staysOnHub" }]);
+  const list = slotsOf(lendingState.api, "setCollateral", { market: 1, feed: 1, haircutPpm: 300_000, capUnits: 10_000 });
+  t.strictSame(world.run("venue", list, move(2, 1)), ["otherShard", "staysOnHub"]);
+
+  const claim = (subaccount) => slotsOf(marginState.api, "deposit", { subaccount, asset: USD, grains: 10 ** 6 });
+  const [there, back] = [send(0, 1, USD, 5, { subaccount: 1 }), send(1, 0, USD, 5, { subaccount: 1 })];
+  const IN_USE = "subaccountInUse";
+  t.strictSame(world.run("ann", claim(0), there, claim(1)), [IN_USE, "ok", IN_USE]);
+  t.strictSame(world.run("ann", back, claim(1)), ["ok", IN_USE]);
+  t.strictSame(world.run("ann", claim(1), there, send(1, 0, USD, 5, { toSubaccount: 1 })), ["ok", "noRight", "noRight"]);
+});
+
+t.test("SH12, E16: a successor chain inherits the shards, their cancelAfter heights and an announced move", async (t) => {
+  const world = openSplit();
+  world.must(["ann", sell(1, 1), market.cancelAfter({ height: world.ledger.height + 4 })], ["bob", sell(1, 1, { price: 101 })]);
+  world.block([["planner", move(1, 2)]], { afterMs: PARAMETERS.gapMs });
+  const { chainId, height, root: stateRoot } = world.ledger;
+  const genesis = { ...world.genesis, timeMs: world.timeMs, balances: [], plan: undefined, origin: { chainId, height, stateRoot } };
+  const options = { genesis, chainId: chainIdOf(genesis), modules: world.modules, readInheritance: () => world.ledger.snapshot() };
+  const [next, twin] = [createLedger(options), createLedger({ ...options, shardThreads: lazyThreads() })];
+  t.equal(twin.root, next.root);
+  const seen = [1, 2, 3, PARAMETERS.noticeMs].map((afterMs) => {
+    const block = { height: next.height + 1, timeMs: world.timeMs + afterMs, rules: 2, transactions: [], opened: [] };
+    t.equal(twin.execute(block).stateRoot, next.execute(block).stateRoot);
+    t.ok(twin.restore(next.snapshot()));
+    const { sharding, book } = marketsOf(next);
+    return `${sharding.shardOf(1)}: ${book({ market: 1, depth: 5 }).asks.map(({ price }) => price)}`;
+  });
+  t.strictSame(seen, ["1: 100,101", "1: 100,101", "1: 101", "2: 101"]);
 });
 
 t.test("SH12: a client verifies orders and holdings on any shard, and takes no shard's for another's", async (t) => {

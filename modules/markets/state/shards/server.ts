@@ -163,7 +163,8 @@ class Shard implements ShardCalls {
     state.rebaseHeights(lastHeight);
     const image = this.snapshot();
     // The queue of `cancelAfter` heights is built when a state is loaded.
-    this.load({ ...image, root: this.#rootOf(state) });
+    const { isSound } = this.load({ ...image, root: this.#rootOf(state) });
+    assert(isSound, "E16: a shard loads its own state");
   }
 
   readonly #hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => this.#batch.hashPair(left, right);

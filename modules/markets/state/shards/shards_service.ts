@@ -2,6 +2,7 @@
 
 import { copyWords } from "../../../../ledger/bank/amounts.ts";
 import type { DeclaredModules } from "../../../../ledger/modules/callbacks.ts";
+import { isModuleAccount } from "../../../../ledger/modules/module_bank.ts";
 import { ID_WORDS } from "../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import { PAYLOAD } from "../../../../ledger/transactions/transaction_bytes.ts";
@@ -74,6 +75,8 @@ function transfer({ state, hub, declared }: Parts, sender: Uint32Array, input: S
   const { from, to, asset, grains } = input;
   if (grains === 0) return CODES.sizeZero;
   if (assets.find(Uint32Array.of(asset)) === 0) return CODES.assetNotAdmitted;
+  // MK19: a hook has no receipt for a shard's code, and may run after the exchange step.
+  if (isModuleAccount(sender, 0)) return CODES.noRight;
   const envelope = new Uint32Array(PAYLOAD.operations);
   copyWords(envelope, PAYLOAD.sender, sender, 0, ID_WORDS);
   const party = new MarketParty(state, envelope);
@@ -90,13 +93,14 @@ function transfer({ state, hub, declared }: Parts, sender: Uint32Array, input: S
   const target = isSame ? source : party.findOwn(input.toSubaccount);
   if (target === 0) return CODES.subaccountNotFound;
   if ([source, target].some((slot) => subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0)) return CODES.noRight;
-  const used = to === HUB ? holdings.records.count : hub.set.linkOf(to).closed.holdings;
   if (from === HUB) {
     if (!state.marks.settle(source)) return CODES.cancelTooCostly;
     const holding = holdings.find(source, asset);
     if (holding === 0 || holdings.free(holding) < grains) return CODES.freeTooLow;
   }
-  if (used + (hub.queues.arriving[to] as number) >= state.limits.holdingsMax) return CODES.noRoom;
+  const used = to === HUB ? holdings.records.count : hub.set.linkOf(to).closed.holdings;
+  const needsRoom = to !== HUB || holdings.find(target, asset) === 0;
+  if (needsRoom && used + (hub.queues.arriving[to] as number) >= state.limits.holdingsMax) return CODES.noRoom;
   hub.transfer(source, { from, to, subaccount: target, asset, grains });
   return ok;
 }
