@@ -2,7 +2,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
-import { bridges, createClient, startRelayer, transfer } from "../../../client/index.ts";
+import { bridges, createClient, lending, markets, startRelayer, transfer } from "../../../client/index.ts";
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
@@ -11,7 +11,7 @@ import { NO_THAW } from "../../../types/bridges/bridges.ts";
 t.setTimeout(120_000);
 
 const parameters = { packetFee: 1, gasFee: 1, holdMs: 1_000, ...NO_THAW };
-const testnet = await startTestnet({ clusters: 2, validators: 1, markets: 1, makers: 0, takers: 0, module: "bridges", parameters });
+const testnet = await startTestnet({ clusters: 2, validators: 1, lenders: 1, module: "bridges", parameters });
 const bls = createBlstSuite();
 const urls = testnet.clusters.map(({ urls }) => urls[0]);
 const clientsOf = (index, more) => urls.map((url) => createClient({ url, bls, account: testnet.accounts[index], ...more }).use(bridges));
@@ -99,6 +99,24 @@ t.test("BR48: a node that shows another packet's ticket gets no result believed"
   const lying = (url, init) => fetch(String(url).replace(/transaction=\w+/, `transaction=${earlier.hash}`), init);
   const sending = clientsOf(1, { fetch: lying })[0].bridges.connect(NAME, annThere).send({ amount: "1 USD", to: bob.account });
   await t.rejects(sending, { reason: "packetPending" });
+});
+
+t.test("BR11, BR12: a pledge and its release go through either end's client", async (t) => {
+  const bitcoin = { bridge: NAME, asset: "BTC", limit: "10" };
+  const venue = venues[1].use(markets).use(lending);
+  await Promise.all([venues[0].bridges.route(bitcoin, QUICK), venue.bridges.route({ ...bitcoin, home: venues[0], symbol: "TBTC" }, QUICK)]);
+  await venue.markets.open({ symbol: "TBTC/USD", tick: "1", lot: "0.001", ...QUICK });
+  await venue.lending.setCollateral({ market: "TBTC/USD", feed: "BTC/USD", haircut: "20%", cap: "500000", ...QUICK });
+  await t.rejects(bridge.pledge({ amount: "0.0005 BTC" }), { type: "notSent", reason: "badInput" });
+  t.match(await bridge.pledge({ amount: "0.5 BTC" }), { result: "delivered" });
+  t.match(await bridge.release({ amount: "0.2 BTC" }), { result: "delivered" });
+  const run = (line) => runSealstone(...line.split(" "), "--from", "1", "--node", urls[1], "--peer", urls[0], "--json");
+  t.match(await run(`release 0.1 TBTC --bridge ${NAME}`), { code: 0, json: { result: "delivered" } });
+  t.match(
+    (await ann.bridges.show(NAME)).routes.find(({ symbol }) => symbol === "BTC"),
+    { held: "0.2 BTC" },
+  );
+  await t.rejects(bridge.release({ amount: "0.3 BTC" }), { type: "executed" });
 });
 
 t.test("BR46: the commands pay and show, the metrics count, and a frozen end takes nothing", async (t) => {
