@@ -5,8 +5,12 @@ const host = globalThis as { Buffer?: unknown };
 
 const isLent = host.Buffer === undefined;
 
-if (isLent) host.Buffer = { from: (memory: ArrayBuffer, start: number, length: number) => new Uint8Array(memory, start, length) };
+export function lend(): void {
+  if (isLent) host.Buffer = { from: (memory: ArrayBuffer, start: number, length: number) => new Uint8Array(memory, start, length) };
+}
 
 export function takeBack(): void {
   if (isLent) delete host.Buffer;
 }
+
+lend();

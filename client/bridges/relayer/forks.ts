@@ -1,5 +1,7 @@
 /** BR8, BR49: compares each header that an end has accepted with its peer's chain, and freezes the end if they conflict. */
 
+import "./codecs.ts";
+
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { bridges as api, type BridgeRecord } from "../../../types/bridges/bridges.ts";

@@ -1,6 +1,8 @@
 /** BR10, BR45: carries packets, results and validator sets in one direction. It waits at the source's node for news, and has one relay
  *  under way at a time, so the packets that are sent meanwhile form the next batch. */
 
+import "./codecs.ts";
+
 import { areResultsOf, proofsBytesMaxOf, provenHeadsOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
