@@ -41,6 +41,8 @@ interface Started {
   readonly findImbalance: () => Promise<string | undefined>;
 }
 
+const nameOf = (at: number): string => (at === 0 ? "venue" : `venue-${at + 1}`);
+
 export async function startBridges(
   settings: Readonly<Record<"packets" | "pledges", number>>,
   contexts: readonly ModuleContext[],
@@ -59,7 +61,7 @@ export async function startBridges(
     const onEvent = (event: { readonly end: 0 | 1 }): void => {
       if ("height" in event) relayed[clusters[event.end]] = (relayed[clusters[event.end]] ?? 0) + 1;
     };
-    relayers.push(startRelayer({ ends, onEvent }));
+    relayers.push(startRelayer({ ends, bridge: nameOf(at), onEvent }));
   };
   const stopRelayers = async (): Promise<void> => void (await Promise.all(relayers.splice(0).map((relayer) => relayer.stop())));
   const stop = () =>
@@ -102,7 +104,7 @@ async function startBridge(given: {
 }): Promise<Started> {
   const { at, packets, contexts, senders } = given;
   const venues = links.both((side) => senders[side].clientOf(operatorOf(contexts[side].files)));
-  const link = links.linkOf(at === 0 ? "venue" : `venue-${at + 1}`, senders, venues);
+  const link = links.linkOf(nameOf(at), senders, venues);
   const own = contexts[0].accounts[2 * at + 1] as FundedAccount;
   await links.openLink(link);
   await links.openRoute(link, USERS, contexts[1].files.devAccounts?.map(({ account }) => account) ?? []);
