@@ -104,7 +104,14 @@ function entriesOf(bridge: string, root: StateRoot, shown: ProvenEnd["shown"]["e
 
 /** The proof of the end of an epoch, unverified. Undefined: by the node's word, that epoch has not ended. */
 export async function boundaryOf(client: Client, epoch: number, signal?: AbortSignal): Promise<BoundaryProof | undefined> {
-  const [bytes] = await client.read((rpc) => rpc.boundaries(Epoch.of(epoch), { signal }), { signal });
+  const [bytes] = await client.read<readonly Uint8Array[]>(
+    async (rpc) => {
+      const answer = await rpc.boundaries(Epoch.of(epoch), { signal });
+      // A chain whose validator set is fixed refuses the request, and its one epoch never ends.
+      return !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound" ? { ok: true, value: [] } : answer;
+    },
+    { signal },
+  );
   const decoded = bytes && boundaryCodec.decode(bytes);
   return decoded?.ok === true && decoded.value.closing.epoch === epoch ? decoded.value : undefined;
 }

@@ -1,5 +1,6 @@
 /** BR63: the `bridge` of a chaos scenario on real processes, with the SDK's clients and relayers. */
 
+import type { RelayerEvent } from "../../../../client/bridges/relayer/events.ts";
 import { type Relayer, startRelayer } from "../../../../client/bridges/relayer/index.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createClient } from "../../../../client/modules/client.ts";
@@ -96,8 +97,12 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
   const liars = plan.relayers.flatMap((each, at) => {
     const clients = run.clientsOf(cast.relayers[at] as Actor);
     if (each.strategy === "lying") return [startLiar(link, { clients, isDown: () => isDown(each) })];
+    const onEvent = (event: RelayerEvent): void => {
+      if (event.type === "fork") run.output.say(`relayer ${at} has proven a fork at the peer's height ${event.peerHeight}`);
+      if (event.type === "error") run.output.say(`relayer ${at}, for cluster ${event.end}: ${event.message}`);
+    };
     link.senders[0].repeat(50, async () => {
-      if (!isDown(each) && !isHeldBack) return relayers.has(at) || relayers.set(at, startRelayer({ ends: clients }));
+      if (!isDown(each) && !isHeldBack) return relayers.has(at) || relayers.set(at, startRelayer({ ends: clients, onEvent }));
       await relayers.get(at)?.stop();
       return relayers.delete(at);
     });
