@@ -4,11 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { ClientError } from "../../../client/modules/errors.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { DAY_MS } from "../books/book.ts";
 import { chainBookOf, repairsIn } from "../books/chain_book.ts";
 import { compare } from "../books/compare.ts";
 import { repairsOf } from "../books/repairable.ts";
+import { floatOf } from "../commands/agent/float.ts";
 import { openJournal } from "../commands/agent/journal.ts";
 import { repair } from "../commands/agent/repair.ts";
 import { bookOf, EUR, partyOf, START_MS } from "./books.ts";
@@ -19,10 +21,10 @@ const LIMIT = 100n;
 const entry = (reference, amount, counterparty = payee) => ({ position: "", timeMs: START_MS, reference, amount, counterparty });
 
 function createWorld(entries) {
-  const world = { nowMs: START_MS + 1, paid: [], underWay: [], funds: 10_000n };
+  const world = { fromMs: 0, nowMs: START_MS + 1, paid: [], underWay: [], funds: 10_000n };
   const movementsOf = (id, events) => {
     const closing = events.reduce((sum, { amount, isCredit }) => sum + (isCredit ? amount : -amount), 0n);
-    return { account: id, fromMs: 0, cutOffMs: world.nowMs, opening: 0n, closing, entries: events.map((event) => ({ event })) };
+    return { account: id, fromMs: world.fromMs, cutOffMs: world.nowMs, opening: 0n, closing, entries: events.map((event) => ({ event })) };
   };
   const execute = (row) => {
     if (world.paid.some(({ nonce }) => nonce === row.nonce)) return { state: "reserved", outcome: "used" };
@@ -89,6 +91,27 @@ t.test("BR17, BR23: the journal outlives its agent, and its loss resets neither 
   t.throws(() => openJournal(join(directory, "repairs", "a"), { ...OWNER, account: payee }), /belongs to/);
   writeFileSync(join(directory, "damaged"), "x".repeat(4_096));
   t.throws(() => openJournal(join(directory, "damaged"), OWNER), /nothing is repaired/);
+});
+
+t.test("BR17, BR23: without its journal, a repair from before the compared period is not paid again", async (t) => {
+  const entries = [entry(1, -1n)];
+  const world = createWorld(entries);
+  const [first, second] = [openJournal(":memory:", OWNER), openJournal(":memory:", OWNER)];
+  await world.round(first);
+  world.fromMs = ++world.nowMs;
+  entries[0] = { ...entry(1, -50n * LIMIT), timeMs: world.nowMs };
+  t.match((await world.round(second)).outcomes, [/has paid its reference/]);
+  t.equal(world.paid.length, 1);
+  for (const journal of [first, second]) journal.close();
+});
+
+t.test("BR17, BR23: a failure that only a node reports still counts against the limit", async (t) => {
+  const stateAfter = async (proven) => {
+    const error = new ClientError("failed", { type: "executed", reason: "insufficientFunds", advice: "", receipt: { height: 1, proven } });
+    const row = { to: payee, amount: 1n, reference: 1, nonce: 0 };
+    return (await floatOf({ send: () => Promise.reject(error) }, { asset: 1 }).pay(row)).state;
+  };
+  t.same([await stateAfter("result"), await stateAfter("inclusion")], ["failed", "reserved"]);
 });
 
 t.test("BR22: what the chain may have in another form is left to a person", async (t) => {

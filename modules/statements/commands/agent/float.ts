@@ -39,6 +39,8 @@ export function floatOf(client: Client, { asset, onRepair, signal }: FloatOption
 function resultOf({ receipt, reason, advice }: ClientError, { nonce }: JournalRow): RepairResult {
   if (reason === "nonceReplayed" || reason === "nonceTooOld")
     return { state: "reserved", outcome: `its nonce ${nonce} is used; if it stays missing, the repair has failed and is left to a person` };
-  if (receipt !== undefined) return { state: "failed", outcome: `failed in block ${receipt.height} (${reason}), and is left to a person` };
+  // BR23: a failure frees its amount of the limit, so a node's word for it is not enough.
+  if (receipt?.proven === "result")
+    return { state: "failed", outcome: `failed in block ${receipt.height} (${reason}), and is left to a person` };
   return { state: "reserved", outcome: `no result yet, so the next run sends it again with nonce ${nonce} (${reason}: ${advice})` };
 }

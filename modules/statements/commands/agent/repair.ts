@@ -36,13 +36,18 @@ export interface Repaired {
 /** Well within the window of nonces (L3). */
 const AT_ONCE = 32;
 
+const keyOfMovement = ({ reference, counterparty }: Moved, account: AccountId): string =>
+  keyOfRepair({ reference, isCredit: counterparty === account });
+
 export async function repair(wanted: ReadonlyMap<Entry, Repair | string>, context: RepairContext): Promise<Repaired> {
   const { float, journal } = context;
   const outcomes = new Map<Entry, string>();
   const open: (readonly [Entry, Repair])[] = [];
+  const final = new Set(context.proven.map((each) => keyOfMovement(each, context.account)));
   for (const [entry, each] of wanted) {
     const settled = typeof each === "string" ? `left to a person, since ${each}` : whySettled(each, journal.find(each));
     if (settled !== undefined) outcomes.set(entry, settled);
+    else if (final.has(keyOfRepair(each as Repair))) outcomes.set(entry, "left to a person, since the float has paid its reference");
     else open.push([entry, each as Repair]);
   }
   let paid = 0;
@@ -101,9 +106,9 @@ function reserve(repairs: readonly Repair[], seen: Awaited<ReturnType<Float["loo
 /** By repair. The chain also knows those of a lost journal, and the journal also those that are under way. */
 function spentOf({ account, journal, proven, nowMs }: RepairContext): ReadonlyMap<string, bigint> {
   const spent = new Map<string, bigint>();
-  for (const { reference, counterparty, amount, timeMs } of proven) {
-    const key = keyOfRepair({ reference, isCredit: counterparty === account });
-    if (timeMs >= nowMs - DAY_MS) spent.set(key, (spent.get(key) ?? 0n) + amount);
+  for (const movement of proven) {
+    const key = keyOfMovement(movement, account);
+    if (movement.timeMs >= nowMs - DAY_MS) spent.set(key, (spent.get(key) ?? 0n) + movement.amount);
   }
   for (const row of journal.since(nowMs - DAY_MS))
     if (row.state !== "failed" && !spent.has(keyOfRepair(row))) spent.set(keyOfRepair(row), row.amount);
