@@ -29,6 +29,7 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
   OrderImmediatelyFillable: ["triggerReached"],
   InvalidOrder: [
     "optionUnknown",
+    "otherShard",
     "priceOutOfRange",
     "sizeZero",
     "endPassed",
