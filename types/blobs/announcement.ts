@@ -54,25 +54,33 @@ export const SIGNATURE_BYTES = 96;
 const ANNOUNCEMENT_AT = TAGS.blob.length + 32;
 const SIGNERS_AT = ANNOUNCEMENT_AT + layout.bytes;
 const SIGNATURE_AT = SIGNERS_AT + SIGNERS_BYTES;
-const SET_AT = SIGNATURE_AT + SIGNATURE_BYTES;
-export const CERTIFICATE_BYTES_MAX = SET_AT + validatorSetCodec.bytesMax;
+const SET_LENGTH_AT = SIGNATURE_AT + SIGNATURE_BYTES;
+const SET_AT = SET_LENGTH_AT + 2;
+/** DA3: a certificate is padded to this, so that its fee pays for the pairing. */
+export const CERTIFICATE_BYTES_MIN = 6 * 1_024;
+export const CERTIFICATE_BYTES_MAX = Math.max(CERTIFICATE_BYTES_MIN, SET_AT + validatorSetCodec.bytesMax);
 
 /** The announcement that a certificate's message names. */
 export const announcementIn = (message: Uint8Array): Announcement | undefined => layout.decode(message, ANNOUNCEMENT_AT);
 
-export const encodeCertificate = ({ message, signers, signature, set }: BlobCertificate): Uint8Array =>
-  concatBytes([message, signers, signature, validatorSetCodec.encode(set)]);
+export function encodeCertificate({ message, signers, signature, set }: BlobCertificate): Uint8Array {
+  const encoded = validatorSetCodec.encode(set);
+  const padding = new Uint8Array(Math.max(0, CERTIFICATE_BYTES_MIN - SET_AT - encoded.length));
+  return concatBytes([message, signers, signature, Uint8Array.of(encoded.length, encoded.length >> 8), encoded, padding]);
+}
 
 /** Checks neither the signature nor the tag and chain of the message. `number` is that of the blob which the message names. */
 export function decodeCertificate(bytes: Uint8Array): (BlobCertificate & { readonly number: number }) | undefined {
+  const end = SET_AT + (bytes[SET_LENGTH_AT] ?? 0) + 256 * (bytes[SET_LENGTH_AT + 1] ?? 0);
+  if (bytes.length !== Math.max(CERTIFICATE_BYTES_MIN, end)) return undefined;
   const number = t.u64.decode(bytes, ANNOUNCEMENT_AT);
-  const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+  const set = validatorSetCodec.decode(bytes.subarray(SET_AT, end));
   if (number === undefined || !set.ok) return undefined;
   return {
     number,
     message: bytes.subarray(0, SIGNERS_AT),
     signers: bytes.subarray(SIGNERS_AT, SIGNATURE_AT),
-    signature: bytes.subarray(SIGNATURE_AT, SET_AT),
+    signature: bytes.subarray(SIGNATURE_AT, SET_LENGTH_AT),
     set: set.value,
   };
 }

@@ -55,11 +55,17 @@ function announceOf(context: Context) {
   });
 }
 
+/** The set follows its length. A certificate of another size than the padded one has none. */
+function setIn(bytes: Buffer): ReturnType<typeof validatorSetCodec.decode> {
+  const end = bytes.length < 6_144 ? 0 : SET_AT + 2 + bytes.readUInt16LE(SET_AT);
+  return validatorSetCodec.decode(bytes.subarray(SET_AT + 2, bytes.length === Math.max(6_144, end) ? end : 0));
+}
+
 function certifyOf(context: Context) {
   const { tables, block, emit } = context;
   return decoded(context, "certify", ({ certificate }) => {
     const bytes = Buffer.from(certificate);
-    const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+    const set = setIn(bytes);
     const number = set.ok ? Number(bytes.readBigUInt64LE(ANNOUNCEMENT_AT)) : Number.NaN;
     if (!set.ok || !Number.isSafeInteger(number)) return "badCertificate";
     const record = tables.records.get({ number });
@@ -84,7 +90,7 @@ export const model = implement(blobs, (context: Context) => ({
   verify: {
     certify(words, at, bls) {
       const bytes = Buffer.from(words.buffer, words.byteOffset + 4 * at + 2, (words[at] as number) % 2 ** 16);
-      const set = validatorSetCodec.decode(bytes.subarray(SET_AT));
+      const set = setIn(bytes);
       const validators = set.ok ? set.value.validators : [];
       const bits = bytes.readBigUInt64LE(SIGNERS_AT) + (bytes.readBigUInt64LE(SIGNERS_AT + 8) << 64n);
       const signers = validators.filter((_, index) => (bits >> BigInt(index)) % 2n === 1n);

@@ -11,7 +11,13 @@ import { encodeRuns, isSampleOf, provenRunsOf } from "../../../crypto/blobs/runs
 import { findErasureCode, loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { readVectors } from "../../../test/support/vectors.ts";
-import { blobOfEntry, blobSigningBytes, encodeAnnouncement } from "../../../types/blobs/announcement.ts";
+import {
+  blobOfEntry,
+  blobSigningBytes,
+  decodeCertificate,
+  encodeAnnouncement,
+  encodeCertificate,
+} from "../../../types/blobs/announcement.ts";
 import { PIECES_MAX, pieceBytesOf, piecesOf, rangesOf, sampleCountOf } from "../../../types/blobs/layout.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
@@ -154,4 +160,23 @@ t.test("DA2, DA3: a signature covers the whole announcement, and only an entry w
     [zero, one].map((bundleHash) => blobOfEntry({ bundleHash, data: encodeAnnouncement(blob) })),
     [blob, undefined],
   );
+});
+
+t.test("DA3: a certificate has at least 6 KiB, and one without its padding is malformed", async (t) => {
+  const hash = "1".repeat(64);
+  const announcement = { number: 7, name: "a", sender: hash, root: hash, size: 1, pieces: 2_048, epoch: 0, validators: hash };
+  for (const count of [4, 128]) {
+    const validators = Array.from({ length: count }, () => ({
+      blsPublicKey: stream.bytes(48),
+      blsPossession: stream.bytes(96),
+      sealingPublicKey: stream.bytes(32),
+      ed25519PublicKey: toHex(stream.bytes(32)),
+      weight: 1,
+    }));
+    const parts = { message: blobSigningBytes(hash, announcement), signers: stream.bytes(16), signature: stream.bytes(96) };
+    const bytes = encodeCertificate({ ...parts, set: { epoch: 0, validators } });
+    t.has(decodeCertificate(bytes), { ...parts, number: 7, set: { validators: { length: count } } });
+    t.ok(bytes.length >= 6 * 1_024);
+    t.same([decodeCertificate(bytes.subarray(0, -1)), decodeCertificate(Uint8Array.of(...bytes, 0))], [undefined, undefined]);
+  }
 });
