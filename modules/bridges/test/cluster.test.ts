@@ -68,11 +68,13 @@ t.test("BR57: a second chain takes more than the bucket from the escrow, and is 
 
 t.test("BR11, BR12: pledged vouchers are seized while home is down, and are redeemed and released there afterwards", async (t) => {
   const { events, cast } = play(t, "home_down");
-  const during = events.filter(({ atMs }) => atMs > 6_500 && atMs < 13_000);
+  const [{ atMs: downMs, forMs }] = findScenario("home_down").scenario.faults;
+  const upMs = downMs + forMs;
+  const during = events.filter(({ atMs }) => atMs > downMs + 500 && atMs < upMs);
   t.notOk(during.some(({ cluster }) => cluster === 0));
   t.ok(during.some(({ name, owner }) => name === "collateralSeized" && owner === cast.pledger.account));
   const paid = events.filter(
-    ({ name, cluster, result, atMs }) => name === "received" && cluster === 0 && result === "delivered" && atMs > 13_000,
+    ({ name, cluster, result, atMs }) => name === "received" && cluster === 0 && result === "delivered" && atMs > upMs,
   );
   for (const payee of [cast.buyer, cast.pledger]) t.ok(paid.some(({ to }) => to === payee.account));
 });
