@@ -79,7 +79,7 @@ const WHAT = { what: "The statement cannot be proven" };
 export async function readStatement(session: Session, request: StatementRequest): Promise<Statement> {
   const { signal } = request;
   const { executedHeight } = await readRpc(session, (rpc) => rpc.status({ signal }), { signal });
-  const newest = { ...request, minHeight: Math.max(request.minHeight, executedHeight) };
+  const newest = { ...request, minHeight: Math.max(request.minHeight, executedHeight, request.after?.height ?? 0) };
   const first = request.after ?? (await readOnce(session, request));
   const isNew = request.after === undefined && first !== undefined && first.height >= newest.minHeight;
   const statement = isNew ? first : await readOnce(session, { ...newest, after: first });

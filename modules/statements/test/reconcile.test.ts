@@ -9,6 +9,7 @@ import { keepReconciling, reconcile } from "../../../scripts/entries/reconcile.t
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { readChainSide } from "../commands/agent/chain_side.ts";
 import { loadLibrary } from "../commands/books/libraries.ts";
 import { batchesOf, coverageOf, csvOf, namesIn, plantBreaks, tally } from "../sim/planted_breaks.ts";
 import { camtEntry, camtFile, camtPayment, camtStatement, partyOf } from "./books.ts";
@@ -69,6 +70,24 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     const noPages = lyingClient(() => ({}));
     t.same((await noPages.statements.read({ account, after: whole })).entries, whole.entries);
     t.equal((await run("statement", "show", account, "--count", "3")).json.count, whole.entries.length);
+  });
+
+  await t.test("BR20: a statement does not go on from a state that is older than its last one", async (t) => {
+    const saved = new Map();
+    const fetchOnce = async (address, init) => {
+      if (!saved.has(address)) saved.set(address, await fetch(address.replace("/other", ""), init));
+      return saved.get(address).clone();
+    };
+    const stale = connect({
+      url: [`${url}/other`, url],
+      fetch: (address, init) => (address.includes("/other") ? fetchOnce : fetch)(address, init),
+    });
+    await first.statements.watch();
+    const old = await stale.statements.read({ account: first.account, minHeight: (await first.statements.read()).height });
+    await first.pay({ to: second.account, amount: 1n });
+    const after = await first.statements.read();
+    const next = await stale.statements.read({ account: first.account, after });
+    t.same([next.entries, after.entries.length > old.entries.length], [after.entries, true]);
   });
 
   await t.test("BR19, BR20: no lie is accepted, and the next node goes on", async (t) => {
@@ -149,6 +168,15 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     const after = namesIn((await reports.next()).value);
     await reports.return();
     t.same([before.length, after.filter((name) => !before.includes(name))], [12, ["duplicate 1"]]);
+    const later = await readChainSide(owner.statements, {
+      ...empty,
+      asset: empty,
+      float: float.account,
+      graceMs: 0,
+      fromMs: Date.now(),
+      isFromGiven: true,
+    });
+    t.equal(later.float.fromMs, later.float.sinceMs, "BR23: the float is read whole, whatever the period");
     const paid = (await float.statements.read()).entries.flatMap(({ reference }) => reference ?? []);
     t.same(paid.sort(), [1, 121, 901]);
   });

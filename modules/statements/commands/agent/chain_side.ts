@@ -41,8 +41,9 @@ export const unknownChain = (reason: string): Book => ({ status: "unknown", name
 export async function readChainSide(reader: StatementsClient, request: ChainRequest, last: ChainSide | undefined): Promise<ChainSide> {
   const { account, asset, graceMs, signal } = request;
   const neededMs = (request.fromMs ?? -Infinity) - graceMs;
+  // BR23: the float is read whole, since its repairs from before the period count too.
   const read = (of: AccountId, after: Statement | undefined): Promise<Statement> =>
-    reader.read({ account: of, asset: asset.asset, fromMs: request.isFromGiven ? neededMs : undefined, after, signal });
+    reader.read({ account: of, asset: asset.asset, fromMs: request.isFromGiven && of === account ? neededMs : undefined, after, signal });
   const unlessUnwatched = (error: unknown): undefined => {
     if (!(error instanceof ClientError && error.reason === "notWatched")) throw error;
   };
