@@ -76,7 +76,8 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     const saved = new Map();
     const fetchOnce = async (address, init) => {
       if (!saved.has(address)) saved.set(address, await fetch(address.replace("/other", ""), init));
-      return saved.get(address).clone();
+      const response = saved.get(address).clone();
+      return /v1\/status/.test(address) ? Response.json({ ...(await response.json()), executedHeight: 0 }) : response;
     };
     const stale = connect({
       url: [`${url}/other`, url],
