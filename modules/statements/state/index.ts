@@ -6,6 +6,7 @@ import type { Movement } from "../../../ledger/bank/movement_journal.ts";
 import { decoded, type Handlers, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { WatchAccess } from "../../../ledger/modules/watch_access.ts";
 import { type Head, LISTED_MAX, ZERO_HASH } from "../../../types/statements/statements.ts";
+import type { Writable } from "../../../types/writable.ts";
 import { statements } from "../api.ts";
 
 type Context = ModuleContext<typeof statements> & { readonly watching: WatchAccess };
@@ -16,7 +17,7 @@ function create(context: Context): Handlers<typeof statements> {
   const { tables, bank, block, sender, parameters, watching, emit } = context;
   return {
     record(movements) {
-      for (const movement of movements) append(context, movement);
+      appendAll(context, movements);
       endWatching(context);
     },
     operations: {
@@ -56,17 +57,45 @@ function create(context: Context): Handlers<typeof statements> {
   };
 }
 
-function append({ tables, block, emit }: Context, movement: Movement): void {
-  const { account, asset, amount, isCredit, transaction = ZERO_HASH } = movement;
-  const head = tables.watched.get({ account, asset }) as Head;
-  const position = { sequence: head.count + 1, height: block.height, timeMs: block.timeMs };
-  const event = { ...movement, ...position, transaction, previous: head.digest, previousMs: head.lastMs };
+/** Each head is read and written once, however many movements its account has in the block. */
+function appendAll(context: Context, movements: readonly Movement[]): void {
+  const { watched } = context.tables;
+  const heads = new Map<string, { readonly key: Pick<Movement, "account" | "asset">; readonly head: Writable<Head> }>();
+  for (const movement of movements) {
+    const key = { account: movement.account, asset: movement.asset };
+    const id = `${key.asset} ${key.account}`;
+    const entry = heads.get(id) ?? { key, head: { ...(watched.get(key) as Head) } };
+    heads.set(id, entry);
+    append(context, entry.head, movement);
+  }
+  for (const { key, head } of heads.values()) watched.put(key, head);
+}
+
+function append({ block, emit }: Context, head: Writable<Head>, movement: Movement): void {
+  const { account, asset, counterparty, isCredit, amount, kind, reference, transaction = ZERO_HASH } = movement;
+  const { height, timeMs } = block;
+  const { digest: previous, lastMs: previousMs } = head;
+  const sequence = ++head.count;
+  const event = {
+    account,
+    asset,
+    counterparty,
+    isCredit,
+    amount,
+    kind,
+    reference,
+    transaction,
+    sequence,
+    height,
+    timeMs,
+    previous,
+    previousMs,
+  };
   emit.moved(event);
-  const totals = isCredit ? { credits: head.credits + amount } : { debits: head.debits + amount };
-  tables.watched.put(
-    { account, asset },
-    { ...head, ...totals, count: event.sequence, lastMs: event.timeMs, digest: digestOfMovement(event) },
-  );
+  if (isCredit) head.credits += amount;
+  else head.debits += amount;
+  head.lastMs = timeMs;
+  head.digest = digestOfMovement(event);
 }
 
 function endWatching({ tables, watching, emit }: Context): void {
