@@ -2,7 +2,7 @@
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: bridges_state_sync
-seed: 1606
+seed: 1696
 validators: 5
 protocol: { deltaMsMin: 100, deltaMsMax: 2000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16 }
 markets: { perSecond: 0 }
