@@ -68,8 +68,8 @@ t.test("BR57: a second chain takes more than the bucket from the escrow, and is 
 
 t.test("BR11, BR12: pledged vouchers are seized while home is down, and are redeemed and released there afterwards", async (t) => {
   const { events, cast } = play(t, "home_down");
-  const [{ atMs: downMs, forMs }] = findScenario("home_down").scenario.faults;
-  const upMs = downMs + forMs;
+  const [{ when, forMs }] = findScenario("home_down").scenario.faults;
+  const [downMs, upMs] = [when.atMs, when.atMs + forMs];
   const during = events.filter(({ atMs }) => atMs > downMs + 500 && atMs < upMs);
   t.notOk(during.some(({ cluster }) => cluster === 0));
   t.ok(during.some(({ name, owner }) => name === "collateralSeized" && owner === cast.pledger.account));
