@@ -6,6 +6,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 
@@ -158,6 +159,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly chainId: ChainId;
   /** MK28: the result of the running operation's hook `verify`. It may take milliseconds, so ask after the cheap checks. */
   readonly isVerified: () => boolean;
+  /** Verifies a signature with the ledger's suite. It costs no work, so verify at most one for each slot that the operation has (UP4). */
+  readonly verifyEd25519: VerifyEd25519;
   /** MK29: whether the module that issues this asset has stopped redeeming it. It costs no work. */
   readonly isSuspended: (asset: number) => boolean;
   /** MK7: the work that the running handler or hook may still do. A loop in a hook stops before it is spent. */

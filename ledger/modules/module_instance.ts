@@ -1,5 +1,6 @@
 /** A stored module with its handlers: builds the module's context, calls its factory, and checks that no handler is missing. */
 
+import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { assert } from "../../types/assert.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
@@ -138,6 +139,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     chainId: state.options.chainId as ChainId,
     isVerified: environment.isVerified,
     isSuspended: environment.isSuspended,
+    verifyEd25519: state.options.suites?.verifyEd25519 ?? verifyEd25519,
     sender: {
       get id() {
         return idText<AccountId>(senderWords(), 0);

@@ -70,7 +70,9 @@ export class KernelModel {
       onThrow: (handler, error) => ledger.run?.tally?.addThrow(handler, error),
       onHostRead: (handler, read) => this.determinism.noteHostRead(handler, read),
     });
-    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer: (transfer) => this.transfers.add(transfer) };
+    const onTransfer: ModuleHost["onTransfer"] = (transfer) => this.transfers.add(transfer);
+    const { chainId, verifyEd25519 } = options;
+    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519 };
   }
 
   get hasPlan(): boolean {

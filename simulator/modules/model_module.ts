@@ -21,6 +21,8 @@ export interface ModuleHost {
   readonly calls: ModelCalls;
   readonly block: BlockInfo;
   readonly onTransfer: (transfer: Transfer) => void;
+  readonly chainId: string;
+  readonly verifyEd25519: ModuleContext["verifyEd25519"] | undefined;
 }
 
 export interface Activation {
@@ -70,7 +72,7 @@ export class ModelModule {
 
   /** Builds the handlers. `services`: of the modules that this one needs, by name. */
   create(services: Named<unknown>): void {
-    const { calls, block, ledger, onTransfer } = this.#host;
+    const { calls, block, ledger, onTransfer, chainId, verifyEd25519 } = this.#host;
     const { api } = this;
     const byEvent = <Emit>(make: (layout: Layout) => Emit) =>
       Object.fromEntries(Object.values(api.events).map((each) => [each.name, make(each)]));
@@ -84,6 +86,8 @@ export class ModelModule {
       parameters: this.#activation.parameters,
       codes: Object.setPrototypeOf({ ...this.codes }, null),
       block,
+      chainId,
+      verifyEd25519,
       sender: {
         get id() {
           return calls.current?.sender;

@@ -45,6 +45,8 @@ export const TAGS = {
   addresses: tag("sls/addresses/1"),
   batch: tag("sls/batch/1"),
   blob: tag("sls/blob/1"),
+  channelState: tag("sls/channel/1"),
+  channelAccess: tag("sls/ch-access/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */
