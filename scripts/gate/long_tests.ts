@@ -48,6 +48,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/consensus/ten_failures.test.ts",
   "test/crypto/bls_agreement.test.ts",
   "test/crypto/bls_vectors.test.ts",
+  "test/crypto/hidden/statements.test.ts",
   "test/crypto/sealing/agreement.test.ts",
   "test/crypto/sealing/ciphertext.test.ts",
   "test/crypto/sealing/deals.test.ts",
