@@ -90,7 +90,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...FOLLOW,
-    file: "modules/namespaces/node/recorder.ts",
+    file: "node/history/block_recorder.ts",
     name: "entries-unwritten-at-snapshot",
     rule: "SQ6",
     find: "beforeSnapshot: flush,",
