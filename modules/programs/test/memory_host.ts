@@ -1,0 +1,49 @@
+/** A program with cells and money in maps, for tests of the VM and the examples without a ledger. */
+
+import { fromHex, toHex } from "../../../types/bytes.ts";
+import { assemble } from "../vm/assembler.ts";
+import { prepare, run, trap } from "../vm/index.ts";
+
+export const accountOf = (byte: number): string => toHex(new Uint8Array(32).fill(byte));
+
+export function prepared(code) {
+  const result = prepare(typeof code === "string" ? assemble(code) : code);
+  if (!result.ok) throw new Error(result.reason);
+  return result.program;
+}
+
+/** `state` is rolled back when a call fails. `overrides` replace methods of the host. */
+export function openProgram(code, overrides = {}) {
+  const program = prepared(code);
+  const world = { program, nowMs: 1_000, state: { cells: new Map(), held: new Map(), paid: [], events: [], timer: undefined }, call };
+  const heldOf = (asset) => world.state.held.get(asset) ?? 0n;
+  const host = {
+    get: (key) => world.state.cells.get(toHex(key)),
+    put: (key, value) => world.state.cells.set(toHex(key), value),
+    delete: (key) => world.state.cells.delete(toHex(key)),
+    balance: heldOf,
+    transfer(to, asset, amount) {
+      if (amount > heldOf(asset)) return 1;
+      world.state.held.set(asset, heldOf(asset) - amount);
+      world.state.paid.push({ to: toHex(to), asset, amount });
+      return 0;
+    },
+    emit: (data) => world.state.events.push(data),
+    query: () => trap("no queries here"),
+    operate: () => trap("no operations here"),
+    setTimer(atMs, fuel) {
+      world.state.timer = fuel === 0 ? undefined : atMs;
+      return 0;
+    },
+    ...overrides,
+  };
+  function call(method, { input = new Uint8Array(0), fuel = 10_000_000, from = accountOf(1), asset = 0, amount = 0n } = {}) {
+    const before = structuredClone(world.state);
+    world.state.held.set(asset, heldOf(asset) + amount);
+    const context = { caller: fromHex(from), self: fromHex(accountOf(9)), payment: { asset, amount }, nowMs: world.nowMs, host };
+    const outcome = run({ program, method, input, fuel, ...context });
+    if (!outcome.ok) world.state = before;
+    return outcome;
+  }
+  return world;
+}

@@ -1,0 +1,152 @@
+/** VM3, VM4: rewrites a module so that it counts its own fuel and stack. The counters are two globals, and two locals of each function,
+ *  behind all that the valid original can name (VM1). No index of the original changes. */
+
+import { asciiBytes } from "../../../types/bytes.ts";
+import {
+  type Bytes,
+  EMPTY_BLOCK,
+  EXTERNAL,
+  FUNCTION_TYPE,
+  join,
+  Reader,
+  SECTION,
+  signed,
+  sized,
+  unsigned,
+  VALUE_TYPE,
+  vector,
+  writeModule,
+} from "./binary.ts";
+import type { FunctionBody, Instruction } from "./function_reader.ts";
+import { ENTRY_FUEL, FRAME_WEIGHT, VM_LIMITS } from "./limits.ts";
+import type { ParsedModule } from "./module_reader.ts";
+import { isBulk, OP } from "./opcodes.ts";
+
+/** No program can export these names. */
+export const FUEL_EXPORT = "sealstone.fuel";
+export const STACK_EXPORT = "sealstone.stack";
+
+export function instrument(module: ParsedModule): Uint8Array {
+  const sections = new Map<number, Bytes>(module.sections);
+  const append = (id: number, entries: readonly Bytes[]): void => {
+    const reader = new Reader(module.sections.get(id) ?? Uint8Array.of(0));
+    const count = reader.unsigned();
+    sections.set(id, join([unsigned(count + entries.length), reader.bytes.subarray(reader.at), ...entries]));
+  };
+  const counter = [VALUE_TYPE.i32, 1, OP.i32Const, 0, OP.end];
+  append(SECTION.global, [counter, counter]);
+  const exportOf = (name: string, index: number): Bytes => join([sized(asciiBytes(name)), [EXTERNAL.global], unsigned(index)]);
+  append(SECTION.export, [exportOf(FUEL_EXPORT, module.globalCount), exportOf(STACK_EXPORT, module.globalCount + 1)]);
+  // A block with several results (VM20) needs a type of its own.
+  const addedTypes: Bytes[] = [];
+  const blockTypeOf = (results: readonly number[]): number[] =>
+    results.length > 1
+      ? signed(module.types.length + addedTypes.push(join([[FUNCTION_TYPE, 0], sized(results)])) - 1)
+      : [results[0] ?? EMPTY_BLOCK];
+  sections.set(SECTION.code, vector(module.bodies.map((body) => sized(instrumentFunction(body, blockTypeOf(body.type.results), module)))));
+  append(SECTION.type, addedTypes);
+  return writeModule(sections);
+}
+
+/** The pieces of code that one function gets. It keeps the fuel in a local, which the engine holds in a register, and stores it in the
+ *  global around calls and when it returns. */
+function piecesFor(body: FunctionBody, { globalCount }: ParsedModule) {
+  const [fuelGlobal, stackGlobal] = [unsigned(globalCount), unsigned(globalCount + 1)];
+  const [fuel, length] = [unsigned(body.localCount), unsigned(body.localCount + 1)];
+  const constant = (value: number): number[] => [OP.i32Const, ...signed(value)];
+  // The global tells the runner which limit was reached.
+  const trapIf = (global: number[], value: number): number[] => [
+    OP.if,
+    EMPTY_BLOCK,
+    ...constant(value),
+    OP.globalSet,
+    ...global,
+    OP.unreachable,
+    OP.end,
+  ];
+  const weight = FRAME_WEIGHT + body.localCount + body.instructions.length;
+  // Only a callee reads the weight of the stack.
+  const isCaller = body.instructions.some(({ opcode }) => isCall(opcode.code));
+  const moveStack = (by: number): number[] =>
+    isCaller ? [OP.globalGet, ...stackGlobal, ...constant(by), OP.i32Add, OP.globalSet, ...stackGlobal] : [];
+  const testFuel = [OP.localGet, ...fuel, ...constant(0), OP.i32LtS, ...trapIf(fuelGlobal, -1)];
+  const testStack = [
+    OP.globalGet,
+    ...stackGlobal,
+    ...constant(VM_LIMITS.stackWeight - weight),
+    OP.i32GtS,
+    ...trapIf(stackGlobal, VM_LIMITS.stackWeight + 1),
+  ];
+  const load = [OP.globalGet, ...fuelGlobal, OP.localSet, ...fuel];
+  const store = [OP.localGet, ...fuel, OP.globalSet, ...fuelGlobal];
+  const eighth = [OP.localGet, ...length, ...constant(3), OP.i32ShrU];
+  return {
+    load,
+    store,
+    testFuel,
+    enter: [...testStack, ...moveStack(weight), ...load],
+    leave: [...store, ...moveStack(-weight)],
+    charge: (cost: number): number[] => (cost === 0 ? [] : [OP.localGet, ...fuel, ...constant(cost), OP.i32Sub, OP.localSet, ...fuel]),
+    chargeLength: [OP.localTee, ...length, OP.localGet, ...fuel, ...eighth, OP.i32Sub, OP.localSet, ...fuel, ...testFuel],
+  };
+}
+
+/** The body goes into a block, so that every way out of the function passes the code behind that block. */
+function instrumentFunction(body: FunctionBody, blockType: readonly number[], module: ParsedModule): number[] {
+  const pieces = piecesFor(body, module);
+  const locals = [...body.locals, { count: 2, type: VALUE_TYPE.i32 }].filter(({ count }) => count > 0);
+  const code = [...unsigned(locals.length), ...locals.flatMap(({ count, type }) => [...unsigned(count), type])];
+  code.push(...pieces.enter, OP.block, ...blockType);
+  let depth = 0;
+  for (const { instructions, fuel, isTested } of basicBlocksOf(body)) {
+    code.push(...pieces.charge(fuel));
+    if (isTested) code.push(...pieces.testFuel);
+    for (const { opcode, from, to } of instructions) {
+      if (opcode.immediate === "block") depth++;
+      if (opcode.code === OP.end) depth--;
+      if (isBulk(opcode.code)) code.push(...pieces.chargeLength);
+      if (isCall(opcode.code)) code.push(...pieces.store);
+      if (opcode.code === OP.return) code.push(OP.br, ...unsigned(depth));
+      else if (opcode.code === OP.memoryGrow && !module.isLifted) code.push(OP.drop, OP.i32Const, ...signed(-1));
+      else for (let at = from; at < to; at++) code.push(body.bytes[at] as number);
+      if (isCall(opcode.code)) code.push(...pieces.load);
+    }
+  }
+  code.push(...pieces.leave, OP.end);
+  return code;
+}
+
+interface BasicBlock {
+  readonly instructions: Instruction[];
+  fuel: number;
+  /** It starts a function or a loop. Every cycle passes such a block. */
+  readonly isTested: boolean;
+}
+
+const ENDS_BASIC_BLOCK: ReadonlySet<number> = new Set([
+  OP.unreachable,
+  OP.loop,
+  OP.if,
+  OP.else,
+  OP.end,
+  OP.br,
+  OP.brIf,
+  OP.brTable,
+  OP.return,
+]);
+
+function basicBlocksOf(body: FunctionBody): BasicBlock[] {
+  let block: BasicBlock = { instructions: [], fuel: ENTRY_FUEL + body.localCount, isTested: true };
+  const blocks = [block];
+  for (const instruction of body.instructions) {
+    const { code, fuel } = instruction.opcode;
+    block.instructions.push(instruction);
+    block.fuel += fuel;
+    if (!ENDS_BASIC_BLOCK.has(code)) continue;
+    block = { instructions: [], fuel: 0, isTested: code === OP.loop };
+    blocks.push(block);
+  }
+  return blocks;
+}
+
+const isCall = (code: number): boolean => code === OP.call || code === OP.callIndirect;

@@ -1,0 +1,38 @@
+/** VM1: from a user's bytes to code that the runner accepts. The result depends on the bytes alone. */
+
+import { START_EXPORT } from "./abi.ts";
+import { Refusal, refuse } from "./binary.ts";
+import { engine } from "./engine.ts";
+import type { Rules } from "./function_reader.ts";
+import { instrument } from "./instrumenter.ts";
+import { INSTANCE_FUEL } from "./limits.ts";
+import { readModule } from "./module_reader.ts";
+
+export interface Prepared {
+  /** The exports but for `_start`. */
+  readonly methods: readonly string[];
+  readonly codeBytes: number;
+  /** VM5: what a call costs before its first instruction. */
+  readonly fuelMin: number;
+  /** The engine's module of the instrumented code. */
+  readonly module: object;
+}
+
+export type Preparation = { readonly ok: true; readonly program: Prepared } | { readonly ok: false; readonly reason: string };
+
+/** Validates and instruments. The reason is for the author, and must not enter the state. */
+export const prepare = (code: Uint8Array): Preparation => prepareUnder(code, { isLifted: false });
+
+/** VM20: only tests lift the rules. */
+export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
+  try {
+    const parsed = readModule(code, rules);
+    if (!engine.validate(code)) refuse("the code is not valid WebAssembly");
+    const module = new engine.Module(instrument(parsed));
+    const methods = parsed.exports.map(({ name }) => name).filter((name) => name !== START_EXPORT);
+    return { ok: true, program: { methods, codeBytes: code.length, fuelMin: INSTANCE_FUEL + code.length, module } };
+  } catch (error) {
+    if (error instanceof Refusal) return { ok: false, reason: error.message };
+    throw error;
+  }
+}
