@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../types/bridges/evidence.ts";
 import type { Codec, DecodeFailure } from "../../types/codec.ts";
 import {
   firstGenesisCodec,
@@ -53,6 +54,7 @@ import { handoverMessage } from "../conformance/keygen_samples.ts";
 import * as modules from "../conformance/module_samples.ts";
 import { listings, origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
+import { bridgeEvidences } from "./bridge_arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as markets from "./market_arbitraries.ts";
 import * as opening from "./opening_arbitraries.ts";
@@ -170,6 +172,7 @@ export const CODECS: readonly WireType[] = [
   wireType(upgradePlanCodec, fc.constantFrom(...modules.plans)),
   wireType(signedPlanCodec, fc.constantFrom(...modules.signedPlans)),
   wireType(tableProofCodec, fc.constant(modules.tableProof)),
+  wireType(bridgeEvidenceCodec, bridgeEvidences),
   wireType(
     plannedGenesisCodec,
     arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),
