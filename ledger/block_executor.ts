@@ -6,6 +6,7 @@ import {
   type ExecutableTransactions,
   type ExecutionResult,
   type GroupResult,
+  type NextBlock,
   type ParsedTransaction,
   type Receipts,
   TRANSACTION_KINDS,
@@ -16,7 +17,7 @@ import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { fixedPrices } from "../types/fees/prices.ts";
 import type { ChainParameters } from "../types/genesis.ts";
-import type { StateRoot } from "../types/ids.ts";
+import type { AccountId, StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { Span } from "../types/transactions/plain.ts";
@@ -26,6 +27,7 @@ import { FeeMeter } from "./fees/fee_meter.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
+import { transactionsWithProof } from "./modules/proofs.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
 import { UrgencyReader } from "./modules/urgency.ts";
 import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
@@ -76,7 +78,18 @@ export class BlockExecutor {
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
     dispatch.queries.missingModules = () => this.upgrades.missing;
-    dispatch.queries.dryRun = (simulation) => this.#groups.simulate(simulation);
+    dispatch.queries.dryRun = (simulation) => runtime.proofs.unverified(() => this.#groups.simulate(simulation));
+    dispatch.queries.isAwaitingProofs = (block) => runtime.hasProofs && runtime.proofs.isOffThread && this.#isAwaitingProofs(block);
+  }
+
+  /** MK45: only the handlers know which proofs pass their cheap checks and budgets, so a dry run finds the jobs. */
+  #isAwaitingProofs({ height, timeMs, rules, transactions: all }: NextBlock): boolean {
+    const { runtime } = this;
+    const transactions = transactionsWithProof(all, (id, number) => runtime.instanceOf(id)?.operations[number]?.proofOwner !== undefined);
+    const [first] = transactions;
+    if (first === undefined) return false;
+    const simulation = { height, timeMs, rules, payee: first.sender as AccountId, groups: [{ transactions, isAllOrNone: false }] };
+    return runtime.proofs.isAnyMissingIn(() => this.#groups.simulate(simulation));
   }
 
   execute(block: ExecutableBlock): ExecutionResult {

@@ -26,6 +26,7 @@ import type { Inheritance } from "./modules/hooks.ts";
 import type { ModuleState, ModulesReader } from "./modules/interface.ts";
 import type { Suites, Switches } from "./modules/legacy.ts";
 import { createModulesReader } from "./modules/module_reader.ts";
+import type { ProofVerifiers } from "./modules/proofs.ts";
 import { createLedgerQueries, type LedgerQueries } from "./queries.ts";
 import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
@@ -49,6 +50,8 @@ export interface LedgerOptions {
   readonly indexSeed?: Uint8Array | undefined;
   /** SH3: where the shards beside the hub run. On the ledger's own thread when left out. */
   readonly shardThreads?: ShardThreads | undefined;
+  /** MK45: left out, proofs are verified on the ledger's own thread, by `verifyProof` of their module. */
+  readonly proofVerifiers?: ProofVerifiers | undefined;
   /** E16: needed where genesis has an origin. Called once. */
   readonly readInheritance?: (() => Inheritance) | undefined;
 }

@@ -19,6 +19,7 @@ import type { Activation, PlannedActivation, Suites, Switches } from "./modules/
 import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
 import type { Partitions } from "./modules/partitions.ts";
+import type { ProofVerifiers } from "./modules/proofs.ts";
 import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
@@ -41,6 +42,7 @@ export interface StateOptions {
   readonly switches?: Switches | undefined;
   readonly suites?: Suites | undefined;
   readonly shardThreads?: ShardThreads | undefined;
+  readonly proofVerifiers?: ProofVerifiers | undefined;
 }
 
 export interface OpenModule {

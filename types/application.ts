@@ -101,6 +101,9 @@ export interface ExecutableBlock {
   readonly epoch?: EpochUpdate | undefined;
 }
 
+/** A final block before it is opened. */
+export type NextBlock = Pick<ExecutableBlock, "height" | "timeMs" | "rules" | "transactions">;
+
 /** What the application learns about epochs with a block. */
 export interface EpochUpdate {
   /** The hash of the epoch state after the block, 32 bytes. It becomes part of the application's state. */
@@ -288,6 +291,8 @@ export interface Queries {
   candidates(): CandidateTable;
   /** UP7: what this program lacks to execute a height that the state has scheduled. The engine executes no block from there on. */
   missingModules(): MissingModules | undefined;
+  /** MK45: true while `execute` would block on the verification of a proof. Ask again after the input `proofsVerified`. */
+  isAwaitingProofs(block: NextBlock): boolean;
 }
 
 export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
@@ -303,6 +308,7 @@ export const EMPTY_QUERIES: Queries = {
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
   missingModules: () => undefined,
+  isAwaitingProofs: () => false,
 };
 
 /** Asks one of the queries `Q` by its name. An application may answer more than `Queries`, for those who know its type. */

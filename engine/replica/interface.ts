@@ -89,6 +89,8 @@ export type ReplicaInput =
   | { readonly type: "peerGone"; readonly peer: PeerKey }
   /** SP14: somebody waits until the blocks that are executed so far are stored with a checked CC. */
   | { readonly type: "prove" }
+  /** MK45: a verdict that the application has waited for is there. */
+  | { readonly type: "proofsVerified" }
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer };

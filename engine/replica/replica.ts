@@ -209,6 +209,8 @@ function accept(context: Context, input: ReplicaInput): void {
       return context.feed(input);
     case "prove":
       return context.feed(input);
+    case "proofsVerified":
+      return drainFinalQueue(context);
     case "signedVote":
       return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
     case "signedProposal":

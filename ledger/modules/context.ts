@@ -161,6 +161,9 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly isVerified: () => boolean;
   /** Verifies a signature with the ledger's suite. It costs no work, so verify at most one for each slot that the operation has (UP4). */
   readonly verifyEd25519: VerifyEd25519;
+  /** MK44: whether `job`, a statement with its proof, holds. Ask once, after the cheap checks. `charge` records that the module's budget
+   *  for verifying was used. It runs first, and again after the rollback if the operation fails. */
+  readonly isProven: (job: Uint8Array, charge: () => void) => boolean;
   /** MK29: whether the module that issues this asset has stopped redeeming it. It costs no work. */
   readonly isSuspended: (asset: number) => boolean;
   /** MK7: the work that the running handler or hook may still do. A loop in a hook stops before it is spent. */

@@ -29,6 +29,8 @@ export interface ModuleState {
   readonly recordsMovements?: boolean;
   /** MK29 to MK31: it finds `remote` in its context. */
   readonly actsForPeers?: boolean;
+  /** MK44: the verdict on a job of `isProven`, for a ledger without `proofVerifiers`. */
+  readonly verifyProof?: ((job: Uint8Array) => boolean) | undefined;
 }
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
@@ -98,6 +100,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };
   /** MK28: the operations that carry certificates. A handler learns the result from `isVerified` of its context. */
   readonly verify?: { readonly [K in keyof A["operations"]]?: VerifyHook };
+  /** MK44: the operations whose handlers may call `isProven`. */
+  readonly withProof?: readonly (keyof A["operations"] & string)[];
 } & Section<
     "operations",
     /** The arguments stand from word `at`, at the offsets of the declaration. The kernel has checked that they are canonical. */

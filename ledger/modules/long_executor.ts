@@ -74,7 +74,7 @@ export class LongExecutor {
     const operation = instance.operations[number];
     if (operation === undefined) return MODULE_CODES.unknownOperation;
     if (!this.#isPayloadOf(operation.input, length)) return MODULE_CODES.malformedArguments;
-    if (operation.verify !== undefined && !this.#isAlone(end - first)) return MODULE_CODES.vetoed;
+    if (operation.mustBeAlone && !this.#isAlone(end - first)) return MODULE_CODES.vetoed;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
   }

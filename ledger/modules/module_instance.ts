@@ -16,6 +16,7 @@ import { WORK_DEFAULTS } from "./limits.ts";
 import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
 import { ModuleTable } from "./module_table.ts";
 import type { StoredModule } from "./module_tree.ts";
+import type { ProofOwner } from "./proofs.ts";
 import type { Tenancy } from "./tenancy.ts";
 
 /** What all modules of one ledger share. */
@@ -29,6 +30,7 @@ export interface Environment extends BankOptions {
   /** FE14. */
   readonly countStep: (id: number) => void;
   readonly isVerified: ModuleContext["isVerified"];
+  readonly isProven: ModuleContext["isProven"];
   readonly isSuspended: ModuleContext["isSuspended"];
 }
 
@@ -46,6 +48,9 @@ export interface ModuleInstance {
     readonly input: LayoutWords;
     readonly urgent: Callable<Uint32Array, number> | undefined;
     readonly verify: VerifyHook | undefined;
+    readonly proofOwner: ProofOwner | undefined;
+    /** MK28, MK44: it must be all of an open transaction. */
+    readonly mustBeAlone: boolean;
   })[];
   readonly queries: ReadonlyMap<string, Callable<Values, undefined>>;
   readonly activate: Callable<Migration, undefined> | undefined;
@@ -65,7 +70,7 @@ export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "plann
 
 /** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
 export function instantiate(
-  { api, create, isPrivileged, recordsMovements }: ModuleState,
+  { api, create, isPrivileged, recordsMovements, verifyProof }: ModuleState,
   stored: StoredModule,
   environment: Environment,
   services: Readonly<Record<string, unknown>>,
@@ -98,12 +103,19 @@ export function instantiate(
     callbacks: handlers.callbacks ?? {},
     callbackWorkMax: work.callback,
     codes: new Set(Object.values(context.codes)),
-    operations: Object.values(api.operations).map((layout) => ({
-      ...callableOf(handlers.operations, layout.name, "operation", work.operation),
-      input: new LayoutWords(layout, layout.name),
-      urgent: Object.hasOwn(handlers.urgent ?? {}, layout.name) ? callableOf(handlers.urgent, layout.name, "read", work.urgent) : undefined,
-      verify: Object.hasOwn(handlers.verify ?? {}, layout.name) ? handlers.verify?.[layout.name] : undefined,
-    })),
+    operations: Object.values(api.operations).map((layout) => {
+      const { name } = layout;
+      const verify = Object.hasOwn(handlers.verify ?? {}, name) ? handlers.verify?.[name] : undefined;
+      const proofOwner = handlers.withProof?.includes(name) === true ? { name: api.name, verifyProof } : undefined;
+      return {
+        ...callableOf(handlers.operations, name, "operation", work.operation),
+        input: new LayoutWords(layout, name),
+        urgent: Object.hasOwn(handlers.urgent ?? {}, name) ? callableOf(handlers.urgent, name, "read", work.urgent) : undefined,
+        verify,
+        proofOwner,
+        mustBeAlone: verify !== undefined || proofOwner !== undefined,
+      };
+    }),
     queries: new Map(Object.keys(api.queries).map((name) => [name, callableOf(handlers.queries, name, "read", work.query)])),
     activate: hookOf("activate", "write"),
     rebuild: hookOf("rebuild", "read"),
@@ -138,6 +150,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     block,
     chainId: state.options.chainId as ChainId,
     isVerified: environment.isVerified,
+    isProven: environment.isProven,
     isSuspended: environment.isSuspended,
     verifyEd25519: state.options.suites?.verifyEd25519 ?? verifyEd25519,
     sender: {

@@ -28,12 +28,16 @@ import { hashedSetOf } from "./hashed_set.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
+import { type ProofOwner, Proofs } from "./proofs.ts";
 import type { CallRunner, Issuer } from "./remote.ts";
 import type { Tenancy } from "./tenancy.ts";
 
 export class ModuleRuntime implements DeclaredModules {
   readonly frame = new Frame();
   readonly environment: Environment;
+  readonly proofs: Proofs;
+  /** MK45: does any active module have an operation with a proof? */
+  hasProofs = false;
   /** MK32: undefined while they are those of genesis. */
   changedValidators: (() => ValidatorSet | undefined) | undefined;
   /** MK25: undefined on a chain without rent. */
@@ -52,6 +56,9 @@ export class ModuleRuntime implements DeclaredModules {
   isHeaderRequested = false;
   /** MK28: of the running operation. */
   #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;
+  /** MK44: of the running operation, until it has asked for its verdict. */
+  #proofOwner: ProofOwner | undefined;
+  #charge: (() => void) | undefined;
   #issuer: Issuer | undefined;
   readonly #state: LedgerState;
   readonly #reader: TransactionReader;
@@ -77,6 +84,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#state = state;
     this.#reader = reader;
     this.#block = state.meta;
+    this.proofs = new Proofs(state.options.proofVerifiers);
     const bls = createCachedVerifier(state.options.suites?.bls);
     this.environment = {
       state,
@@ -90,6 +98,7 @@ export class ModuleRuntime implements DeclaredModules {
       executeFor: (id, operation) => this.#executeFor(id, operation),
       countStep: (id) => this.meter?.countStep(id),
       isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
+      isProven: (job, charge) => this.#isProven(job, charge),
       isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,
     };
   }
@@ -119,6 +128,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#admits = instances.flatMap(({ admit }) => admit ?? []);
     this.#prices = instances.flatMap(({ price }) => price ?? []);
     this.hasAdmit = this.#admits.length > 0;
+    this.hasProofs = instances.some(({ operations }) => operations.some(({ proofOwner }) => proofOwner !== undefined));
     this.tenancy = instances.find(({ tenancy }) => tenancy !== undefined)?.tenancy;
     this.#record = instances.find(({ record }) => record !== undefined)?.record;
     const { accounts, undo } = this.#state;
@@ -159,10 +169,28 @@ export class ModuleRuntime implements DeclaredModules {
   ): number {
     this.#enter(transaction);
     this.#certified = operation.verify && { verify: operation.verify, payload };
+    this.#proofOwner = operation.proofOwner;
     const code = this.#runInScope(instance, operation, payload);
+    if (code !== 0 && this.#charge !== undefined) this.runHook({ ...operation, run: this.#charge }, undefined);
     this.#certified = undefined;
+    this.#proofOwner = undefined;
+    this.#charge = undefined;
     this.frame.transaction = undefined;
     return code;
+  }
+
+  #isProven(job: Uint8Array, charge: () => void): boolean {
+    const owner = this.#proofOwner;
+    if (owner === undefined) throw new TypeError("only an operation in `withProof` can call isProven, and only once");
+    this.#proofOwner = undefined;
+    charge();
+    this.#charge = charge;
+    try {
+      return this.proofs.verdictOf(owner, job);
+    } catch (error) {
+      // A verifier that fails has given no verdict.
+      return this.frame.halt(error);
+    }
   }
 
   /** MK30: runs operations from within a handler, as if no handler were running. Their errors halt the node, as they would then. */
@@ -209,7 +237,7 @@ export class ModuleRuntime implements DeclaredModules {
     if (malformed !== 0) return malformed;
     const { module, operation, payload } = encoded;
     const instance = this.#byId[module] as ModuleInstance;
-    if (instance.operations[operation]?.verify !== undefined) return MODULE_CODES.vetoed;
+    if (instance.operations[operation]?.mustBeAlone === true) return MODULE_CODES.vetoed;
     const words = new Uint32Array(Math.ceil(payload.length / 4));
     new Uint8Array(words.buffer).set(payload);
     this.environment.sender.set(idWords(moduleAccountOf(id)));

@@ -34,8 +34,6 @@ export const HELD_CLAIMS_MAX = 65_536;
 /** BR33: with so many claims of either kind, a bridge sends no more. */
 export const OPEN_CLAIMS_MAX = 2 * HELD_CLAIMS_MAX;
 export const RAISE_MS = 48 * HOUR_MS;
-/** A block advances dispute time by at most this. */
-export const DISPUTE_STEP_MS_MAX = 2_000;
 
 /** BR8. */
 export const PAUSE_MS = 24 * HOUR_MS;

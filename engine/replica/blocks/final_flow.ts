@@ -2,7 +2,7 @@
  *  clean up. R7 in order, exactly once. SP14 execution may precede the checked CC. Divergence: a certified root that differs from ours stops all signing. */
 
 import { upToClosing } from "../../../consensus/finality.ts";
-import type { TransactionReceipt } from "../../../types/application.ts";
+import type { ExecutableTransactions, TransactionReceipt } from "../../../types/application.ts";
 import { type BlockHeader, isClosing, openingCountOf } from "../../../types/blocks/block.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
@@ -124,18 +124,26 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
   }
   storeBody(context, body);
   const open = openFinalBlock(context, body);
-  if (open === undefined) return undefined;
+  if (open === undefined || isAwaitingProofs(context, next.header, body.transactions)) return undefined;
   context.blocks.finalHeader = next.header;
   const { bid, lists } = body.proposal;
   return execute(context, { ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
+const isAwaitingProofs = (context: Context, { height, timeMs, rules }: BlockHeader, transactions: ExecutableTransactions): boolean =>
+  context.application.query("isAwaitingProofs", { height, timeMs, rules, transactions });
+
 /** Executes a downloaded block with the openings that came with it. */
-function executeServed(context: Context, next: HashedHeader, { block, openings, from }: ServedBlock): ExecutedBlock | undefined {
+function executeServed(context: Context, next: HashedHeader, served: ServedBlock): ExecutedBlock | undefined {
+  const { block, openings, from } = served;
   const { blockHash, header } = next;
   const transactions = parseBody(context.parse, block);
   if (transactions === undefined || isAnyTooEarly(context.application, transactions, header) || differsFromOurs(context, header)) {
     diverge(context, header);
+    return undefined;
+  }
+  if (isAwaitingProofs(context, header, transactions)) {
+    context.blocks.catchUp.served.set(blockHash, served);
     return undefined;
   }
   const { bid, lists } = block;

@@ -4,7 +4,8 @@ import { areCertified } from "../../../crypto/bridges/finality.ts";
 import { decoded, implement, type ModuleState, type VerifyHook } from "../../../ledger/modules/interface.ts";
 import type { Issuer } from "../../../ledger/modules/remote.ts";
 import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, DISPUTE_STEP_MS_MAX } from "../../../types/bridges/terms.ts";
+import { BRIDGE_ROUTES_MAX, BRIDGES_MAX } from "../../../types/bridges/terms.ts";
+import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import { bridges } from "../api.ts";
 import { payClaim } from "./claims.ts";
 import { type BridgesContext, entriesOf, isStopped } from "./context.ts";
@@ -67,8 +68,7 @@ export const state: ModuleState = {
 function advanceClock({ tables, block: { timeMs } }: BridgesContext): void {
   const clock = tables.clock.get({});
   if (clock === undefined) return;
-  const stepMs = Math.max(0, Math.min(timeMs - clock.timeMs, DISPUTE_STEP_MS_MAX));
-  tables.clock.put({}, { disputeMs: clock.disputeMs + stepMs, timeMs, callGas: 0 });
+  tables.clock.put({}, { disputeMs: disputeTimeAfter(clock, timeMs), timeMs, callGas: 0 });
 }
 
 /** BR13: the vouchers of the bridges that are stopped. */
