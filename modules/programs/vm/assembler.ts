@@ -4,7 +4,8 @@
  *
  *      import put                                  a host call
  *      global count i64 mut 0
- *      data 16 "text\00"                           an offset, and bytes with escapes in hex
+ *      data 16 "text\00" 255                       an offset, then text with escapes in hex, or single bytes
+ *      more u"text"                                continues the data; u is UTF-16
  *      table 1 first second                        an offset, and functions
  *      func add export param i32 result i32 local i64 i64
  *        local.get 0; i32.load 8                   an access has an optional offset
@@ -87,7 +88,7 @@ export function assemble(text: string): Uint8Array {
   );
   add(
     SECTION.data,
-    data.map(([offset, quoted = ""]) => segmentOf(offset, sized(bytesOf(quoted)))),
+    data.map(([offset, ...pieces]) => segmentOf(offset, sized(pieces.flatMap(bytesOf)))),
   );
   add(
     SECTION.type,
@@ -101,10 +102,11 @@ function parse(text: string) {
   const functions: { readonly header: Words; readonly body: Words[] }[] = [];
   let body: Words[] | undefined;
   for (const statement of text.replace(/^\s*#.*/gm, "").match(/(?:"[^"]*"|[^;\n])+/g) ?? []) {
-    const [first, ...rest] = statement.match(/"[^"]*"|\S+/g) ?? [];
+    const [first, ...rest] = statement.match(/u?"[^"]*"|\S+/g) ?? [];
     if (first === undefined) continue;
     if (first === "end_func") body = undefined;
     else if (body !== undefined) body.push([first, ...rest]);
+    else if (first === "more") lists.data.push([...(lists.data.pop() ?? fail("more follows no data")), ...rest]);
     else if (first === "func") {
       body = [];
       functions.push({ header: rest, body });
@@ -173,10 +175,12 @@ const importOf = (name: string, description: Bytes): Bytes =>
 const segmentOf = (offset: string | undefined, items: Bytes): Bytes =>
   join([[0, OP.i32Const], signed(countOf(offset) | 0), [OP.end], items]);
 
-const bytesOf = (quoted: string): Bytes =>
-  (quoted.slice(1, -1).match(/\\[0-9a-f]{2}|./gis) ?? []).map((each) =>
-    each.length === 1 ? each.charCodeAt(0) : Number.parseInt(each.slice(1), 16),
-  );
+function bytesOf(piece: string): number[] {
+  if (!piece.endsWith('"')) return [countOf(piece)];
+  const letters = piece.slice(piece.indexOf('"') + 1, -1).match(/\\[0-9a-f]{2}|./gis) ?? [];
+  const bytes = letters.map((each) => (each.length === 1 ? each.charCodeAt(0) : Number.parseInt(each.slice(1), 16)));
+  return piece.startsWith("u") ? bytes.flatMap((byte) => [byte, 0]) : bytes;
+}
 
 const indexOf = (names: Words, word: string | undefined): number[] =>
   unsigned(word !== undefined && names.includes(word) ? names.indexOf(word) : countOf(word));

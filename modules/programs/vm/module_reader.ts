@@ -54,7 +54,7 @@ export interface ParsedModule extends Signatures, Definitions {
   readonly bodies: readonly FunctionBody[];
 }
 
-type Sections = ParsedModule["sections"];
+export type Sections = ParsedModule["sections"];
 
 /** Throws a Refusal. What it returns may still be invalid WebAssembly. */
 export function readModule(code: Uint8Array, rules: Rules): ParsedModule {
@@ -91,7 +91,7 @@ export const typeNameOf = (type: number): string => (type === VALUE_TYPE.i32 ? "
 const signatureOf = ({ parameters, results }: FunctionType): string =>
   [...parameters.map(typeNameOf), "->", ...results.map(typeNameOf)].join(" ");
 
-function readSections(code: Uint8Array): Sections {
+export function readSections(code: Uint8Array): Sections {
   if (PREAMBLE.some((byte, at) => code[at] !== byte)) refuse("this is not a WebAssembly module in the binary format");
   const reader = new Reader(code.subarray(PREAMBLE.length));
   const sections = new Map<number, Uint8Array>();
@@ -196,7 +196,7 @@ function readConstant(reader: Reader): bigint {
   return value !== undefined && reader.byte() === OP.end ? value : refuse("an initial value or offset must be one integer constant");
 }
 
-function readSegment<T extends { readonly length: number }>(reader: Reader, size: number, readItems: () => T): Segment<T> {
+export function readSegment<T extends { readonly length: number }>(reader: Reader, size: number, readItems: () => T): Segment<T> {
   if (reader.unsigned() !== 0) refuse("segments must be active, in the form of WebAssembly 1.0");
   const offset = Number(BigInt.asUintN(32, readConstant(reader)));
   const items = readItems();

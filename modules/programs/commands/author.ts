@@ -1,0 +1,86 @@
+/** `sealstone program new` and `build`. Neither needs a node. */
+
+import { lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { type Command, Option } from "commander";
+import { sha256 } from "../../../crypto/hashes.ts";
+import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { Refusal } from "../vm/binary.ts";
+import { prepare } from "../vm/prepare.ts";
+import { COMPILER_PACKAGE, compileProgram, findCompiler } from "./compiler.ts";
+
+const TEMPLATES = ["counter", "escrow", "vault", "capped-call", "keeper"];
+const SOURCE_FILE = "program.ts";
+const LIBRARY_FILE = "sealstone.ts";
+
+export const AUTHOR_EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  "program new": ["program new", "program new my-vault --example vault"],
+  "program build": ["program build", "program build my-vault --out vault.wasm"],
+};
+
+export function addAuthorCommands(group: Command): void {
+  group
+    .command("new")
+    .description("write the source of a program, and the library that it imports")
+    .argument("[directory]", "where to write; no file is replaced", ".")
+    .addOption(new Option("--example <name>", "the program to start from").choices(TEMPLATES).default("counter"))
+    .action(writeProgram);
+  group
+    .command("build")
+    .description("compile a program from AssemblyScript, and check it as the chain will")
+    .argument("[source]", `a file, or a directory with a ${SOURCE_FILE}`, ".")
+    .option("--out <file>", "where to write the code; default: beside the source, with the ending .wasm")
+    .action(buildProgram);
+}
+
+/** The files end in .as here, so that no tool takes them for TypeScript. */
+export const readGuestSource = (name: string): string =>
+  readFileSync(new URL(`../guest/${name.replace("-", "_")}.as`, import.meta.url), "utf8");
+
+/** The library is copied, so that the same source gives the same code after an update of this package. */
+function writeProgram(directory: string, { example, json }: JsonChoice & { readonly example: string }): void {
+  const texts = { [SOURCE_FILE]: readGuestSource(example), [LIBRARY_FILE]: readGuestSource("sealstone") };
+  const files = Object.keys(texts);
+  withFiles(directory, () => {
+    const taken = files.filter((name) => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined);
+    if (taken.length > 0) throw usageFailure(`${resolve(directory)} already has ${taken.join(" and ")}; name another directory`);
+    mkdirSync(directory, { recursive: true });
+    for (const [name, text] of Object.entries(texts)) writeFileSync(join(directory, name), text, { flag: "wx" });
+  });
+  const next = [...(findCompiler() === undefined ? [`npm install ${COMPILER_PACKAGE}`] : []), "sealstone program build"];
+  const text = `Wrote ${files.join(" and ")} in ${resolve(directory)}.\n\nNext, in that directory:\n  ${next.join("\n  ")}`;
+  printResult({ directory: resolve(directory), files, next }, { json, text, pipe: "text" });
+}
+
+async function buildProgram(given: string, { out, json }: JsonChoice & { readonly out?: string }): Promise<void> {
+  const find = (path: string) => withFiles(path, () => statSync(path, { throwIfNoEntry: false }));
+  const source = find(given)?.isDirectory() ? join(given, SOURCE_FILE) : given;
+  if (find(source) === undefined) throw usageFailure(`${source} does not exist; name a program, or write one with "sealstone program new"`);
+  if (!source.endsWith(".ts")) throw usageFailure(`${source} is not AssemblyScript, whose files end in .ts`);
+  const file = out ?? source.replace(/\.ts$/, ".wasm");
+  if (!file.endsWith(".wasm")) throw usageFailure(`--out must end in .wasm, so that ${file} cannot be a source that gets replaced`);
+  const refused = (reason: string): CommandFailure => usageFailure(`${source} compiles, but the chain would refuse it: ${reason}`);
+  const code = await compileProgram(source).catch((error: unknown) => {
+    throw error instanceof Refusal ? refused(error.message) : error;
+  });
+  const prepared = prepare(code);
+  if (!prepared.ok) throw refused(prepared.reason);
+  withFiles(file, () => {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, code);
+  });
+  const result = { file, bytes: code.length, hash: toHex(sha256(code)), methods: prepared.program.methods };
+  const text = `Wrote ${file}: ${result.bytes} bytes with the hash ${result.hash}.\nMethods: ${result.methods.join(", ") || "none"}`;
+  printResult(result, { json, text, pipe: "text" });
+}
+
+function withFiles<T>(path: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (error instanceof CommandFailure || systemCodeOf(error) === undefined) throw error;
+    throw new CommandFailure("environment", `${path} cannot be used (${messageOf(error)}); name another path`, { cause: error });
+  }
+}

@@ -1,0 +1,84 @@
+/** VM24: compiles AssemblyScript into a program. The compiler is an optional peer dependency. */
+
+import { readFileSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { findPeer } from "../../../node/command/peers.ts";
+import { decodeText } from "../../../node/config/text_file.ts";
+import { START_EXPORT } from "../vm/abi.ts";
+import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../vm/binary.ts";
+import { MEMORY_BYTES } from "../vm/limits.ts";
+import { readSections, readSegment } from "../vm/module_reader.ts";
+import { OP } from "../vm/opcodes.ts";
+
+export const COMPILER_PACKAGE = "assemblyscript@0.28.20";
+
+export const findCompiler = (): string | undefined => findPeer("assemblyscript/dist/asc.js");
+
+interface Compiler {
+  main(
+    args: readonly string[],
+    options: {
+      readFile(name: string, baseDirectory: string): string | null;
+      writeFile(name: string, contents: Uint8Array | string): void;
+      listFiles(): string[];
+    },
+  ): Promise<{ readonly error: Error | null; readonly stderr: { toString(): string } }>;
+}
+
+/** The stub runtime never frees, which suits a memory that lasts for one call. */
+const OPTIONS = [
+  ...["--runtime", "stub", "--exportStart", START_EXPORT, "--importMemory", "--noExportMemory", "--use", "abort=abortProgram"],
+  ...["--optimizeLevel", "3", "--shrinkLevel", "1", "--noColors", "--outFile", "program.wasm"],
+];
+
+/** `readSource` returns undefined for a file that does not exist. Throws a CommandFailure, and a Refusal for data beyond the memory. */
+export async function compileProgram(file: string, readSource = readSourceFile): Promise<Uint8Array> {
+  const found = findCompiler();
+  if (found === undefined) {
+    throw new CommandFailure("environment", `the AssemblyScript compiler is not installed; run "npm install ${COMPILER_PACKAGE}" here`);
+  }
+  const compiler = (await import(pathToFileURL(found).href)) as Compiler;
+  let code: Uint8Array | undefined;
+  const { error, stderr } = await compiler.main([basename(file), "--baseDir", dirname(resolve(file)), ...OPTIONS], {
+    readFile: (name, baseDirectory) => readSource(resolve(baseDirectory, name)) ?? null,
+    writeFile(_, contents) {
+      if (typeof contents !== "string") code = contents;
+    },
+    listFiles: () => [],
+  });
+  if (error === null && code !== undefined) return mergeData(code);
+  throw usageFailure(`${file} does not compile:\n${stderr.toString().trim() || error?.message}`);
+}
+
+/** The code must not depend on how an editor saved the source, even inside a string of several lines. */
+function readSourceFile(path: string): string | undefined {
+  let bytes: Uint8Array;
+  try {
+    bytes = readFileSync(path);
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR", "EISDIR"].includes(systemCodeOf(error) ?? "")) return undefined;
+    throw new CommandFailure("environment", `${path} cannot be read (${systemCodeOf(error)})`, { cause: error });
+  }
+  const decoded = decodeText(bytes);
+  if (!decoded.ok) throw usageFailure(`${path} ${decoded.message}`);
+  return decoded.text.replace(/\r\n?/g, "\n");
+}
+
+/** The compiler writes a segment for each string, and VM2 allows 64. They lie side by side, so one segment holds them all. */
+function mergeData(code: Uint8Array): Uint8Array {
+  const sections = readSections(code);
+  const reader = new Reader(sections.get(SECTION.data) ?? Uint8Array.of(0));
+  const segments = reader.vector(() => readSegment(reader, MEMORY_BYTES, () => reader.sized()));
+  if (segments.length < 2) return code;
+  const from = segments.reduce((least, { offset }) => Math.min(least, offset), MEMORY_BYTES);
+  const data = new Uint8Array(segments.reduce((most, { offset, items }) => Math.max(most, offset + items.length), 0) - from);
+  for (const { offset, items } of segments) data.set(items, offset - from);
+  const merged = new Map<number, Bytes>(sections).set(
+    SECTION.data,
+    vector([join([[0, OP.i32Const], signed(from), [OP.end], sized(data)])]),
+  );
+  merged.delete(SECTION.dataCount);
+  return writeModule(merged);
+}
