@@ -111,6 +111,8 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const shutdown = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
   void machine.shardWorkers?.died.then(shutdown.end);
   const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: !identity.isValidator });
+  void machine.proofVerifiers.failed.then(shutdown.end);
+  machine.proofVerifiers.onVerdict(() => inputs.submit({ type: "proofsVerified" }));
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });
   cleanups.push({ name: "history", run: async () => history.indexer?.stop() });

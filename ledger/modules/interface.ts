@@ -64,6 +64,7 @@ export interface Hooks {
   activate?(migration: Migration): void;
   /** Builds what the module keeps in memory from its tables. Read-only. Runs after every `create`. */
   rebuild?(): void;
+  /** MK36: a module with periods advances its dispute time here. */
   beginBlock?(block: BlockInfo): void;
   endBlock?(block: BlockInfo): void;
   /** Runs after every module's `endBlock`, with that hook's bound of work. It must move no money, so that all balances are final (MK21). */

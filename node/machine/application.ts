@@ -55,6 +55,8 @@ export interface ApplicationChain {
   readonly modules: readonly NodeModuleEntry[];
   /** SH3: left out, all shards run on the caller's thread. No root depends on it. */
   readonly shardThreads?: LedgerOptions["shardThreads"];
+  /** NM9: needed to execute blocks. */
+  readonly proofVerifiers?: LedgerOptions["proofVerifiers"];
 }
 
 export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): ApplicationChain {
@@ -64,7 +66,7 @@ export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly 
 /** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for a module
  *  that the configuration cannot activate on this chain. */
 export async function createApplication(chain: ApplicationChain, log: Pick<Logger, "warn">): Promise<NodeApplication> {
-  const { genesis, chainId, switches, shardThreads } = chain;
+  const { genesis, chainId, switches, shardThreads, proofVerifiers } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
   const modules = await loadStates(chain.modules);
@@ -75,9 +77,8 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
         if (activation !== undefined) requireStartable(withSwitch(genesis, name, activation), modules);
       }
       const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
-      return ledgerApplication(
-        startLedger(chain.stateFile, { genesis, chainId, modules, switches, hasher, suites, shardThreads, indexSeed: randomBytes(32) }),
-      );
+      const options = { genesis, chainId, modules, switches, hasher, suites, shardThreads, proofVerifiers, indexSeed: randomBytes(32) };
+      return ledgerApplication(startLedger(chain.stateFile, options));
     }
     case "null":
       requireStartable(withMembers(genesis, switches.members), modules);

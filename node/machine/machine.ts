@@ -28,6 +28,7 @@ import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } f
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
 import type { ShardWorkers } from "../modules/interface.ts";
+import { createVerifiers, type NodeVerifiers } from "../modules/proofs/verifiers.ts";
 import type { Logger } from "../operator/logger.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
@@ -82,16 +83,14 @@ export interface Machine {
   readonly meters: Meters;
   /** Undefined if all shards run on the main thread. */
   readonly shardWorkers: ShardWorkers | undefined;
+  readonly proofVerifiers: NodeVerifiers;
 }
 
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const parts = await loadNodeParts(options.modules);
-  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
-  const chain = { ...chainOf(genesis, config, options.modules), shardThreads: shardWorkers };
-  const application = await createApplication(chain, log);
+  const { parts, chain, application, ...threads } = await startApplication({ config, identity, options }, cleanups);
   const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
@@ -149,7 +148,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     pacing,
     unproven,
     meters,
-    shardWorkers,
+    ...threads,
     keygen: sealing?.keygen,
   });
 }
@@ -167,6 +166,23 @@ function pacingOf(
     // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
     isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
+}
+
+/** The application at genesis, with what it runs outside the main thread. */
+async function startApplication(
+  { config, identity, options }: { readonly config: NodeConfig; readonly identity: NodeIdentity; readonly options: MachineOptions },
+  cleanups: Cleanup[],
+) {
+  const parts = await loadNodeParts(options.modules);
+  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
+  const proofVerifiers = createVerifiers(parts);
+  cleanups.push({ name: "proof verifiers", run: proofVerifiers.stop });
+  const chain = { ...chainOf(identity.genesis, config, options.modules), shardThreads: shardWorkers, proofVerifiers };
+  const application = await createApplication(chain, options.log);
+  const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
+  startDue();
+  application.listen({ onExecuted: startDue });
+  return { parts, chain, application, shardWorkers, proofVerifiers };
 }
 
 /** SH3: they start before the ledger, which may need them for its genesis. */

@@ -68,7 +68,7 @@ export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: 
   };
 }
 
-function isActiveOrPlanned({ id }: NodePart["api"], { active, upgrades }: ModulesReader): boolean {
+export function isActiveOrPlanned({ id }: NodePart["api"], { active, upgrades }: ModulesReader): boolean {
   if (id === KERNEL_ID) return true;
   return active.some(({ api }) => api.id === id) || upgrades.pending?.modules.some((planned) => planned.id === id) === true;
 }

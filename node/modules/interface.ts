@@ -17,6 +17,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   start?(context: ServiceContext): Service | undefined;
   /** SH3: called before the ledger is created, if the configuration asks for `shardWorkers`. */
   startShardWorkers?(count: number): Promise<ShardWorkers>;
+  /** NM9: a `ProofVerifierFile`, as `new URL("./verifier.ts", import.meta.url)`. Needed by a module with operations in `withProof`. */
+  readonly proofVerifier?: URL;
   /** The first words of its file names in the data directory, for the metric `store_bytes`. */
   readonly fileKinds?: readonly string[];
   /** NM4: its SQLite files that a backup includes. Leave out what it can derive again. */

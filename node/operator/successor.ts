@@ -18,12 +18,14 @@ import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { openFailure } from "../driver/store_errors.ts";
-import { chainOf, createApplication } from "../machine/application.ts";
+import { type ApplicationChain, chainOf, createApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
 import { recoverFromStore } from "../machine/recovery_start.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { loadNodeParts } from "../modules/host.ts";
+import { createVerifiers } from "../modules/proofs/verifiers.ts";
 import { createLogger } from "./logger.ts";
 
 export interface Successor {
@@ -36,11 +38,12 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
   const old = await readGenesis(config.genesis);
   if (old.application !== "ledger") throw new CommandFailure("usage", "only a ledger has a state to begin with; make a plain genesis");
   const chainId = chainIdOf(old);
+  const proofVerifiers = createVerifiers(await loadNodeParts(modules));
   const store = await openStopped(config, chainId);
   try {
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
-    const application = await execute(store, old, config, modules);
+    const application = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
     const candidates = application.query("candidates");
     const members = candidates.activation?.parameters;
     const state = { ...application.snapshot(), candidates: members === undefined ? undefined : candidates.encode() };
@@ -62,6 +65,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
     };
     return { genesis, state };
   } finally {
+    await proofVerifiers.stop();
     await store.close();
   }
 }
@@ -78,9 +82,10 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
 }
 
 /** Replays the store as a full node does at startup. */
-async function execute(store: Store, genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): Promise<Application> {
+async function execute(store: Store, config: NodeConfig, chain: ApplicationChain): Promise<Application> {
+  const { genesis } = chain;
   const { log } = createLogger({ level: "warn", name: config.dataDirectory });
-  const { application } = await createApplication(chainOf(genesis, config, modules), log);
+  const { application } = await createApplication(chain, log);
   const { chainId } = application;
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };

@@ -13,6 +13,7 @@ import { TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { blocksKeptOf } from "../scenario/pruning.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
+import type { VerifyLater } from "./proof_verifiers.ts";
 import { GENESIS_TIME_MS, type World } from "./world.ts";
 
 export type Assembly =
@@ -46,12 +47,13 @@ export function assemble(parts: {
   readonly cheat: KeygenCheat | undefined;
   /** R17: the operator asks at this start to resume signing. */
   readonly resumesSigning?: boolean;
+  readonly verifyLater?: VerifyLater;
 }): Assembly {
   const { world, disk, self, config, cheat } = parts;
   const opened = disk.open();
   if (!opened.ok) return opened;
   const { store } = opened;
-  const application = world.createApplication(self);
+  const application = world.createApplication(self, parts.verifyLater);
   const keygen = world.sealing === undefined ? undefined : world.createKeygen(self, cheat);
   const sealing =
     keygen === undefined || world.sealing === undefined

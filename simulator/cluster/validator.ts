@@ -23,6 +23,7 @@ import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
 import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
+import { verifyLaterOf } from "./proof_verifiers.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./simulated_validator.ts";
 import { storeSnapshot } from "./snapshots.ts";
@@ -110,7 +111,8 @@ class Validator implements SimulatedValidator {
     const { nowUs: atUs } = this.#host.scheduler;
     const self = isSigning ? validator : undefined;
     const cheat = this.#byzantine?.keygenCheat();
-    const assembly = assemble({ world: this.#host.world, disk: this.disk, self, config: this.#options.config(), cheat });
+    const verifyLater = verifyLaterOf(this, this.#host.scheduler);
+    const assembly = assemble({ world: this.#host.world, disk: this.disk, self, config: this.#options.config(), cheat, verifyLater });
     if (!assembly.ok) {
       this.state = "refused";
       return this.#host.emit({ type: "refusedStart", atUs, validator, reason: assembly.reason });

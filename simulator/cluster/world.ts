@@ -33,6 +33,7 @@ import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
 import { createFastBls, createFastEd25519 } from "./fast_signatures.ts";
 import { pairHasher } from "./pair_hasher.ts";
+import { createProofVerifiers, type VerifyLater } from "./proof_verifiers.ts";
 
 export const GENESIS_TIME_MS = 1_700_000_000_000;
 
@@ -73,8 +74,8 @@ export interface World {
   readonly sealing: SealingConfig | undefined;
   /** Creates the DKG state at genesis for validator `self`, which is undefined for an observer. Only for scenarios with sealing. */
   createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
-  /** `node` decides only which modules it lacks. */
-  createApplication(node?: number): Application;
+  /** `node` decides only which modules it lacks. Without `later`, proofs are verified at once. */
+  createApplication(node?: number, later?: VerifyLater): Application;
   /** Epoch options at genesis for a node with this store id. `node` is undefined for a node without keys. Returns undefined on a chain
    *  with a fixed validator set. */
   createEpochs(
@@ -182,13 +183,14 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
               },
         createKeygen: (options) => (cheat === undefined ? createKeygen(options) : withSilence(createKeygen(options), cheat)),
       }),
-    createApplication: (node) =>
+    createApplication: (node, later) =>
       scenario.application === "null"
         ? createNullApplication({ chainId })
         : createLedger({
             genesis,
             chainId,
             modules: statesOf(scenario, modules, node),
+            proofVerifiers: later && createProofVerifiers(statesOf(scenario, modules, node), node ?? 0, later),
             switches: switches ?? switchesOf(scenario),
             suites: { bls, verifyEd25519: ed25519.verify },
             hasher: pairHasher,

@@ -1,0 +1,46 @@
+/** MK45: verifiers of one run of a node, whose verdicts take a seeded time. So nodes execute a block with a proof at different times. */
+
+import { sha256 } from "../../crypto/hashes.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ProofVerifiers } from "../../ledger/modules/proofs.ts";
+import { assert } from "../../types/assert.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { Scheduler } from "./scheduler.ts";
+
+/** Runs `finish` after so long, and then gives the node's replica the input `proofsVerified`. */
+export type VerifyLater = (delayUs: number, finish: () => void) => void;
+
+const DELAY_US_MAX = 128_000;
+
+/** After a restart the input is needless, and harmless. */
+export const verifyLaterOf =
+  (node: { input(input: ReplicaInput): void }, scheduler: Pick<Scheduler, "after">): VerifyLater =>
+  (delayUs, finish) =>
+    scheduler.after(delayUs, () => {
+      finish();
+      node.input({ type: "proofsVerified" });
+    });
+
+export function createProofVerifiers(states: readonly ModuleState[], node: number, later: VerifyLater): ProofVerifiers {
+  /** Undefined while the job runs. */
+  const verdicts = new Map<string, boolean | undefined>();
+
+  function wait(module: string, job: Uint8Array): boolean {
+    const verifyProof = states.findLast(({ api }) => api.name === module)?.verifyProof;
+    assert(verifyProof !== undefined, `MK44: the simulator was given the verifier of ${module}`);
+    return verifyProof(job);
+  }
+
+  function poll(module: string, job: Uint8Array): boolean | undefined {
+    const hash = sha256(job);
+    const key = `${module} ${toHex(hash)}`;
+    if (verdicts.has(key)) return verdicts.get(key);
+    const verdict = wait(module, job);
+    verdicts.set(key, undefined);
+    later(((hash[node % hash.length] as number) * DELAY_US_MAX) / 256, () => verdicts.set(key, verdict));
+    return undefined;
+  }
+
+  return { poll, wait };
+}
