@@ -1,6 +1,7 @@
 /** The argument `evidence` of the operations `relay`, `advance` and `fork`. crypto/bridges/ builds and checks it. */
 
 import { type BlockHeader, blockHeaderCodec } from "../blocks/block_header.ts";
+import { bytesEqual } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import type { ChainId } from "../ids.ts";
 import { tableProofCodec } from "../modules/table_proof.ts";
@@ -72,6 +73,8 @@ const evidenceType = ssz.container(
   "BridgeEvidence",
 );
 
+const paddingFor = (sszBytes: number): Uint8Array => new Uint8Array(Math.max(0, EVIDENCE_BYTES_MIN - 1 - sszBytes));
+
 /** The size of the encoding before it is padded. An operation takes EVIDENCE_BYTES_MAX at most. */
 export const evidenceBytesOf = (evidence: Evidence): number => 1 + evidenceType.value_serializedSize(unpadded(evidence));
 
@@ -83,7 +86,7 @@ export const evidenceCodec: Codec<Evidence> = defineCodec({
   bytesMax: EVIDENCE_BYTES_MAX,
   toSsz(evidence: Evidence) {
     const value = unpadded(evidence);
-    return { ...value, padding: new Uint8Array(Math.max(0, EVIDENCE_BYTES_MIN - 1 - evidenceType.value_serializedSize(value))) };
+    return { ...value, padding: paddingFor(evidenceType.value_serializedSize(value)) };
   },
   fromSsz(value): Evidence | undefined {
     const finalities: Finality[] = [];
@@ -93,9 +96,11 @@ export const evidenceCodec: Codec<Evidence> = defineCodec({
       const headers = shown.headers.map((bytes) => blockHeaderCodec.decode(bytes)).flatMap((header) => (header.ok ? [header.value] : []));
       const certificate = certificateFromSsz(shown.certificate);
       if (set === undefined || certificate === undefined || headers.length === 0 || headers.length < shown.headers.length) return undefined;
+      if (decoded.ok && set.epoch === finalities[0]?.set.epoch) return undefined;
       finalities.push({ set, headers, certificate });
     }
-    if (finalities.length === 0 || 1 + evidenceType.value_serializedSize(value) < EVIDENCE_BYTES_MIN) return undefined;
+    const padding = paddingFor(evidenceType.value_serializedSize(value) - value.padding.length);
+    if (finalities.length === 0 || !bytesEqual(value.padding, padding)) return undefined;
     const [proofs] = value.proofs;
     return {
       chainId: hashFromBytes<ChainId>(value.chainId),
