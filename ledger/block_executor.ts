@@ -110,6 +110,8 @@ export class BlockExecutor {
     for (const module of hooks) module.beginBlock?.(block);
     runtime.runHooks("beginBlock");
     executor.begin(block);
+    this.dispatch.reader.loadNone();
+    runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
     const lane = this.#executeLane(block);
     if (built !== undefined) fees?.beginOpen();

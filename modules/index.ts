@@ -17,6 +17,7 @@ import { members } from "./members/api.ts";
 import { namespaces } from "./namespaces/api.ts";
 import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
+import { programs } from "./programs/api.ts";
 import { rent } from "./rent/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
@@ -168,5 +169,9 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./shards/node/index.ts"),
     testnet: () => import("./shards/sim/testnet/index.ts"),
     commands: () => import("./shards/commands/index.ts"),
+  },
+  {
+    api: programs,
+    state: () => import("./programs/state/index.ts"),
   },
 ];

@@ -2,7 +2,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, writeHex } from "../../types/bytes.ts";
-import type { TransactionHash } from "../../types/ids.ts";
+import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
@@ -46,7 +46,8 @@ export class EventLog implements Undoable {
     this.#payloads.set(event.bytes, start);
     this.#heads.push(id | (number << 8) | (version << 16));
     this.#ends.push(start + bytes);
-    this.#transactions[count] = frame.transaction;
+    // MK38: an operation outside any transaction has this hash.
+    this.#transactions[count] = frame.transaction === (ZERO_HASH as string) ? undefined : frame.transaction;
     this.#attachments[count] = attachment;
     this.#undo.saveAction(this, 0, count);
   }

@@ -31,6 +31,8 @@ export interface ModuleState {
   readonly actsForPeers?: boolean;
   /** MK44: the verdict on a job of `isProven`, for a ledger without `proofVerifiers`. */
   readonly verifyProof?: ((job: Uint8Array) => boolean) | undefined;
+  /** MK38: it finds `hosting` in its context, and may have `beforeTransactions` among its hooks. */
+  readonly hostsPrograms?: boolean;
 }
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */
@@ -66,6 +68,8 @@ export interface Hooks {
   rebuild?(): void;
   /** MK36: a module with periods advances its dispute time here. */
   beginBlock?(block: BlockInfo): void;
+  /** MK38: runs after every module's `beginBlock`, with that hook's bound of work. Ignored unless the module hosts programs. */
+  beforeTransactions?(block: BlockInfo): void;
   endBlock?(block: BlockInfo): void;
   /** Runs after every module's `endBlock`, with that hook's bound of work. It must move no money, so that all balances are final (MK21). */
   afterBlock?(block: BlockInfo): void;
@@ -99,6 +103,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
    *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
   readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };
+  /** MK37: the operations that declare gas. Each hook gets the first 50 bytes of the payload, unchecked, and returns the gas. Read-only. */
+  readonly prepaid?: { readonly [K in keyof A["operations"]]?: (head: Uint8Array) => number };
   /** MK28: the operations that carry certificates. A handler learns the result from `isVerified` of its context. */
   readonly verify?: { readonly [K in keyof A["operations"]]?: VerifyHook };
   /** MK44: the operations whose handlers may call `isProven`. */

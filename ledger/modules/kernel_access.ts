@@ -19,11 +19,15 @@ export interface KernelAccess {
   /** CS2: the ids that validators, members, builders, the venue and the active modules are paid at. */
   pinnedIds(): readonly AccountId[];
   isAssetPinned(asset: number): boolean;
+  /** CS2: asks about the id at word `at`. Undefined: no module pins ids. */
+  ownerPins(): ((words: Uint32Array, at: number) => boolean) | undefined;
 }
 
-/** The callbacks `pins` of a declared module, which keep all accounts in an asset from being evicted (CS2). They must not write. */
+/** The callbacks `pins` of a declared module, which keep all accounts in an asset, or of an id, from being evicted (CS2). They must not
+ *  write. */
 export interface Pins {
-  isAssetPinned(asset: number): boolean;
+  isAssetPinned?(asset: number): boolean;
+  isOwnerPinned?(words: Uint32Array, at: number): boolean;
 }
 
 export function kernelAccessOf(
@@ -45,6 +49,10 @@ export function kernelAccessOf(
         ...dispatch.hooks.flatMap((hooks) => hooks.pinnedIds?.() ?? []),
       ];
     },
-    isAssetPinned: (asset) => runtime.calleesOf<Pins>("pins").some(({ callbacks }) => callbacks.isAssetPinned(asset)),
+    isAssetPinned: (asset) => runtime.calleesOf<Pins>("pins").some(({ callbacks }) => callbacks.isAssetPinned?.(asset)),
+    ownerPins() {
+      const pins = runtime.calleesOf<Pins>("pins").filter(({ callbacks }) => callbacks.isOwnerPinned !== undefined);
+      return pins.length === 0 ? undefined : (words, at) => pins.some(({ callbacks }) => callbacks.isOwnerPinned?.(words, at));
+    },
   };
 }

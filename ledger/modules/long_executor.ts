@@ -75,6 +75,8 @@ export class LongExecutor {
     if (operation === undefined) return MODULE_CODES.unknownOperation;
     if (!this.#isPayloadOf(operation.input, length)) return MODULE_CODES.malformedArguments;
     if (operation.mustBeAlone && !this.#isAlone(end - first)) return MODULE_CODES.vetoed;
+    if (operation.prepaid !== undefined && this.runtime.isInCall) return MODULE_CODES.vetoed;
+    if (operation.prepaid !== undefined && !this.runtime.isPrepaid) return OPERATION_CODES.insufficientFunds;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
   }

@@ -47,6 +47,7 @@ export interface ModuleInstance {
   readonly operations: readonly (Callable<Uint32Array, number> & {
     readonly input: LayoutWords;
     readonly urgent: Callable<Uint32Array, number> | undefined;
+    readonly prepaid: Callable<Uint8Array, undefined> | undefined;
     readonly verify: VerifyHook | undefined;
     readonly proofOwner: ProofOwner | undefined;
     /** MK28, MK44: it must be all of an open transaction. */
@@ -56,6 +57,7 @@ export interface ModuleInstance {
   readonly activate: Callable<Migration, undefined> | undefined;
   readonly rebuild: Callable<undefined, undefined> | undefined;
   readonly beginBlock: Callable<BlockInfo, undefined> | undefined;
+  readonly beforeTransactions: Callable<BlockInfo, undefined> | undefined;
   readonly endBlock: Callable<BlockInfo, undefined> | undefined;
   readonly afterBlock: Callable<BlockInfo, undefined> | undefined;
   readonly record: Callable<readonly Movement[], undefined> | undefined;
@@ -70,7 +72,7 @@ export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "plann
 
 /** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
 export function instantiate(
-  { api, create, isPrivileged, recordsMovements, verifyProof }: ModuleState,
+  { api, create, isPrivileged, recordsMovements, hostsPrograms, verifyProof }: ModuleState,
   stored: StoredModule,
   environment: Environment,
   services: Readonly<Record<string, unknown>>,
@@ -111,6 +113,7 @@ export function instantiate(
         ...callableOf(handlers.operations, name, "operation", work.operation),
         input: new LayoutWords(layout, name),
         urgent: Object.hasOwn(handlers.urgent ?? {}, name) ? callableOf(handlers.urgent, name, "read", work.urgent) : undefined,
+        prepaid: Object.hasOwn(handlers.prepaid ?? {}, name) ? callableOf(handlers.prepaid, name, "read", work.price) : undefined,
         verify,
         proofOwner,
         mustBeAlone: verify !== undefined || proofOwner !== undefined,
@@ -120,6 +123,7 @@ export function instantiate(
     activate: hookOf("activate", "write"),
     rebuild: hookOf("rebuild", "read"),
     beginBlock: hookOf("beginBlock", "write"),
+    beforeTransactions: hostsPrograms === true ? callableOf(handlers, "beforeTransactions", "write", work.beginBlock) : undefined,
     endBlock: hookOf("endBlock", "write"),
     afterBlock: handlers.afterBlock && callableOf(handlers, "afterBlock", "write", work.endBlock),
     record: recordsMovements === true ? callableOf(handlers, "record", "write", work.callback) : undefined,

@@ -2,6 +2,7 @@
 
 import type { Weights } from "../../types/fees/gas.ts";
 import type { AccountId } from "../../types/ids.ts";
+import type { BlockContext } from "./hooks.ts";
 
 export interface RemoteCall {
   readonly sender: AccountId;
@@ -37,5 +38,6 @@ export interface Issuer {
 /** The part of the transaction executor that a call needs. */
 export interface CallRunner {
   readonly meter: { readonly weights: Weights; readonly gasPrice: number; countGas(gas: number): void };
+  begin(context: BlockContext): void;
   runRemote(): readonly number[] | undefined;
 }

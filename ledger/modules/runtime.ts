@@ -52,6 +52,11 @@ export class ModuleRuntime implements DeclaredModules {
   isInGroup = false;
   /** MK30: a call of another chain is running. */
   isInCall = false;
+  /** MK37: whether any operation has the hook `prepaid`, and whether the running transaction has paid what those ask. */
+  hasPrepaid = false;
+  isPrepaid = false;
+  /** MK38: counts blocks and dry runs. */
+  period = 0;
   /** MK31. */
   isHeaderRequested = false;
   /** MK28: of the running operation. */
@@ -129,6 +134,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#prices = instances.flatMap(({ price }) => price ?? []);
     this.hasAdmit = this.#admits.length > 0;
     this.hasProofs = instances.some(({ operations }) => operations.some(({ proofOwner }) => proofOwner !== undefined));
+    this.hasPrepaid = instances.some(({ operations }) => operations.some(({ prepaid }) => prepaid !== undefined));
     this.tenancy = instances.find(({ tenancy }) => tenancy !== undefined)?.tenancy;
     this.#record = instances.find(({ record }) => record !== undefined)?.record;
     const { accounts, undo } = this.#state;
@@ -198,7 +204,7 @@ export class ModuleRuntime implements DeclaredModules {
     const { frame } = this;
     frame.spendToWrite(1);
     const { transaction } = frame;
-    if (transaction === undefined || this.isInCall) throw new TypeError("only an operation of a transaction can run a call");
+    if (this.isInCall) throw new TypeError("a call cannot run a call");
     const result = frame.suspend(() => {
       frame.access = undefined;
       frame.transaction = undefined;
@@ -238,6 +244,7 @@ export class ModuleRuntime implements DeclaredModules {
     const { module, operation, payload } = encoded;
     const instance = this.#byId[module] as ModuleInstance;
     if (instance.operations[operation]?.mustBeAlone === true) return MODULE_CODES.vetoed;
+    if (instance.operations[operation]?.prepaid !== undefined) return MODULE_CODES.vetoed;
     const words = new Uint32Array(Math.ceil(payload.length / 4));
     new Uint8Array(words.buffer).set(payload);
     this.environment.sender.set(idWords(moduleAccountOf(id)));
@@ -302,7 +309,7 @@ export class ModuleRuntime implements DeclaredModules {
     return fee;
   }
 
-  runHooks(name: "beginBlock" | "endBlock" | "afterBlock"): void {
+  runHooks(name: "beginBlock" | "beforeTransactions" | "endBlock" | "afterBlock"): void {
     for (const instance of this.#instances) this.runHook(instance[name], this.environment.block);
   }
 
@@ -334,7 +341,7 @@ export class ModuleRuntime implements DeclaredModules {
     return { ...(moduleEvents.length === 0 ? {} : { moduleEvents }), ...(moduleFailures.length === 0 ? {} : { moduleFailures }) };
   }
 
-  #enter(transaction: TransactionHash): void {
+  #enter(transaction: TransactionHash | undefined): void {
     this.frame.transaction = transaction;
     copyWords(this.environment.sender, 0, this.#reader.words, PAYLOAD.sender, ID_WORDS);
   }

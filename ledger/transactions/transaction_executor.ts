@@ -26,6 +26,7 @@ import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
+import { createPrepayment } from "./prepaid_gas.ts";
 import { operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
@@ -54,6 +55,7 @@ export class TransactionExecutor {
   /** MK30: calls run within an operation, so they have their own executor. */
   readonly #calls: OperationExecutor;
   readonly #storage: StorageExecutor;
+  readonly #prepay: () => boolean;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
   readonly #fee = new Uint32Array(AMOUNT_WORDS);
   readonly #burnt = new Uint32Array(AMOUNT_WORDS);
@@ -78,6 +80,7 @@ export class TransactionExecutor {
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
     this.#operations = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
     this.#calls = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
+    this.#prepay = createPrepayment({ state, runtime: long.runtime, reader: this.#reader, meter }, parameters.feeAsset);
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
@@ -131,6 +134,7 @@ export class TransactionExecutor {
   begin(context: BlockContext): void {
     this.#context = context;
     this.#long.runtime.setBlock(context);
+    this.#long.runtime.period++;
     this.#closingsBefore = this.#state.accounts.closings;
     this.#hasRecipient = false;
     for (const hooks of this.#dispatch.hooks) hooks.setContext?.(context);
@@ -174,7 +178,13 @@ export class TransactionExecutor {
     const { tenancy } = this.#long.runtime;
     if (tenancy?.isOwnRevival(this.#reader) === true && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
     const charged = this.#chargeLoaded();
-    return charged === "ok" ? this.#operations.run(this.#context) : NOT_RUN[charged];
+    return charged === "ok" ? this.#runOperations() : NOT_RUN[charged];
+  }
+
+  #runOperations(): Outcome {
+    const { runtime } = this.#long;
+    if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepay();
+    return this.#operations.run(this.#context);
   }
 
   /** CS5: revives, and then takes the fee. If either fails, nothing has happened, and the transaction runs like any other. */
@@ -219,7 +229,7 @@ export class TransactionExecutor {
     const isGasPaid = !this.meter.isOn || this.meter.countSealed(transaction.operationCount);
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
-    return this.#isSenderOpen() ? this.#operations.run(this.#context) : NOT_RUN.senderClosed;
+    return this.#isSenderOpen() ? this.#runOperations() : NOT_RUN.senderClosed;
   }
 
   /** MK30: runs the call in the reader, and returns its codes. Undefined: its sender could not send a transaction (L4). */

@@ -5,7 +5,7 @@ import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
-import type { AccountId, ChainId, TransactionHash } from "../../types/ids.ts";
+import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
@@ -67,6 +67,14 @@ export class TransactionReader {
   /** Loads an open transaction that will not run, without its hash. */
   loadUnhashed(bytes: Uint8Array, start: number, end: number): void {
     this.#loadPayload(bytes.subarray(start + PAYLOAD_AT, end), end - start);
+  }
+
+  /** MK38: for operations that run outside any transaction. What the last one has left here differs between nodes. */
+  loadNone(): void {
+    this.operationCount = 0;
+    this.isSealed = false;
+    this.hasSlots = true;
+    this.#hash = ZERO_HASH as string as TransactionHash;
   }
 
   /** Only modules ask for it, so that of a row becomes a string at the first call. */

@@ -5,6 +5,7 @@ import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_pla
 import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
+import { hostingAccessOf } from "../modules/hosting_access.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
 import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
@@ -142,6 +143,7 @@ function servicesOf(
   });
   if (archive !== undefined) entries.push(["kernel", kernelAccessOf(archive, parts)]);
   if (knownOf(planned, state).recordsMovements === true) entries.push(["watching", watchAccessOf(state)]);
+  if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

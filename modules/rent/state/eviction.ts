@@ -36,10 +36,12 @@ export function createEvictable(kernel: KernelAccess, leases: Leases): (slot: nu
   // Few ids begin like a pinned one, and only those become text.
   const firstWords = new Set([...pinned].map((id) => idWords(id)[0]));
   const pinnedAssets = new Map<number, boolean>();
+  const isOwnerPinned = kernel.ownerPins();
   return (slot) => {
     if (leases.lapseDayOf(slot) > today || accounts.isIssuer(slot) || accounts.hasPending(slot)) return false;
     if (accounts.isWatched(slot)) return false;
     if (firstWords.has(table.word(slot, ACCOUNT.id)) && pinned.has(idText(table.words(slot), recordOffset(slot)))) return false;
+    if (isOwnerPinned?.(table.words(slot), recordOffset(slot) + ACCOUNT.id) === true) return false;
     const asset = accounts.assetOf(slot);
     if (!pinnedAssets.has(asset)) pinnedAssets.set(asset, kernel.isAssetPinned(asset));
     return pinnedAssets.get(asset) === false;

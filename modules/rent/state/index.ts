@@ -29,7 +29,7 @@ function create(context: RentContext): Handlers<typeof rent> {
   const leases = new Leases(kernel, block, parameters.rentPerDay);
   return {
     tenancy: leases,
-    work: { operation: PINS_WORK_MAX * SEGMENT_LEAVES_MAX },
+    work: { operation: PINS_WORK_MAX * SEGMENT_LEAVES_MAX, query: PINS_WORK_MAX * SLOTS_SCANNED_MAX },
     activate() {
       const clock = tables.clock.get({});
       if (clock?.dayMs === dayMs) return;

@@ -1,0 +1,137 @@
+/** VM8: the host calls of one run, on the ledger. Whoever starts the run opens its undo scope. */
+
+import { toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { FUEL_MAX, FUEL_PER_GAS, gasOfFuel, RUN_EVENTS_MAX } from "../../../types/programs/limits.ts";
+import { describeCode } from "../../../types/transactions/result_codes.ts";
+import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { programs } from "../api.ts";
+import { type Host, type Prepared, trap } from "../vm/index.ts";
+import type { Context, Instance } from "./context.ts";
+import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
+import type { Topics } from "./topics.ts";
+
+export interface HostTerms {
+  readonly program: AccountId;
+  readonly code: Prepared;
+  /** Undefined in a timer, where the program pays for itself. */
+  readonly caller: AccountId | undefined;
+  readonly depositMax: bigint;
+}
+
+export class LedgerHost implements Host {
+  /** What the run has taken for cells and the timer. */
+  deposit = 0n;
+  /** The run has ended because that would have passed the caller's limit. */
+  isDepositAbove = false;
+  #events = 0;
+  readonly #context: Context;
+  readonly #topics: Topics;
+  readonly #terms: HostTerms;
+
+  constructor(context: Context, topics: Topics, terms: HostTerms) {
+    this.#context = context;
+    this.#topics = topics;
+    this.#terms = terms;
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.#context.tables.cells.get(this.#cellKey(key))?.value;
+  }
+
+  put(key: Uint8Array, value: Uint8Array): void {
+    const { tables, parameters } = this.#context;
+    const cellKey = this.#cellKey(key);
+    const cell = tables.cells.get(cellKey);
+    if (cell === undefined) {
+      this.#collect(parameters.cellDeposit);
+      this.#edit(({ cells }) => ({ cells: cells + 1 }));
+    }
+    const { depositor = this.#terms.caller ?? this.#terms.program, deposit = parameters.cellDeposit } = cell ?? {};
+    tables.cells.put(cellKey, { depositor, deposit, value });
+  }
+
+  delete(key: Uint8Array): void {
+    const { tables, bank } = this.#context;
+    const cellKey = this.#cellKey(key);
+    const cell = tables.cells.get(cellKey);
+    if (cell === undefined) return;
+    tables.cells.delete(cellKey);
+    this.#edit(({ cells }) => ({ cells: cells - 1 }));
+    // As in L24, a depositor that has closed its account cannot keep a cell from being deleted.
+    if (bank.tryPay({ to: cell.depositor, amount: cell.deposit }) !== "ok") bank.tryPay({ to: FEE_ACCOUNT, amount: cell.deposit });
+  }
+
+  balance(asset: number): bigint {
+    return this.#context.bank.balanceOf({ account: this.#terms.program, asset });
+  }
+
+  transfer(to: Uint8Array, asset: number, amount: bigint): number {
+    return this.#context.hosting.runAs(this.#terms.program, transferSlotOf(toHex(to), asset, amount));
+  }
+
+  emit(data: Uint8Array): void {
+    if (++this.#events > RUN_EVENTS_MAX) trap(`a call emits at most ${RUN_EVENTS_MAX} events`);
+    this.#context.emit.emitted({ program: this.#terms.program, data });
+  }
+
+  query(kind: number, input: Uint8Array, charge: (fuel: number) => void): Uint8Array | undefined {
+    return this.#topics.answer(kind, { program: this.#terms.program, input, charge });
+  }
+
+  operate(kind: number, input: Uint8Array, charge: (fuel: number) => void): number {
+    const { hosting } = this.#context;
+    const slots = operatedSlotsOf(kind, input);
+    if (slots === undefined) return programs.errors.notOpened.code;
+    charge(FUEL_PER_GAS * hosting.gasOf(slots));
+    return hosting.runAs(this.#terms.program, slots);
+  }
+
+  /** VM9. */
+  setTimer(atMs: number, fuel: number): number {
+    const { tables, bank, block, hosting } = this.#context;
+    const { program, code } = this.#terms;
+    if (fuel !== 0 && !code.methods.includes("onTimer")) return programs.errors.noMethod.code;
+    if (fuel !== 0 && (fuel < code.fuelMin || fuel > FUEL_MAX)) return programs.errors.badFuel.code;
+    const price = BigInt(gasOfFuel(fuel)) * hosting.gasPrice();
+    // A keeper that has run dry should still finish its last turn.
+    if (this.#terms.caller === undefined && this.balance(bank.feeAsset) < price) return this.#context.codes.insufficientFunds;
+    this.#collect(price);
+    bank.pay({ to: FEE_ACCOUNT, amount: price });
+    // A time in the past would pass every timer that waits.
+    const timerMs = fuel === 0 ? 0 : Math.min(Math.max(atMs, block.timeMs + 1), Number.MAX_SAFE_INTEGER);
+    const before = this.#edit(() => ({ timerMs }));
+    tables.timers.delete({ atMs: before.timerMs, program });
+    if (fuel !== 0) tables.timers.put({ atMs: timerMs, program }, { fuel });
+    return 0;
+  }
+
+  #cellKey(key: Uint8Array): { readonly program: AccountId; readonly key: string } {
+    return { program: this.#terms.program, key: toHex(key) };
+  }
+
+  /** Changes the program's record, and returns it as it was. */
+  #edit(change: (instance: Instance) => Partial<Instance>): Instance {
+    const { instances } = this.#context.tables;
+    const { program } = this.#terms;
+    const before = instances.get({ program }) as Instance;
+    instances.put({ program }, { ...before, ...change(before) });
+    return before;
+  }
+
+  /** VM12: moves an amount of the fee asset to the module, from the caller or else from the program. */
+  #collect(amount: bigint): void {
+    const { bank, hosting } = this.#context;
+    const { program, caller, depositMax } = this.#terms;
+    if (amount === 0n) return;
+    if (caller === undefined) {
+      const code = hosting.runAs(program, transferSlotOf(bank.account, bank.feeAsset, amount));
+      if (code !== 0) trap(`the program cannot pay a deposit: ${describeCode(code)}`);
+      return;
+    }
+    this.deposit += amount;
+    this.isDepositAbove = this.deposit > depositMax;
+    if (this.isDepositAbove) trap("the deposits pass the caller's limit");
+    bank.take({ amount });
+  }
+}

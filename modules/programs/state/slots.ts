@@ -1,0 +1,45 @@
+/** The slots of the operations that programs run, and VM11: which those may be. */
+
+import { writeHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { margin } from "../../../types/margin/margin.ts";
+import { MARKET_OPERATION_KINDS as MARKET_KINDS } from "../../../types/markets/market_operation.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { t } from "../../../types/schema/index.ts";
+import { OPERATION_BYTES, OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
+
+const { deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger } = margin.operations;
+/** By 256 times the module's id plus the operation's number. */
+const LONG_OPERATIONS: ReadonlySet<number> = new Set(
+  [deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger].map(({ number }) => 256 * margin.id + number),
+);
+
+/** The markets' kinds behind `quote` are the venue's. */
+const isKindOpen = (kind: number): boolean =>
+  kind === OPERATION_KINDS.openAccount || (kind >= MARKET_KINDS.subaccountOpen && kind <= MARKET_KINDS.quote);
+
+/** What `operate` runs for these arguments. Undefined: programs may not. */
+export function operatedSlotsOf(kind: number, input: Uint8Array): Uint8Array | undefined {
+  if (kind === 0) return input.length === OPERATION_BYTES && isKindOpen(input[0] as number) ? input : undefined;
+  if (!LONG_OPERATIONS.has(kind)) return undefined;
+  return bytesOf(encodeLongOperation({ module: kind >>> 8, operation: kind & 0xff, payload: input }));
+}
+
+export const transferSlotOf = (account: AccountId, asset: number, amount: bigint): Uint8Array =>
+  bytesOf([{ kind: OPERATION_KINDS.transfer, flags: 0, index: 0, asset, account, amount, reference: 0 }]);
+
+export const openingSlotOf = (account: AccountId, asset: number): Uint8Array =>
+  bytesOf([{ kind: OPERATION_KINDS.openAccount, flags: 0, index: 0, asset, account, amount: 0n, reference: 0 }]);
+
+function bytesOf(operations: readonly Operation[]): Uint8Array {
+  const bytes = new Uint8Array(OPERATION_BYTES * operations.length);
+  for (const [slot, { kind, index, asset, account, amount }] of operations.entries()) {
+    const at = OPERATION_BYTES * slot;
+    bytes[at] = kind;
+    t.u16.encode(index, bytes, at + 2);
+    t.u32.encode(asset, bytes, at + 4);
+    writeHex(account, bytes, at + 8);
+    t.u128.encode(amount, bytes, at + 40);
+  }
+  return bytes;
+}
