@@ -115,8 +115,8 @@ async function beforeSending<T>(reading: Promise<T>): Promise<T> {
   }
 }
 
-async function amountOf(
-  { session, resolveAsset }: PaymentContext,
+export async function amountOf(
+  { session, resolveAsset }: Omit<PaymentContext, "transactions">,
   { amount, name }: { readonly amount: Payment["amount"]; readonly name: Payment["asset"] },
 ): Promise<{ readonly asset: number; readonly units: bigint; readonly text: string }> {
   if (typeof amount === "bigint") {

@@ -99,7 +99,9 @@ export const programs = defineModule({
         fuel: t.u32,
       },
     },
-    code: { input: { hash: t.hash }, output: { bytes: t.hex(limits.CODE_BYTES_MAX), methods: t.list(t.string, 64) } },
+    code: { input: { hash: t.hash }, output: { bytes: t.hex(limits.CODE_BYTES_MAX) } },
+    /** `description` is the output of the code's method `describe` (VM23), or empty. */
+    methods: { input: { hash: t.hash }, output: { methods: t.list(t.string, 64), description: t.string } },
     /** Why `install` would refuse what this account has uploaded; empty if it would not. */
     inspect: { input: { owner: t.account }, output: { refusal: t.string } },
     view: { input: { program: t.account, method, ...tried }, output: trial },

@@ -9,6 +9,7 @@ import { decodeDeployers } from "../../../types/programs/programs.ts";
 import { t } from "../../../types/schema/index.ts";
 import { describeCode } from "../../../types/transactions/result_codes.ts";
 import { programs } from "../api.ts";
+import { descriptionOf } from "../description.ts";
 import { checkStackRoom, prepare } from "../vm/index.ts";
 import { Buckets } from "./buckets.ts";
 import { Codes } from "./codes.ts";
@@ -139,7 +140,11 @@ function queriesOf(parts: Parts): Handlers<typeof programs>["queries"] {
     }),
     code({ hash }) {
       const stored = tables.codes.get({ hash });
-      return stored && { bytes: codes.bytesOf(stored), methods: codes.get(hash)?.methods ?? [] };
+      return stored && { bytes: codes.bytesOf(stored) };
+    },
+    methods({ hash }) {
+      const code = codes.get(hash);
+      return code && { methods: code.methods, description: descriptionOf(code) };
     },
     inspect({ owner }) {
       const upload = tables.uploads.get({ owner });
