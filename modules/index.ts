@@ -19,6 +19,7 @@ import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { programs } from "./programs/api.ts";
 import { rent } from "./rent/api.ts";
+import { rollups } from "./rollups/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
 import { statements } from "./statements/api.ts";
@@ -173,5 +174,10 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: programs,
     state: () => import("./programs/state/index.ts"),
+  },
+  {
+    api: rollups,
+    state: () => import("./rollups/state/index.ts"),
+    sim: () => import("./rollups/sim/index.ts"),
   },
 ];

@@ -101,6 +101,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./bridges_bench.ts")).benchBridges(),
   },
   {
+    name: "rollups",
+    about: "a rollup of 65,536 steps: its batches on the chain, their replay, and the refutation of a false claim",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./rollups_bench.ts")).benchRollups(),
+  },
+  {
     name: "reconcile",
     about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
     relativeTo: "hash64Us",

@@ -36,6 +36,8 @@ export interface FollowerContext {
   openLedger(...replacements: readonly ModuleState[]): Ledger;
   /** The names of the modules that the scenario uses. */
   readonly used: readonly string[];
+  /** The run's signature suite. */
+  readonly verifyEd25519: CheckedCluster["verifyEd25519"];
 }
 
 export interface Follower {

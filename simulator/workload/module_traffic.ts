@@ -3,7 +3,7 @@
 import type { Application } from "../../types/application.ts";
 import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
-import type { BlsSuite } from "../../types/suites.ts";
+import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -41,6 +41,7 @@ export interface TrafficContext {
 export interface SimulatedNodes {
   readonly genesis: ValidatorSet;
   readonly bls: BlsSuite;
+  readonly verifyEd25519: VerifyEd25519;
   /** By node. */
   readonly keys: readonly { readonly ed25519PublicKey: string; readonly blsSecretKey: Uint8Array }[];
   /** Undefined while the node is down. Only read it. */

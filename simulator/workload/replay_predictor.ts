@@ -51,7 +51,7 @@ export class ReplayPredictor implements Predictor {
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
     const used = modules.filter(({ state }) => state !== undefined && states.includes(state));
-    const context = { ledger: this.#ledger, openLedger, used: states.map(({ api }) => api.name) };
+    const context = { ledger: this.#ledger, openLedger, used: states.map(({ api }) => api.name), verifyEd25519: cluster.verifyEd25519 };
     this.#followers = used.flatMap((each) => each.createFollower?.(context) ?? []);
   }
 

@@ -47,6 +47,7 @@ export const TAGS = {
   blob: tag("sls/blob/1"),
   channelState: tag("sls/channel/1"),
   channelAccess: tag("sls/ch-access/1"),
+  rollupCall: tag("sls/rollup/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

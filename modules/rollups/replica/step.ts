@@ -1,0 +1,147 @@
+/** OR4: the step function. The sequencer and verifiers run it on the whole tree, and the chain on a witness. It is pure, and throws only
+ *  `IncompleteWitness` and failures of the host. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import * as keys from "../../../crypto/rollups/keys.ts";
+import { readTree, type Tree, writeTree } from "../../../crypto/rollups/tree.ts";
+import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { BatchData, InboxEntry, RollupExit, RollupScope } from "../../../types/rollups/entries.ts";
+import { callAt, callSigningBytes, decodeCall } from "../../../types/rollups/entries.ts";
+import { CALL_KEYS_MAX } from "../../../types/rollups/terms.ts";
+import type { VerifyEd25519 } from "../../../types/suites.ts";
+import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
+import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts";
+
+/** What is the same in all steps of a rollup. */
+export interface Machine extends RollupScope {
+  readonly program: Prepared;
+  readonly verifyEd25519: VerifyEd25519;
+}
+
+/** A signed call as its bytes, or an inbox entry. */
+export type Entry = Uint8Array | InboxEntry;
+
+export interface StepResult {
+  readonly tree: Tree;
+  /** The last three change nothing. `failed` uses the nonce and refunds the deposit. */
+  readonly outcome: "ok" | "failed" | "malformed" | "badSignature" | "badNonce";
+  /** Why the call has failed, for people. */
+  readonly message: string;
+  readonly output: Uint8Array;
+  readonly fuelUsed: number;
+  /** What the program has emitted. No root covers it. */
+  readonly emitted: readonly Uint8Array[];
+  /** What the step has appended to the outbox. */
+  readonly exits: readonly (RollupExit & { readonly entry: number })[];
+  /** The keys that it has read or written, which its witness needs. */
+  readonly touched: readonly Uint8Array[];
+}
+
+const NOTHING = new Uint8Array();
+
+/** A batch's inbox entries run before its calls. */
+export const entryAt = ({ inbox, calls }: BatchData, index: number): Entry => inbox[index] ?? callAt(calls, index - inbox.length);
+
+/** `timeMs` is that of the entry's batch. */
+export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number): StepResult {
+  const draft = new Draft(tree);
+  if (!(entry instanceof Uint8Array)) return execute(machine, draft, entry, timeMs);
+  const call = decodeCall(entry);
+  if (call === undefined) return draft.result("malformed");
+  if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, entry), call.signature)) return draft.result("badSignature");
+  const key = keys.nonceKey(call.sender);
+  if (keys.countIn(draft.read(key)) !== call.nonce) return draft.result("badNonce");
+  draft.write(key, keys.countBytes(call.nonce + 1));
+  return execute(machine, draft, { ...call, asset: 0, amount: 0n }, timeMs);
+}
+
+/** What a program reads as `self`. No ledger account has this id. */
+const selfOf = ({ chainId, rollup }: RollupScope): Uint8Array =>
+  sha256(concatBytes([asciiBytes("sealstone rollup"), fromHex(chainId), keys.countBytes(rollup)]));
+
+function execute(machine: Machine, draft: Draft, { sender, asset, amount, fuel, method, input }: InboxEntry, nowMs: number): StepResult {
+  const before = draft.tree;
+  if (amount > 0n) {
+    const key = keys.balanceKey(asset);
+    draft.write(key, keys.amountBytes(keys.amountIn(draft.read(key)) + amount));
+  }
+  const emitted: Uint8Array[] = [];
+  const parties = { caller: fromHex(sender), self: selfOf(machine) };
+  const payment = { asset: amount > 0n ? asset : 0, amount };
+  const result = run({ program: machine.program, method, input, fuel, ...parties, payment, nowMs, host: hostOf(draft, emitted) });
+  if (result.ok) return { ...draft.result("ok"), output: result.output, fuelUsed: result.fuelUsed, emitted };
+  draft.rollBack(before);
+  if (amount > 0n) draft.append({ to: sender, asset, amount }, (key) => key);
+  return { ...draft.result("failed"), message: result.message, fuelUsed: result.fuelUsed };
+}
+
+function hostOf(draft: Draft, emitted: Uint8Array[]): Host {
+  const own = new Set<string>();
+  /** OR5: the call fails before it touches one key too many. */
+  const counted = (key: Uint8Array): Uint8Array => {
+    if (own.add(toHex(key)).size > CALL_KEYS_MAX) trap(`a call in a rollup touches at most ${CALL_KEYS_MAX} keys`);
+    return key;
+  };
+  const unavailable = (): never => trap("a rollup has no query, operate or timers");
+  return {
+    get: (name) => draft.read(counted(keys.cellKey(name))),
+    put: (name, value) => draft.write(counted(keys.cellKey(name)), value),
+    delete(name) {
+      const key = counted(keys.cellKey(name));
+      if (draft.read(key).some((byte) => byte !== 0)) draft.write(key, NOTHING);
+    },
+    balance: (asset) => keys.amountIn(draft.read(counted(keys.balanceKey(asset)))),
+    transfer(to, asset, amount) {
+      const key = counted(keys.balanceKey(asset));
+      const balance = keys.amountIn(draft.read(key));
+      if (balance < amount) return OPERATION_CODES.insufficientFunds;
+      draft.write(key, keys.amountBytes(balance - amount));
+      draft.append({ to: toHex<AccountId>(to), asset, amount }, counted);
+      return 0;
+    },
+    emit: (data) => void emitted.push(data),
+    query: unavailable,
+    operate: unavailable,
+    setTimer: unavailable,
+  };
+}
+
+/** The tree during a step. */
+class Draft {
+  tree: Tree;
+  #exits: (RollupExit & { readonly entry: number })[] = [];
+  readonly #touched: Uint8Array[] = [];
+
+  constructor(tree: Tree) {
+    this.tree = tree;
+  }
+
+  read(key: Uint8Array): Uint8Array {
+    this.#touched.push(key);
+    return readTree(this.tree, key);
+  }
+
+  write(key: Uint8Array, value: Uint8Array): void {
+    this.#touched.push(key);
+    this.tree = writeTree(this.tree, key, value);
+  }
+
+  /** `admit` sees each key before it is touched. */
+  append(exit: RollupExit, admit: (key: Uint8Array) => Uint8Array): void {
+    const entry = keys.countIn(this.read(admit(keys.OUTBOX_COUNT_KEY)));
+    this.write(admit(keys.outboxKey(entry)), keys.exitBytes(exit));
+    this.write(keys.OUTBOX_COUNT_KEY, keys.countBytes(entry + 1));
+    this.#exits.push({ ...exit, entry });
+  }
+
+  /** The keys stay touched: the chain has to run a call to learn that it fails. */
+  rollBack(tree: Tree): void {
+    this.tree = tree;
+    this.#exits = [];
+  }
+
+  result(outcome: StepResult["outcome"]): StepResult {
+    return { tree: this.tree, outcome, message: "", output: NOTHING, fuelUsed: 0, emitted: [], exits: this.#exits, touched: this.#touched };
+  }
+}

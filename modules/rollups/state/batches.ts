@@ -1,0 +1,128 @@
+/** OR1 creating a rollup, OR2 batches, and OR3 the inbox. */
+
+import { callsRootOf } from "../../../crypto/rollups/calls_root.ts";
+import { ZERO_HASH } from "../../../types/ids.ts";
+import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../../../types/rollups/entries.ts";
+import type { RollupRecord } from "../../../types/rollups/rollups.ts";
+import { BATCH_ENTRIES_MAX, CALL_BYTES, FUEL_BURST_MS, FUEL_PER_SECOND_MIN, inboxFeeOf, stakeOf } from "../../../types/rollups/terms.ts";
+import { type Context, type Input, nowOf, takeFee } from "./context.ts";
+
+const NOTHING_YET = {
+  batches: 0,
+  steps: 0,
+  timeMs: 0,
+  queued: 0,
+  queuedFuel: 0n,
+  taken: 0,
+  takenFuel: 0n,
+  finalBatches: 0,
+  finalSteps: 0,
+  finalRoot: ZERO_HASH,
+  freedBatches: 0,
+  freedInbox: 0,
+  claimed: 0,
+  confirmed: 0,
+  refuted: 0,
+  forced: 0,
+  exits: 0,
+};
+
+const burstOf = (fuelPerSecond: number): number => (fuelPerSecond * FUEL_BURST_MS) / 1_000;
+
+/** OR2: what the rollup's bucket holds at this dispute time. */
+export function fuelAt({ fuel, fuelMs, fuelPerSecond }: RollupRecord, nowMs: number): number {
+  const gained = Math.floor((Math.min(nowMs - fuelMs, FUEL_BURST_MS) * fuelPerSecond) / 1_000);
+  return Math.min(fuel + gained, burstOf(fuelPerSecond));
+}
+
+/** OR3. Entries fall due in their order. */
+export const isOverdue = (context: Context, rollup: number, entry: number): boolean =>
+  nowOf(context) >= (context.tables.inbox.get({ rollup, entry })?.dueMs ?? Number.POSITIVE_INFINITY);
+
+export function create(context: Context, { fuel, input, ...terms }: Input<"create">) {
+  const { tables, parameters, block, emit } = context;
+  if (!context.programs.hasCode(terms.code)) return "codeNotFound";
+  if (terms.bond < parameters.bondMin || stakeOf(terms.bond) < 2n) return "badTerms";
+  if (terms.periodMs < Math.max(1, parameters.periodMsMin) || terms.forceMs < 1) return "badTerms";
+  if (terms.fuelPerSecond < FUEL_PER_SECOND_MIN) return "badTerms";
+  if (!isCallFuel(fuel)) return "badFuel";
+  takeFee(context, parameters.recordFee);
+  const [rollup, sender] = [tables.rollups.count + 1, context.sender.id];
+  emit.created({ ...terms, rollup, creator: sender });
+  const empty = { ...terms, ...NOTHING_YET, chainId: context.chainId, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
+  const record = enqueue(context, rollup, empty, { sender, asset: 0, amount: 0n, fuel, method: "init", input });
+  return append(
+    context,
+    record,
+    { rollup, batch: 0, timeMs: block.timeMs, inbox: 1, calls: new Uint8Array() },
+    { fuel: 0, isForced: false },
+  );
+}
+
+export function send(context: Context, { rollup, ...call }: Input<"send">) {
+  const { tables, bank } = context;
+  const record = tables.rollups.get({ rollup });
+  if (record === undefined) return "rollupNotFound";
+  if (!isCallFuel(call.fuel)) return "badFuel";
+  if (!isCallable(call.method)) return "badMethod";
+  const { asset, amount } = call;
+  if (amount > 0n) {
+    bank.take({ asset, amount });
+    const { held, deposited, exited } = tables.escrows.get({ rollup, asset }) ?? { held: 0n, deposited: 0n, exited: 0n };
+    tables.escrows.put({ rollup, asset }, { held: held + amount, deposited: BigInt.asUintN(128, deposited + amount), exited });
+  }
+  tables.rollups.put({ rollup }, enqueue(context, rollup, record, { ...call, sender: context.sender.id }));
+  return "ok";
+}
+
+export function post(context: Context, input: Input<"batch">) {
+  const { tables, block } = context;
+  const { rollup, inbox, calls, timeMs } = input;
+  const record = tables.rollups.get({ rollup });
+  if (record === undefined) return "rollupNotFound";
+  if (input.batch !== record.batches) return "wrongBatch";
+  const count = calls.length / CALL_BYTES;
+  if (!Number.isInteger(count) || count + inbox === 0) return "badBatch";
+  if (inbox > BATCH_ENTRIES_MAX || record.taken + inbox > record.queued) return "badBatch";
+  const isForced = context.sender.id !== record.sequencer;
+  if (isForced && (count > 0 || !isOverdue(context, rollup, record.taken))) return "notSequencer";
+  if (count > 0 && isOverdue(context, rollup, record.taken + inbox)) return "inboxOverdue";
+  if (timeMs < record.timeMs || timeMs > block.timeMs || timeMs < block.timeMs - record.forceMs) return "badTime";
+  const fuels = Array.from({ length: count }, (_, index) => declaredFuelOf(callAt(calls, index)));
+  if (!fuels.every(isCallFuel)) return "badFuel";
+  return append(context, record, input, { fuel: fuels.reduce((sum, fuel) => sum + fuel, 0), isForced });
+}
+
+/** Returns the rollup's next record. */
+function enqueue(context: Context, rollup: number, record: RollupRecord, call: InboxEntry): RollupRecord {
+  const { tables, parameters, emit } = context;
+  // No account can pay a fee that its amount cannot hold.
+  const fee = inboxFeeOf(call.fuel, parameters);
+  takeFee(context, fee < 2n ** 128n ? fee : 2n ** 128n - 1n);
+  const [entry, dueMs, queuedFuel] = [record.queued, nowOf(context) + record.forceMs, record.queuedFuel + BigInt(call.fuel)];
+  tables.inbox.put({ rollup, entry }, { ...call, dueMs, queuedFuel });
+  emit.queued({ ...call, rollup, entry, dueMs });
+  return { ...record, queued: entry + 1, queuedFuel };
+}
+
+/** `fuel` is that of the signed calls. */
+function append(
+  context: Context,
+  record: RollupRecord,
+  input: Input<"batch">,
+  posted: { readonly fuel: number; readonly isForced: boolean },
+) {
+  const { tables, emit } = context;
+  const { rollup, inbox, calls, timeMs } = input;
+  const [taken, nowMs, count] = [record.taken + inbox, nowOf(context), calls.length / CALL_BYTES];
+  const takenFuel = tables.inbox.get({ rollup, entry: taken - 1 })?.queuedFuel ?? record.takenFuel;
+  const fuel = fuelAt(record, nowMs) - posted.fuel - Number(takenFuel - record.takenFuel);
+  if (fuel < 0) return "rateExceeded";
+  takeFee(context, context.parameters.recordFee);
+  const batch = { firstStep: record.steps, firstInbox: record.taken, inbox, calls: count, timeMs, callsRoot: callsRootOf(calls) };
+  tables.batches.put({ rollup, batch: record.batches }, batch);
+  const counts = { batches: record.batches + 1, steps: record.steps + inbox + count, forced: record.forced + Number(posted.isForced) };
+  tables.rollups.put({ rollup }, { ...record, ...counts, timeMs, taken, takenFuel, fuel, fuelMs: nowMs });
+  emit.batched({ ...batch, rollup, batch: record.batches, isForced: posted.isForced }, calls);
+  return "ok";
+}

@@ -1,0 +1,52 @@
+/** Connects the rollups module to the kernel (SPEC.md). */
+
+import { decoded, implement, type Urgency } from "../../../ledger/modules/interface.ts";
+import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
+import type { DisputeKey } from "../../../types/rollups/rollups.ts";
+import { stakeOf } from "../../../types/rollups/terms.ts";
+import { rollups } from "../api.ts";
+import { create, post, send } from "./batches.ts";
+import { claim, confirm, freeRecords } from "./claims.ts";
+import { type Context, collect, type Input } from "./context.ts";
+import { bisect, choose, dispute, findDisputable, findDue, findProvable, prove, settle } from "./disputes.ts";
+import { exit } from "./exits.ts";
+import { createQueries } from "./queries.ts";
+
+export const state = implement(rollups, (context: Context) => ({
+  operations: {
+    create: decoded(context, "create", (input) => create(context, input)),
+    batch: decoded(context, "batch", (input) => post(context, input)),
+    send: decoded(context, "send", (input) => send(context, input)),
+    claim: decoded(context, "claim", (input) => claim(context, input)),
+    confirm: decoded(context, "confirm", (input) => confirm(context, input)),
+    dispute: decoded(context, "dispute", (input) => dispute(context, input)),
+    bisect: decoded(context, "bisect", (input) => bisect(context, input)),
+    choose: decoded(context, "choose", (input) => choose(context, input)),
+    prove: decoded(context, "prove", (input) => prove(context, input)),
+    settle: decoded(context, "settle", (input) => settle(context, input)),
+    exit: decoded(context, "exit", (input) => exit(context, input)),
+    collect: decoded(context, "collect", () => collect(context)),
+  },
+  // OR8: by MK28 an operation with this hook stands alone, so no later failure can take the one attempt back.
+  verify: { prove: () => true },
+  urgent: {
+    dispute(words, at) {
+      const found = findDisputable(context, inputOf("dispute", words, at));
+      const canPay = typeof found !== "string" && context.bank.balanceOf({ account: context.sender.id }) >= stakeOf(found.record.bond);
+      return canPay ? urgencyOf(found) : undefined;
+    },
+    bisect: (words, at) => urgencyOf(findDue(context, "bisect", inputOf("bisect", words, at))),
+    choose: (words, at) => urgencyOf(findDue(context, "choose", { ...inputOf("choose", words, at), challenger: context.sender.id })),
+    prove: (words, at) => urgencyOf(findProvable(context, inputOf("prove", words, at))),
+  },
+  queries: createQueries(context),
+  beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
+  endBlock: () => freeRecords(context),
+}));
+
+const inputOf = <Name extends "dispute" | "bisect" | "choose" | "prove">(name: Name, words: Uint32Array, at: number): Input<Name> =>
+  rollups.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<Name>;
+
+/** OR13: the key is the dispute, each of which costs a stake. */
+const urgencyOf = (found: string | { readonly key: DisputeKey }): Urgency | undefined =>
+  typeof found === "string" ? undefined : { key: `${found.key.rollup} ${found.key.claim} ${found.key.challenger}` };
