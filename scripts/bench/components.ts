@@ -125,6 +125,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./shards_bench.ts")).benchShards(),
   },
   {
+    name: "vm",
+    about: "programs: metered against plain code, hostile loops, and compile bombs",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./vm_bench.ts")).benchVm(),
+  },
+  {
     name: "sealing",
     about: "threshold sealing: seal, check, share, combine, open, prove, deal",
     relativeTo: "ed25519VerifyUs",

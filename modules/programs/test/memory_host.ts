@@ -1,20 +1,14 @@
 /** A program with cells and money in maps, for tests of the VM and the examples without a ledger. */
 
 import { fromHex, toHex } from "../../../types/bytes.ts";
-import { assemble } from "../vm/assembler.ts";
-import { prepare, run, trap } from "../vm/index.ts";
+import { mustPrepare } from "../sim/hostile.ts";
+import { run, trap } from "../vm/index.ts";
 
 export const accountOf = (byte: number): string => toHex(new Uint8Array(32).fill(byte));
 
-export function prepared(code) {
-  const result = prepare(typeof code === "string" ? assemble(code) : code);
-  if (!result.ok) throw new Error(result.reason);
-  return result.program;
-}
-
-/** `state` is rolled back when a call fails. `overrides` replace methods of the host. */
+/** Takes text, bytes or a prepared program. `state` is rolled back when a call fails. `overrides` replace methods of the host. */
 export function openProgram(code, overrides = {}) {
-  const program = prepared(code);
+  const program = code.methods === undefined ? mustPrepare(code) : code;
   const world = { program, nowMs: 1_000, state: { cells: new Map(), held: new Map(), paid: [], events: [], timer: undefined }, call };
   const heldOf = (asset) => world.state.held.get(asset) ?? 0n;
   const host = {

@@ -144,8 +144,8 @@ t.test("VM3: endless code runs out of fuel, and no host call works on credit", a
 
 t.test("VM4: recursion traps at its weight, and every way out of a function frees its frame", async (t) => {
   const dive = `func dive param i32; local.get 0; if; local.get 0; ${push(1)}; i32.sub; call dive; end; end_func`;
-  // The method weighs 32 + 3, and each level 32 + 1 + 8.
-  const levels = Math.floor((32_768 - 35) / 41);
+  // The method has 3 instructions in 7 bytes, and a call. Each level has a parameter, 8 instructions in 14 bytes, a call and an `if`.
+  const levels = Math.floor((32_768 - (32 + 3 + 7 + 8)) / (32 + 1 + 8 + 14 + 2 * 8));
   t.equal(openProgram(`${dive}; ${method(call("dive", levels - 1))}`).call("go").ok, true);
   t.equal(openProgram(`${dive}; ${method(call("dive", levels))}`).call("go").reason, "stack");
   t.equal(openProgram(`table 0 go; ${method(`${push(0)}; call_indirect`)}`).call("go").reason, "stack");

@@ -41,6 +41,7 @@ export interface Signatures extends Rules {
   readonly functionTypes: readonly FunctionType[];
 }
 
+const REFERENCE_TYPES = [0x6f, 0x70];
 const NO_FLOATS = "programs cannot use floating-point numbers: use integers in fixed point";
 
 export function checkLimit({ isLifted }: Rules, count: number, limit: number, what: string): void {
@@ -50,7 +51,7 @@ export function checkLimit({ isLifted }: Rules, count: number, limit: number, wh
 export function checkValueType({ isLifted }: Rules, type: number): number {
   if (type === VALUE_TYPE.i32 || type === VALUE_TYPE.i64) return type;
   if (type === VALUE_TYPE.f32 || type === VALUE_TYPE.f64) return isLifted ? type : refuse(NO_FLOATS);
-  return refuse("values must be i32 or i64");
+  return isLifted && REFERENCE_TYPES.includes(type) ? type : refuse("values must be i32 or i64");
 }
 
 export function readFunction(reader: Reader, type: FunctionType, module: Signatures): FunctionBody {
@@ -89,7 +90,11 @@ function readImmediate(reader: Reader, { immediate }: Opcode, rules: Rules): num
       reader.unsigned();
       return targets.length + 1;
     }
-    case "indirect":
+    case "indirect": {
+      const type = reader.unsigned();
+      // Linkers pad the index of the table.
+      return reader.unsigned() === 0 || rules.isLifted ? type : refuse("programs have one table");
+    }
     case "segment": {
       const index = reader.unsigned();
       return index + readZero(reader);
@@ -105,6 +110,8 @@ function readImmediate(reader: Reader, { immediate }: Opcode, rules: Rules): num
     case "integer":
       reader.signed();
       return 0;
+    case "types":
+      return reader.sized().length;
     case "f32":
       return reader.take(4).length;
     case "f64":
@@ -113,7 +120,7 @@ function readImmediate(reader: Reader, { immediate }: Opcode, rules: Rules): num
 }
 
 /** Exactly one byte, as in WebAssembly 1.0. */
-const readZero = (reader: Reader): 0 => (reader.byte() === 0 ? 0 : refuse("programs have one memory and one table"));
+const readZero = (reader: Reader): 0 => (reader.byte() === 0 ? 0 : refuse("programs have one memory"));
 
 function readBlockType(reader: Reader, rules: Rules): number {
   const first = reader.byte();

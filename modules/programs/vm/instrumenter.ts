@@ -1,4 +1,4 @@
-/** VM3, VM4: rewrites a module so that it counts its own fuel and stack. The counters are two globals, and two locals of each function,
+/** VM3, VM4: rewrites a module so that it counts its own fuel and stack. The counters are two globals, and three locals of each function,
  *  behind all that the valid original can name (VM1). No index of the original changes. */
 
 import { asciiBytes } from "../../../types/bytes.ts";
@@ -18,7 +18,7 @@ import {
   writeModule,
 } from "./binary.ts";
 import type { FunctionBody, Instruction } from "./function_reader.ts";
-import { ENTRY_FUEL, FRAME_WEIGHT, VM_LIMITS } from "./limits.ts";
+import { ENTRY_FUEL, FRAME_WEIGHT, INLINING_WEIGHT_MAX, VM_LIMITS } from "./limits.ts";
 import type { ParsedModule } from "./module_reader.ts";
 import { isBulk, OP } from "./opcodes.ts";
 
@@ -52,59 +52,59 @@ export function instrument(module: ParsedModule): Uint8Array {
  *  global around calls and when it returns. */
 function piecesFor(body: FunctionBody, { globalCount }: ParsedModule) {
   const [fuelGlobal, stackGlobal] = [unsigned(globalCount), unsigned(globalCount + 1)];
-  const [fuel, length] = [unsigned(body.localCount), unsigned(body.localCount + 1)];
+  const [fuel, length, stack] = [unsigned(body.localCount), unsigned(body.localCount + 1), unsigned(body.localCount + 2)];
   const constant = (value: number): number[] => [OP.i32Const, ...signed(value)];
-  // The global tells the runner which limit was reached.
-  const trapIf = (global: number[], value: number): number[] => [
-    OP.if,
-    EMPTY_BLOCK,
-    ...constant(value),
-    OP.globalSet,
-    ...global,
-    OP.unreachable,
-    OP.end,
-  ];
-  const weight = FRAME_WEIGHT + body.localCount + body.instructions.length;
+  const calls = body.instructions.filter(({ opcode }) => isCall(opcode.code)).length;
+  const forInlining = calls === 0 ? 0 : Math.min(INLINING_WEIGHT_MAX, body.bytes.length + 8 * (calls + body.branchPoints));
+  const weight = FRAME_WEIGHT + body.localCount + body.instructions.length + forInlining;
   // Only a callee reads the weight of the stack.
-  const isCaller = body.instructions.some(({ opcode }) => isCall(opcode.code));
-  const moveStack = (by: number): number[] =>
-    isCaller ? [OP.globalGet, ...stackGlobal, ...constant(by), OP.i32Add, OP.globalSet, ...stackGlobal] : [];
-  const testFuel = [OP.localGet, ...fuel, ...constant(0), OP.i32LtS, ...trapIf(fuelGlobal, -1)];
+  const ifCaller = (code: number[]): number[] => (calls > 0 ? code : []);
+  const load = [OP.globalGet, ...fuelGlobal, OP.localSet, ...fuel];
+  const store = [OP.localGet, ...fuel, OP.globalSet, ...fuelGlobal];
   const testStack = [
     OP.globalGet,
     ...stackGlobal,
+    OP.localTee,
+    ...stack,
     ...constant(VM_LIMITS.stackWeight - weight),
     OP.i32GtS,
-    ...trapIf(stackGlobal, VM_LIMITS.stackWeight + 1),
+    OP.brIf,
+    0,
   ];
-  const load = [OP.globalGet, ...fuelGlobal, OP.localSet, ...fuel];
-  const store = [OP.localGet, ...fuel, OP.globalSet, ...fuelGlobal];
-  const eighth = [OP.localGet, ...length, ...constant(3), OP.i32ShrU];
+  const subtract = (amount: number[]): number[] => [OP.localGet, ...fuel, ...amount, OP.i32Sub];
+  const keepAndTest = (depth: number): number[] => [OP.localTee, ...fuel, ...constant(0), OP.i32LtS, OP.brIf, ...unsigned(depth + 1)];
   return {
     load,
     store,
-    testFuel,
-    enter: [...testStack, ...moveStack(weight), ...load],
-    leave: [...store, ...moveStack(-weight)],
-    charge: (cost: number): number[] => (cost === 0 ? [] : [OP.localGet, ...fuel, ...constant(cost), OP.i32Sub, OP.localSet, ...fuel]),
-    chargeLength: [OP.localTee, ...length, OP.localGet, ...fuel, ...eighth, OP.i32Sub, OP.localSet, ...fuel, ...testFuel],
+    enter: [...load, ...testStack, ...ifCaller([OP.localGet, ...stack, ...constant(weight), OP.i32Add, OP.globalSet, ...stackGlobal])],
+    leave: [...store, ...ifCaller([OP.localGet, ...stack, OP.globalSet, ...stackGlobal]), OP.return],
+    // The globals tell the runner which limit was reached: the stack's, unless the fuel is below 0.
+    trap: [...store, ...constant(VM_LIMITS.stackWeight + 1), OP.globalSet, ...stackGlobal, OP.unreachable],
+    charge: (cost: number): number[] => (cost === 0 ? [] : [...subtract(constant(cost)), OP.localSet, ...fuel]),
+    /** `depth` counts the original's blocks around this place. */
+    chargeAndTest: (cost: number, depth: number): number[] => [...subtract(constant(cost)), ...keepAndTest(depth)],
+    chargeLength: (depth: number): number[] => [
+      OP.localTee,
+      ...length,
+      ...subtract([OP.localGet, ...length, ...constant(3), OP.i32ShrU]),
+      ...keepAndTest(depth),
+    ],
   };
 }
 
-/** The body goes into a block, so that every way out of the function passes the code behind that block. */
+/** The body goes into two blocks. Every return leaves the inner one, and reaching a limit leaves the outer one. */
 function instrumentFunction(body: FunctionBody, blockType: readonly number[], module: ParsedModule): number[] {
   const pieces = piecesFor(body, module);
-  const locals = [...body.locals, { count: 2, type: VALUE_TYPE.i32 }].filter(({ count }) => count > 0);
+  const locals = [...body.locals, { count: 3, type: VALUE_TYPE.i32 }].filter(({ count }) => count > 0);
   const code = [...unsigned(locals.length), ...locals.flatMap(({ count, type }) => [...unsigned(count), type])];
-  code.push(...pieces.enter, OP.block, ...blockType);
+  code.push(OP.block, EMPTY_BLOCK, ...pieces.enter, OP.block, ...blockType);
   let depth = 0;
   for (const { instructions, fuel, isTested } of basicBlocksOf(body)) {
-    code.push(...pieces.charge(fuel));
-    if (isTested) code.push(...pieces.testFuel);
+    code.push(...(isTested ? pieces.chargeAndTest(fuel, depth) : pieces.charge(fuel)));
     for (const { opcode, from, to } of instructions) {
       if (opcode.immediate === "block") depth++;
       if (opcode.code === OP.end) depth--;
-      if (isBulk(opcode.code)) code.push(...pieces.chargeLength);
+      if (isBulk(opcode.code)) code.push(...pieces.chargeLength(depth));
       if (isCall(opcode.code)) code.push(...pieces.store);
       if (opcode.code === OP.return) code.push(OP.br, ...unsigned(depth));
       else if (opcode.code === OP.memoryGrow && !module.isLifted) code.push(OP.drop, OP.i32Const, ...signed(-1));
@@ -112,7 +112,7 @@ function instrumentFunction(body: FunctionBody, blockType: readonly number[], mo
       if (isCall(opcode.code)) code.push(...pieces.load);
     }
   }
-  code.push(...pieces.leave, OP.end);
+  code.push(...pieces.leave, OP.end, ...pieces.trap, OP.end);
   return code;
 }
 

@@ -35,5 +35,7 @@ export const CELL_VALUE_BYTES = 64;
 export const ENTRY_FUEL = 10;
 /** VM4: the weight of a frame, besides 1 for each local, argument and instruction. */
 export const FRAME_WEIGHT = 32;
+/** VM4: the most that a frame weighs for the callees that an engine may inline into it. */
+export const INLINING_WEIGHT_MAX = 512;
 /** VM5: the fuel for an instance, besides 1 for each byte of code. */
 export const INSTANCE_FUEL = 20_000;

@@ -65,7 +65,9 @@ export function readModule(code: Uint8Array, rules: Rules): ParsedModule {
   const typeAt = (reader: Reader): FunctionType => types[reader.unsigned()] ?? refuse("a function names no type");
   const imports = readEntries(sections, SECTION.import, (reader) => readImport(reader, typeAt, rules));
   checkLimit(rules, imports.length, VM_LIMITS.imports, "imports");
-  if (imports.filter(({ kind }) => kind === EXTERNAL.memory).length > 1) refuse("programs have one memory");
+  const countOf = (external: number, id: number): number =>
+    imports.filter(({ kind }) => kind === external).length + new Reader(sections.get(id) ?? Uint8Array.of(0)).unsigned();
+  if (countOf(EXTERNAL.memory, SECTION.memory) > 1) refuse("programs have one memory");
   const ownTypes = readEntries(sections, SECTION.function, typeAt);
   const functionTypes = [...imports.flatMap(({ type }) => type ?? []), ...ownTypes];
   checkLimit(rules, functionTypes.length, VM_LIMITS.functions, "functions");
@@ -75,13 +77,12 @@ export function readModule(code: Uint8Array, rules: Rules): ParsedModule {
   );
   const branchPoints = bodies.reduce((sum, body) => sum + body.branchPoints, 0);
   checkLimit(rules, branchPoints, VM_LIMITS.branchPoints, "branch points");
-  const ownGlobals = sections.get(SECTION.global);
   return {
     ...signatures,
     ...(rules.isLifted ? { exports: [], globals: [], elements: [], data: [] } : readDefinitions(sections, signatures)),
     sections,
     importedFunctions: imports.filter(({ kind }) => kind === EXTERNAL.function).map(({ name }) => name),
-    globalCount: imports.filter(({ kind }) => kind === EXTERNAL.global).length + (ownGlobals ? new Reader(ownGlobals).unsigned() : 0),
+    globalCount: countOf(EXTERNAL.global, SECTION.global),
     bodies,
   };
 }

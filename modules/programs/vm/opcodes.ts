@@ -13,7 +13,8 @@ export type Immediate =
   | "integer"
   | "f32"
   | "f64"
-  | "segment";
+  | "segment"
+  | "types";
 
 export interface Opcode {
   /** One byte, or 0xfc00 and the number that follows the prefix 0xfc. */
@@ -118,6 +119,7 @@ const floats = (count: number): string => Array.from({ length: count }, () => "f
 
 /** No limit counts the operands of these, so their growth is left at 0. */
 const LIFTED_ROWS: readonly Row[] = [
+  [0x1c, "select_typed", "types", 1, 0],
   [0x2a, floats(2), "access", 6, 0],
   [0x38, floats(2), "access", 6, 0],
   [0x43, floats(1), "f32", 1, 0],
@@ -126,6 +128,8 @@ const LIFTED_ROWS: readonly Row[] = [
   [0x8b, floats(28), "none", 1, 0],
   [0xa8, floats(4), "none", 1, 0],
   [0xae, floats(18), "none", 1, 0],
+  [0xd0, "ref.null", "index", 1, 0],
+  [0xd1, "ref.is_null", "none", 1, 0],
   [0xfc00, floats(8), "none", 1, 0],
   [0xfc08, "memory.init", "segment", 40, 0],
   [0xfc09, "data.drop", "index", 1, 0],

@@ -6,18 +6,22 @@ import { assemble } from "./assembler.ts";
 import { type Counter, engine } from "./engine.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "./instrumenter.ts";
 import { VM_LIMITS } from "./limits.ts";
-import { prepare } from "./prepare.ts";
+import { type Prepared, prepare } from "./prepare.ts";
 
 /** What the node's own frames and another compiler tier may need is covered by asking for twice the limit. */
 const ROOM_FACTOR = 2;
 
-/** Whether a program could use so many times its limit of stack from here. The probe's frames hold nothing but 64-bit locals, which take
- *  the most bytes for their weight. */
-export function hasStackRoom(factor: number): boolean {
+/** Its frames hold nothing but 64-bit locals, which take the most bytes for their weight in code that is not optimised. */
+function prepareProbe(): Prepared {
   const prepared = prepare(assemble(`func dive export local ${"i64 ".repeat(VM_LIMITS.locals)}; call dive; end_func`));
   assert(prepared.ok, "the probe is a valid program");
-  const { exports } = new engine.Instance(prepared.program.module, { [IMPORT_MODULE]: {} });
-  (exports[FUEL_EXPORT] as Counter).value = VM_LIMITS.fuel;
+  return prepared.program;
+}
+
+/** Whether the endless recursion `dive` of a program without imports can use so many times its limit of stack from here. */
+export function hasStackRoom(factor: number, probe = prepareProbe()): boolean {
+  const { exports } = new engine.Instance(probe.module, { [IMPORT_MODULE]: {} });
+  (exports[FUEL_EXPORT] as Counter).value = 2 ** 30;
   const stack = exports[STACK_EXPORT] as Counter;
   stack.value = Math.floor((1 - factor) * VM_LIMITS.stackWeight);
   try {
