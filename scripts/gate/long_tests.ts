@@ -87,6 +87,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/namespaces/test/cluster.test.ts",
   "modules/namespaces/test/follow.test.ts",
   "modules/blobs/test/users.test.ts",
+  "modules/rollups/test/cluster.test.ts",
   "modules/bridges/test/users.test.ts",
   "modules/settlement/test/cluster.test.ts",
   "modules/settlement/test/crash.test.ts",

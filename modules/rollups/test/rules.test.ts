@@ -311,3 +311,28 @@ t.test("OR11: a party that has closed its account cannot keep a claim open, and 
   t.same([world.do("claimant", "collect"), world.do("claimant", "collect")], ["ok", "nothingOwed"]);
   t.equal(chain.balanceOf("claimant"), TERMS.bond);
 });
+
+t.test("OR10: a backlog of records is freed over several blocks, and queries page through many claims", async (t) => {
+  const world = new World();
+  const { chain } = world;
+  const repeated = (count, name, input) => Array.from({ length: count }, () => slotsOf(rollups, name, { rollup: 1, ...input })).flat();
+  for (let batch = 0; batch < 11; batch++) {
+    chain.send("alice", repeated(192, "send", { asset: 0, amount: 0n, fuel: FUEL, method: "missing", input: NOTHING }));
+    world.wait(5_000);
+    world.post();
+  }
+  world.finalize();
+  t.same([world.view.freedBatches, chain.tables.inbox.count > 0], [12, true]);
+  chain.advance(1);
+  t.same([world.view.freedInbox, chain.tables.inbox.count], [2_113, 0]);
+
+  world.post({ calls: world.calls(USER, 1) });
+  chain.send("liar", repeated(300, "claim", { batches: 13, root: ANY_ROOT }));
+  const { claims, hasMore } = world.view;
+  const rest = chain.queries.claimsOf({ rollup: 1, claim: claims.at(-1).claim + 1 }).claims;
+  t.same([hasMore, claims.length, rest.length], [true, 256, 44]);
+  world.must("verifier", "dispute", { claim: 301, step: 2_114, root: world.replica.rootAt(2_114) });
+  t.match(chain.queries.disputesOf({ rollup: 1, claim: 301, challenger: chain.account("verifier") }).disputes, [{ turn: "prove" }]);
+  t.match(chain.queries.status({}), { rollups: 1, staked: 300n * 1_600n + 100n });
+  t.match(chain.queries.list({ from: 0 }).rollups, [{ rollup: 1, chainId: chain.ledger.chainId, claimed: 301 }]);
+});
