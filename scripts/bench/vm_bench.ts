@@ -4,7 +4,7 @@
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { exampleCode } from "../../modules/programs/examples/index.ts";
-import { BOMBS, ENDLESS, inliningRecursion, mustPrepare, mutantOf, unmetered } from "../../modules/programs/sim/hostile.ts";
+import { BOMBS, ENDLESS, inliningRecursion, mustPrepare, mutantOf, unmetered, WIDE } from "../../modules/programs/sim/hostile.ts";
 import { assemble } from "../../modules/programs/vm/assembler.ts";
 import { type Host, type Outcome, type Prepared, prepare, run, VM_LIMITS } from "../../modules/programs/vm/index.ts";
 import { hasStackRoom } from "../../modules/programs/vm/stack_room.ts";
@@ -89,6 +89,11 @@ function nsPerFuelOf(text: string, name: string): number {
   return (1e6 * Math.max(first, medianOf(later))) / VM_LIMITS.fuel;
 }
 
+function instanceNsPerFuelOf(text: string): number {
+  const program = mustPrepare(text);
+  return (1e6 * msOf(() => call(program, "go", program.fuelMin), 2_000)) / program.fuelMin;
+}
+
 const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T, name: string) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));
 
@@ -111,8 +116,8 @@ function stackRoomOf(probe: Prepared | undefined): number {
 }
 
 async function inlinedStackRoom(): Promise<number> {
-  const probes = [2, 4, 6].flatMap((callees) => [4, 15, 30].map((padding) => mustPrepare(inliningRecursion({ callees, padding }))));
-  for (const probe of probes) msOf(() => call(probe), 1_000);
+  const probes = [1, 4].flatMap((callees) => [12, 15, 18].map((padding) => mustPrepare(inliningRecursion({ callees, padding }))));
+  for (const probe of probes) msOf(() => call(probe), 5_000);
   await setTimeout(300);
   return Math.min(...probes.map(stackRoomOf));
 }
@@ -121,7 +126,7 @@ export async function benchVm(): Promise<VmBenchReport> {
   const code = exampleCode("vault");
   const meteredOverPlain: Record<string, number> = { vaultDeposit: await ratioOf(code, "deposit", 500) };
   for (const [name, text] of Object.entries(KERNELS)) meteredOverPlain[name] = await ratioOf(assemble(text), "go", 40);
-  const [vault, empty] = [mustPrepare(code), mustPrepare("func go export; unreachable; end_func")];
+  const vault = mustPrepare(code);
   const mutantMs = Array.from({ length: 500 }, (_, number) =>
     msOf(() => {
       const prepared = prepare(mutantOf(code, number));
@@ -134,7 +139,7 @@ export async function benchVm(): Promise<VmBenchReport> {
     meteredOverPlain,
     vaultDeposit: { callUs: 1_000 * msOf(() => call(vault, "deposit"), 2_000), fuel: call(vault, "deposit").fuelUsed },
     nsPerFuel: {
-      instance: (1e6 * msOf(() => call(empty, "go", empty.fuelMin), 2_000)) / empty.fuelMin,
+      ...mapValues(WIDE, instanceNsPerFuelOf),
       ...mapValues(ENDLESS, nsPerFuelOf),
     },
     worstMutantMs: Math.max(...mutantMs),

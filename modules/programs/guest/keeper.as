@@ -1,10 +1,10 @@
-/** A margin keeper. Only the owner of a subaccount can add margin to it, so the program owns subaccount 0 and makes its creator the trader.
+/** A margin keeper. Only the owner of a subaccount can add margin to it, so the program owns subaccount 0, and agents trade in it.
  *  It holds a reserve. At each interval a timer compares equity with the maintenance margin, and below `floor` times that margin tops it up
  *  to `target` times. The program pays for the subaccount and for each further timer, so create it with a payment in the fee asset. */
 
-import { Account, Amount, balance, caller, cancelTimer, check, depositGrains, depositMargin, emit, freeGrains, get, grainOf } from "./sealstone";
-import { health, input, key, now, openSubaccount, output, outputText, put, refusePayment, setTimer, setTrader } from "./sealstone";
-import { transfer, U128, withdrawGrains, withdrawMargin, Writer } from "./sealstone";
+import { Account, Amount, balance, caller, cancelTimer, check, depositMargin, emit, get, grainOf, health, input, key } from "./sealstone";
+import { now, openSubaccount, output, outputText, put, refusePayment, setAgent, setTimer, transfer, U128 } from "./sealstone";
+import { withdrawMargin, Writer } from "./sealstone";
 
 const SUBACCOUNT: u16 = 0;
 const TIMER_FUEL = 400_000;
@@ -31,19 +31,12 @@ class Keeper {
   unitsOf(grains: i64): U128 {
     return new U128(u64(max(grains, 0))).mulDiv(grainOf(this.asset), new U128(1));
   }
-
-  /** From the reserve. False if the markets or margin refuse; the money is then in the reserve again. */
-  add(grains: u64): bool {
-    if (depositGrains(SUBACCOUNT, this.asset, grains) != 0) return false;
-    if (depositMargin(SUBACCOUNT, this.asset, grains) == 0) return true;
-    withdrawGrains(SUBACCOUNT, this.asset, grains);
-    return false;
-  }
 }
 
 export function describe(): void {
   refusePayment();
   outputText(`init(asset: asset, floor: decimal2, target: decimal2, intervalMs: u32)
+setTrader(trader: account, mayTrade: bool)
 fund()
 addMargin(amount: amount)
 takeMargin(amount: amount)
@@ -61,7 +54,12 @@ export function init(): void {
   grainOf(keeper.asset);
   put(key("keeper"), new Writer().bytes32(keeper.owner).u32(keeper.asset).u64(keeper.floorPercent).u64(keeper.targetPercent).u32(keeper.intervalMs));
   check(openSubaccount(SUBACCOUNT) == 0, "pay the subaccount's deposit in the fee asset");
-  check(setTrader(SUBACCOUNT, keeper.owner) == 0, "the markets refuse the owner as the trader");
+}
+
+export function setTrader(): void {
+  Keeper.loadForOwner();
+  const given = input();
+  check(setAgent(SUBACCOUNT, given.bytes32(), given.bool()) == 0, "the trader must first serve subaccount 0 of this program");
 }
 
 /** Takes a payment for the reserve, or in the fee asset for the timers. */
@@ -71,23 +69,19 @@ export function fund(): void {
 
 export function addMargin(): void {
   const keeper = Keeper.loadForOwner();
-  check(keeper.add(keeper.grainsOf(input().amount())), "the reserve is too small, or margin refuses the amount");
+  const grains = keeper.grainsOf(input().amount());
+  check(depositMargin(SUBACCOUNT, keeper.asset, grains) == 0, "the reserve is too small, or margin refuses the amount");
 }
 
-/** From the margin into the reserve, with whatever else the subaccount has free in the asset. */
+/** From the margin into the reserve. */
 export function takeMargin(): void {
   const keeper = Keeper.loadForOwner();
-  const grains = keeper.grainsOf(input().amount());
-  check(grains == 0 || withdrawMargin(SUBACCOUNT, grains) == 0, "margin does not release so much");
-  check(withdrawGrains(SUBACCOUNT, keeper.asset, freeGrains(SUBACCOUNT, keeper.asset)) == 0, "the markets refuse the withdrawal");
+  check(withdrawMargin(SUBACCOUNT, keeper.grainsOf(input().amount())) == 0, "margin does not release so much");
 }
 
-/** From the program to its owner, in any asset. What the owner has bought in a spot market comes out of the subaccount first. */
+/** From the program to its owner, in any asset. */
 export function withdraw(): void {
-  const owner = Keeper.loadForOwner().owner;
-  const amount = input().amount();
-  if (balance(amount.asset) < amount.units) withdrawGrains(SUBACCOUNT, amount.asset, freeGrains(SUBACCOUNT, amount.asset));
-  transfer(owner, amount);
+  transfer(Keeper.loadForOwner().owner, input().amount());
 }
 
 export function start(): void {
@@ -109,7 +103,8 @@ export function onTimer(): void {
   const wanted = new U128((margin.maintenance * i64(keeper.targetPercent) + 99) / 100 - margin.equity);
   const reserve = balance(keeper.asset).mulDiv(new U128(1), grainOf(keeper.asset));
   const grains = (reserve < wanted ? reserve : wanted).toU64();
-  if (grains > 0 && keeper.add(grains)) emit(new Writer().u32(keeper.asset).u128(keeper.unitsOf(grains)));
+  if (grains == 0 || depositMargin(SUBACCOUNT, keeper.asset, grains) != 0) return;
+  emit(new Writer().u32(keeper.asset).u128(keeper.unitsOf(grains)));
 }
 
 export function status(): void {

@@ -410,9 +410,9 @@ export function withdrawGrains(subaccount: u16, asset: u32, grains: u64): i32 {
   return operateSlot(slot(35, subaccount, asset), grains);
 }
 
-/** Lets a key trade for the subaccount in all markets. It cannot withdraw. */
-export function setTrader(subaccount: u16, trader: Account): i32 {
-  return operateSlot(slot(36, subaccount, ALL_MARKETS).bytes32(trader).u8(2), 0);
+/** Gives or takes an agent's right to trade in all markets. It must first have said that it serves the subaccount. It cannot withdraw. */
+export function setAgent(subaccount: u16, agent: Account, mayTrade: bool): i32 {
+  return operateSlot(slot(36, subaccount, ALL_MARKETS).bytes32(agent).u8(mayTrade ? 2 : 0), 0);
 }
 
 /** The price is in ticks and the size in lots. */
@@ -424,13 +424,14 @@ export function cancelOrder(subaccount: u16, market: u32, id: u64): i32 {
   return operateSlot(slot(39, subaccount, market), id);
 }
 
+/** In the operations of a module, a field of four bytes or more starts at a multiple of four. */
 const MARGIN = 7 * 256;
 
-/** From a subaccount's free grains into its margin. */
+/** From the program's balance into the margin of a subaccount, which then trades contracts and no spot markets. */
 export function depositMargin(subaccount: u16, asset: u32, grains: u64): i32 {
-  return operate(MARGIN, new Writer().u16(subaccount).u32(asset).u64(grains));
+  return operate(MARGIN, new Writer().u16(subaccount).zeros(2).u32(asset).u64(grains));
 }
 
 export function withdrawMargin(subaccount: u16, grains: u64): i32 {
-  return operate(MARGIN + 1, new Writer().u16(subaccount).u64(grains));
+  return operate(MARGIN + 1, new Writer().u16(subaccount).zeros(2).u64(grains));
 }

@@ -101,6 +101,17 @@ export const ENDLESS: Readonly<Record<string, string>> = {
   ),
 };
 
+/** Code whose instance is slow to make. Its method traps at once. */
+export const WIDE: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries({
+    instance: "",
+    imports: times(63, () => "import now"),
+    exports: times(63, (index) => `func f${index} export; end_func`),
+    tableOfImports: `import now; table 0 ${"now ".repeat(512)}`,
+    manyFunctions: `${times(511, (index) => `func f${index}; end_func`)}; table 512`,
+  }).map(([name, text]) => [name, `${text}; func go export; unreachable; end_func`]),
+);
+
 /** VM4: a recursion into which an optimiser inlines callees that keep many values alive. `go` ends, and `dive` does not. */
 export function inliningRecursion({ callees, padding }: { readonly callees: number; readonly padding: number }): string {
   const callee = (index: number): string =>

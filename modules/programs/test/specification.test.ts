@@ -1,7 +1,8 @@
 /** The official WebAssembly tests on instrumented code. The pinned counts and fuel must hold on Node and on Deno. */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
+import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
 import { findPeer } from "../../../node/command/peers.ts";
@@ -14,7 +15,9 @@ import { prepare, prepareUnder } from "../vm/prepare.ts";
 
 const DIRECTORY = vectorPath("programs/webassembly");
 const FUEL = 2 ** 30;
-const watr = findPeer("watr");
+// Deno does not search NODE_PATH, and this test must run there too.
+const onNodePath = (process.env.NODE_PATH ?? "").split(delimiter).map((folder) => join(folder, "watr", "watr.js"));
+const watr = findPeer("watr") ?? onNodePath.find((file) => existsSync(file));
 const skip =
   (!existsSync(DIRECTORY) && "the WebAssembly tests are not beside this checkout") || (watr === undefined && "watr is not installed");
 

@@ -124,6 +124,12 @@ t.test("VM3: a call pays for the blocks that it enters, and needs exactly that f
   }
 });
 
+// If this fails, the next test would never end.
+t.test("VM3: a loop is stopped before its fuel wraps around", { bail: true }, async (t) => {
+  const count = `local.get 0; ${push(1)}; i32.add; local.tee 0; ${push(2 ** 22)}; i32.lt_u; br_if 0`;
+  t.equal(openProgram(method(`loop; ${times(1_014, "nop")}; ${count}; end`, "local i32")).call("go").reason, "outOfFuel");
+});
+
 t.test("VM3: endless code runs out of fuel, and no host call works on credit", async (t) => {
   const bodies = [
     "loop; br 0; end",
@@ -165,6 +171,11 @@ t.test("VM5: a call sees nothing of the one before, runs _start first, and canno
       ${push(1_048_575, 1_048_575)}; i32.load8_u; ${push(1)}; i32.add; i32.store8; ${call("output", 1_048_572, 4)}`)}`);
   for (const _ of [1, 2]) t.same([...program.call("go").output], [11, 255, 16, 1]);
   for (const other of ["_start", "sealstone.fuel", "toString"]) t.equal(program.call(other).reason, "noMethod");
+});
+
+t.test("VM5: an instance costs more once it has many imports, exports or entries in its table", async (t) => {
+  const { fuelMin, codeBytes } = openProgram(`${times(10, "import now")}; table 0 ${"go ".repeat(100)}; ${method("nop")}`).program;
+  t.equal(fuelMin, 12_000 + 10 * 300 + 500 + 100 * 200 + codeBytes);
 });
 
 t.test("VM5: the program's faults are traps, and the host's pass through", async (t) => {

@@ -170,7 +170,7 @@ function readDefinitions(sections: Sections, module: Signatures): Definitions {
     readSegment(reader, tableSize, () => reader.vector(() => reader.unsigned())),
   );
   const elementCount = elements.reduce((sum, { items }) => sum + items.length, 0);
-  // Segments may overlap, and an instance takes longer for an entry than for the byte that pays for it.
+  // Segments may overlap, so the size of the table does not bound them.
   checkLimit(module, elementCount, VM_LIMITS.tableEntries, "entries of the table");
   const data = readEntries(sections, SECTION.data, (reader) => readSegment(reader, MEMORY_BYTES, () => reader.sized()));
   checkLimit(module, elements.length + data.length, VM_LIMITS.segments, "segments");

@@ -6,7 +6,7 @@ import { engine } from "./engine.ts";
 import type { Rules } from "./function_reader.ts";
 import { instrument } from "./instrumenter.ts";
 import { INSTANCE_FUEL } from "./limits.ts";
-import { readModule } from "./module_reader.ts";
+import { type ParsedModule, readModule } from "./module_reader.ts";
 
 export interface Prepared {
   /** The exports but for `_start`. */
@@ -30,9 +30,16 @@ export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
     if (!engine.validate(code)) refuse("the code is not valid WebAssembly");
     const module = new engine.Module(instrument(parsed));
     const methods = parsed.exports.map(({ name }) => name).filter((name) => name !== START_EXPORT);
-    return { ok: true, program: { methods, codeBytes: code.length, fuelMin: INSTANCE_FUEL + code.length, module } };
+    return { ok: true, program: { methods, codeBytes: code.length, fuelMin: instanceFuelOf(parsed) + code.length, module } };
   } catch (error) {
     if (error instanceof Refusal) return { ok: false, reason: error.message };
     throw error;
   }
+}
+
+function instanceFuelOf({ importedFunctions, exports, elements }: ParsedModule): number {
+  const entries = elements.reduce((sum, { items }) => sum + items.length, 0);
+  const links =
+    INSTANCE_FUEL.import * importedFunctions.length + INSTANCE_FUEL.export * exports.length + INSTANCE_FUEL.tableEntry * entries;
+  return Math.max(INSTANCE_FUEL.least, INSTANCE_FUEL.base + links);
 }

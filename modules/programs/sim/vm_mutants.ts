@@ -1,0 +1,45 @@
+/** Planted bugs of the VM. The model runs programs on the same VM, so the VM's own tests must find them. */
+
+import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+
+const TESTED = { class: "programs", test: "modules/programs/test/vm.test.ts" } as const;
+const INSTRUMENTER = "modules/programs/vm/instrumenter.ts";
+
+export const VM_MUTANTS: readonly Mutant[] = [
+  {
+    ...TESTED,
+    file: "modules/programs/vm/prepare.ts",
+    name: "only-instrumented-code-validated",
+    rule: "VM1",
+    find: "engine.validate(code)",
+    replace: "engine.validate(instrument(parsed))",
+    what: "Only the instrumented code is validated, so a program can name the counters and refill its fuel.",
+  },
+  {
+    ...TESTED,
+    file: INSTRUMENTER,
+    name: "loop-head-not-tested",
+    rule: "VM3",
+    find: "isTested: code === OP.loop",
+    replace: "isTested: false",
+    what: "The fuel is not tested at the head of a loop, so an endless loop stops the node.",
+  },
+  {
+    ...TESTED,
+    file: INSTRUMENTER,
+    name: "return-keeps-frame",
+    rule: "VM4",
+    find: "code.push(OP.br, ...unsigned(depth))",
+    replace: "code.push(OP.return)",
+    what: "An early return neither frees its frame's weight nor pays for its function.",
+  },
+  {
+    ...TESTED,
+    file: "modules/programs/vm/runner.ts",
+    name: "memory-not-zeroed",
+    rule: "VM5",
+    find: "shared.memory.bytes.fill(0);",
+    replace: "",
+    what: "A call sees the memory of the last call or view on this node, so nodes disagree.",
+  },
+];
