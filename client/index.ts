@@ -223,5 +223,11 @@ export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testne
 export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";
+export type { RollupChoice as PrivateRollupChoice } from "./validity/context.ts";
+export { type PrivateClient, type PrivatePaymentOptions, type PrivateRollup, privateTransfers } from "./validity/index.ts";
+export type { Operator, OperatorEvent, OperatorRun } from "./validity/operator.ts";
+export type { PaymentOutcome, PrivatePayment } from "./validity/payments.ts";
+export type { OperatorStore } from "./validity/sheet_book.ts";
+export type { PrivateBalance, PrivateDeposit, PrivateExit, PrivateTransfer } from "./validity/wallet.ts";
 export { type AnnounceResult, type VenueClient, venue } from "./venue/index.ts";
 export type { AnnouncementView, EnactedView, VenueView } from "./venue/views.ts";

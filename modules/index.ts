@@ -24,6 +24,7 @@ import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
 import { statements } from "./statements/api.ts";
 import { symbols } from "./symbols/api.ts";
+import { validity } from "./validity/api.ts";
 import { venue } from "./venue/api.ts";
 
 export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
@@ -179,5 +180,13 @@ export const MODULES: readonly ModuleEntry[] = [
     api: rollups,
     state: () => import("./rollups/state/index.ts"),
     sim: () => import("./rollups/sim/index.ts"),
+  },
+  {
+    api: validity,
+    state: () => import("./validity/state/index.ts"),
+    node: () => import("./validity/node/index.ts"),
+    sim: () => import("./validity/sim/index.ts"),
+    testnet: () => import("./validity/sim/testnet/index.ts"),
+    commands: () => import("./validity/commands/index.ts"),
   },
 ];

@@ -14,6 +14,8 @@ import type { TrafficHooks } from "./workload/module_traffic.ts";
 
 /** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
 export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
+  /** MK44: replaces the module's verifier in simulated runs, so that its traffic can send tokens in place of proofs. */
+  readonly verifyProof?: ModuleState["verifyProof"];
   /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the
    *  module's own in this run. Real processes do not call it. */
   connectClusters?(run: ConnectedClusters): readonly ClusterHooks[] | undefined;
@@ -48,5 +50,6 @@ export async function loadModules(entries: readonly SimulatorModuleEntry[]): Pro
 
 async function loadModule(entry: SimulatorModuleEntry): Promise<SimulatedModule> {
   const loaded = await entry.sim?.();
-  return { ...loaded?.sim, name: entry.api.name, state: (await entry.state()).state };
+  const [{ state }, verifyProof] = [await entry.state(), loaded?.sim.verifyProof];
+  return { ...loaded?.sim, name: entry.api.name, state: verifyProof === undefined ? state : { ...state, verifyProof } };
 }

@@ -47,6 +47,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly entries?: number | undefined;
   /** Blobs of 1 MiB in each second. Needs `@typeberry/native`. */
   readonly blobs?: number | undefined;
+  /** Private transfers in each proof of a validity rollup, up to 2,048. Needs `o1js`. */
+  readonly privateTransfers?: number | undefined;
+  /** Their operator is killed during its second proof, and every owner exits. */
+  readonly killOperator?: boolean | undefined;
   /** A watched account with payments, which is reconciled with an outside book at the end. Defaults to false. */
   readonly reconcile?: boolean | undefined;
   /** So many breaks are planted between the two books. */

@@ -145,7 +145,9 @@ export function workloadGenesis(options: {
     ...[...cast.clients, ...cast.sealers, ...cast.searchers].flatMap(({ main, wild }) => [main, wild]),
     ...parts.flatMap((part) => part.spenders ?? []),
   ];
-  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...parts.flatMap((part) => part.feePayers ?? [])];
+  // Several modules may ask for the venue's keys.
+  const feePayers = new Map(parts.flatMap((part) => part.feePayers ?? []).map((actor) => [actor.account, actor]));
+  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...feePayers.values()];
   const balances = [
     ...rich.map(({ account }) => ({ account, asset: FEE_ASSET, amount: FUNDS })),
     ...cast.clients.map(({ poor }) => ({ account: poor.account, asset: FEE_ASSET, amount: BigInt(feeOf(1)) })),

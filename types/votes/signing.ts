@@ -48,6 +48,8 @@ export const TAGS = {
   channelState: tag("sls/channel/1"),
   channelAccess: tag("sls/ch-access/1"),
   rollupCall: tag("sls/rollup/1"),
+  sheet: tag("sls/sheet/1"),
+  viewKey: tag("sls/view-key/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

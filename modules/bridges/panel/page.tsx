@@ -1,6 +1,5 @@
 /** The bridges with their peers, routes, latest packets and claims. All of it is one node's word. */
 
-import type { ComponentChildren } from "preact";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -8,6 +7,7 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../types/schema/index.ts";
+import { Table } from "./table.tsx";
 
 const counters = { epoch: t.u64, height: t.u64, activeMs: t.u64, sent: t.u64, settled: t.u64, received: t.u64 };
 const end = t.object({ bridge: t.string, state: t.string, peerChain: t.hash, ...counters });
@@ -95,34 +95,5 @@ function End({ node, end: { bridge, settled }, disputeMs, amountText }: EndProps
           ])}
       />
     </section>
-  );
-}
-
-function Table({ heads, rows }: { readonly heads: readonly string[]; readonly rows: readonly (readonly ComponentChildren[])[] }) {
-  if (rows.length === 0) return null;
-  return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            {heads.map((head) => (
-              <th key={head} scope="col">
-                {head}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(([name, ...cells]) => (
-            <tr key={String(name)}>
-              <th scope="row">{name}</th>
-              {cells.map((cell, at) => (
-                <td key={heads[at + 1]}>{cell}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }

@@ -4,6 +4,7 @@ import { badBlob, withhold } from "./blobs.ts";
 import { fullNodeJoins } from "./full_node_joins.ts";
 import { moveCrash } from "./move_crash.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
+import { operatorGone } from "./operator_gone.ts";
 import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
 import type { ProcessScenario } from "./scenario.ts";
@@ -16,4 +17,5 @@ export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   withhold,
   badBlob,
   moveCrash,
+  operatorGone,
 ];

@@ -1,13 +1,11 @@
 /** SH25: validators and their shard workers die while a market moves and its makers cancel. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../../client/rpc.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { type ShardsResponse, shardsRoute } from "../../../types/shards/routes.ts";
 import type { ProcessScenario, Stage } from "./scenario.ts";
+import { until, WAIT_MS_MAX } from "./until.ts";
 
-const WAIT_MS_MAX = 90_000;
-const LOOK_MS = 100;
 /** Validator 0 has no workers and is never stopped, so the others' roots are compared with those of inline shards. */
 const [WITNESS, WITH_WORKER, WITH_TWO_WORKERS, KILLED] = [0, 1, 2, 3];
 
@@ -52,9 +50,4 @@ async function restart(stage: Stage, validators: readonly number[]): Promise<voi
   const starts = validators.map((validator) => ({ type: "process", act: "restart", validator }));
   await stage.act(`validators ${validators.join(" and ")} start again`, validators, ...starts);
   await stage.goOn();
-}
-
-async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  for (const untilMs = performance.now() + WAIT_MS_MAX; !(await isSo()); await sleep(LOOK_MS))
-    if (performance.now() > untilMs) throw new CommandFailure("liveness", `not within ${WAIT_MS_MAX / 1_000} s: ${what}`);
 }

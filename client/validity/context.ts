@@ -1,0 +1,131 @@
+/** What a wallet knows before it acts: the rollup and its own account, both proven, and its view key (ZK5). */
+
+import { tagOf, unmaskBalance, viewKeyOf } from "../../crypto/validity/accounts.ts";
+import type { SheetScope } from "../../crypto/validity/sheets.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { TableApi } from "../../types/modules/declaration.ts";
+import { viewKeySigningBytes } from "../../types/validity/batch.ts";
+import type { AccountRecord, validity as api, RollupRecord } from "../../types/validity/validity.ts";
+import { type Asset, asInput } from "../modules/assets.ts";
+import type { Client } from "../modules/client.ts";
+import { ClientError, inputError, orThrow, show } from "../modules/errors.ts";
+import type { ModuleClient, ReadOptions, TableClient } from "../modules/interface.ts";
+import type { Session } from "../modules/session.ts";
+import { formatUnits, parseUnits } from "../units.ts";
+
+export interface Context {
+  readonly client: Client;
+  readonly session: Session;
+  readonly raw: ModuleClient<typeof api>;
+}
+
+/** Which rollup a call means. Both may be left out where only one fits. */
+export interface RollupChoice {
+  /** A symbol or a number. */
+  readonly asset?: string | number | undefined;
+  readonly rollup?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Rollup extends Omit<RollupRecord, "asset"> {
+  readonly chainId: ChainId;
+  readonly rollup: number;
+  readonly asset: Asset;
+}
+
+export interface OwnAccount {
+  readonly rollup: Rollup;
+  readonly scope: SheetScope;
+  readonly record: AccountRecord;
+  readonly key: bigint;
+  /** With waiting deposits. */
+  readonly units: bigint;
+  readonly height: number;
+}
+
+export const CHOICE_KEYS = ["asset", "rollup", "signal"] as const;
+export const READ = { what: "The private rollup cannot be read" } as const;
+
+export const refusal = (reason: string, advice: string): ClientError =>
+  new ClientError(`${advice} (${reason})`, { type: "notSent", reason, advice });
+
+export async function statusOf({ raw }: Context, options: ReadOptions = {}) {
+  const { value, height } = orThrow(await raw.status({}, options), READ);
+  if (value === undefined) throw refusal("moduleInactive", "The chain has no private rollups.");
+  return { ...value, height };
+}
+
+export async function findRollup(context: Context, { asset: name, rollup: number, signal }: RollupChoice): Promise<Rollup> {
+  if (number !== undefined && !(Number.isInteger(number) && number > 0 && number < 2 ** 32))
+    throw inputError(`A rollup's number is a whole number from 1, not ${show(number)}.`);
+  const asset = name === undefined ? undefined : await context.client.asset(name);
+  const rollup = number ?? (await onlyRollup(context, asset, signal));
+  const { value } = await proveLatest(context.raw.rollups, { rollup }, signal);
+  if (value === undefined) throw inputError(`There is no private rollup ${rollup}. See: sealstone private show`);
+  const own = await context.client.asset(value.asset);
+  if (asset !== undefined && asset.asset !== own.asset) throw inputError(`Rollup ${rollup} carries ${own.symbol}, not ${asset.symbol}.`);
+  return { ...value, chainId: (await context.client.chain()).chainId, rollup, asset: own };
+}
+
+export async function findId({ raw }: Context, { rollup }: Rollup, owner: AccountId, signal: AbortSignal | undefined) {
+  return (await proveLatest(raw.owners, { rollup, owner }, signal)).value?.id;
+}
+
+/** Throws unless the signer has an account in the rollup. */
+export async function findOwn(context: Context, rollup: Rollup, signal: AbortSignal | undefined): Promise<OwnAccount> {
+  const id = await findId(context, rollup, signerOf(context).id, signal);
+  const found = id === undefined ? undefined : await proveLatest(context.raw.accounts, { rollup: rollup.rollup, id }, signal);
+  if (id === undefined || found?.value === undefined)
+    throw inputError(`You have no account in rollup ${rollup.rollup}. A deposit opens one: sealstone private deposit`);
+  const { value: record, height } = found;
+  const key = await deriveKey(context, rollup, record.keyNonce);
+  if (record.salt !== 0n && tagOf(key) !== record.tag)
+    throw inputError("The account's view key does not come from this signer. Its signatures must be deterministic, as in RFC 8032.");
+  const scope = { chainId: rollup.chainId, rollup: rollup.rollup, shape: rollup.shape, id };
+  return { rollup, scope, record, key, units: unmaskBalance(key, record) + record.waiting, height };
+}
+
+export const deriveKey = async (context: Context, { chainId, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
+  viewKeyOf(await sign(context, viewKeySigningBytes(chainId, { rollup, keyNonce })));
+
+export function signerOf({ session }: Context): NonNullable<Session["signer"]> {
+  if (session.signer === undefined) throw inputError("Give an `account` to `createClient`.");
+  return session.signer;
+}
+
+export const sign = async (context: Context, message: Uint8Array): Promise<Uint8Array> =>
+  new Uint8Array((await signerOf(context).sign(new Uint8Array(message))) as Uint8Array);
+
+export function unitsOf({ asset }: Rollup, amount: string | bigint): bigint {
+  const { decimals } = asset;
+  if (typeof amount === "bigint" && amount >= 0n) return amount;
+  if (typeof amount !== "string") throw inputError(`An amount is a decimal such as "12.5", or a bigint of units, not ${show(amount)}.`);
+  if (decimals === undefined) throw inputError(`Nothing proves the decimals of ${asset.symbol}. Give the amount as a bigint of units.`);
+  return asInput(() => parseUnits(amount, decimals));
+}
+
+export const amountOf = ({ decimals }: Asset, units: bigint): string => formatUnits(units, decimals ?? 0);
+
+export const randomBytes = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
+
+/** Others change these entries too, and the certified state is a block or more behind. So this waits for the proof of what a node has. */
+export async function proveLatest<T extends TableApi>(
+  table: TableClient<T>,
+  key: Parameters<TableClient<T>["prove"]>[0],
+  signal: AbortSignal | undefined,
+) {
+  const [proven, executed] = await Promise.all([table.prove(key, { signal }), table.get(key, { signal })]);
+  const textOf = (value: object | undefined): string => Object.values(value ?? {}).join();
+  if (!executed.ok || (proven.ok && textOf(proven.value) === textOf(executed.value))) return orThrow(proven, READ);
+  return orThrow(await table.prove(key, { signal, minHeight: executed.height }), READ);
+}
+
+async function onlyRollup(context: Context, asset: Asset | undefined, signal: AbortSignal | undefined): Promise<number> {
+  const all = (await statusOf(context, { signal })).rollups.filter((each) => asset === undefined || each.asset === asset.asset);
+  const fitting = all.some(({ isRetired }) => !isRetired) ? all.filter(({ isRetired }) => !isRetired) : all;
+  const [first, second] = fitting;
+  if (first === undefined)
+    throw inputError(`No private rollup carries ${asset?.symbol ?? "any asset"}. The venue opens one with: sealstone private create`);
+  if (second !== undefined) throw inputError(`Name one of the rollups ${fitting.map(({ rollup }) => rollup).join(", ")}.`);
+  return first.rollup;
+}

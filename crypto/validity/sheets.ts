@@ -1,0 +1,55 @@
+/** ZK11: a sheet with what follows from its secrets, and an account's chain of sheets. Wallets and operators share this. */
+
+import { concatBytes, fromHex } from "../../types/bytes.ts";
+import { type AccountScope, sheetSigningBytes } from "../../types/validity/batch.ts";
+import { numberOfBytes } from "../../types/validity/elements.ts";
+import type { Sheet } from "../../types/validity/operator.ts";
+import { AMOUNT_LIMIT, BALANCE_LIMIT, SHAPES, type Shape, type ShapeName } from "../../types/validity/shapes.ts";
+import { verifyEd25519 } from "../ed25519_noble.ts";
+import { sha256 } from "../hashes.ts";
+import { linkOf, sheetHashOf, type Transfer, totalOf } from "./accounts.ts";
+
+export interface SheetScope extends AccountScope {
+  readonly shape: ShapeName;
+}
+
+export interface HashedSheet extends Sheet {
+  readonly salt: bigint;
+  readonly hash: string;
+  readonly link: string;
+}
+
+export function hashedSheetOf(scope: SheetScope, sheet: Sheet): HashedSheet {
+  const salt = numberOfBytes(sha256(concatBytes(sheet.payments.map(fromHex))).subarray(1));
+  const hash = sheetHashOf(SHAPES[scope.shape], { salt, transfers: sheet.transfers });
+  return { ...sheet, salt, hash, link: linkOf(scope, { ...sheet, hash }) };
+}
+
+/** Whether one batch can hold the transfers of this account, with all their payees. */
+export const fitsShape = (shape: Shape, payer: number, transfers: readonly Transfer[]): boolean =>
+  transfers.length <= shape.transfers && new Set([payer, ...transfers.map(({ payee }) => payee)]).size <= shape.places;
+
+/** A sheet that is not within the widths can have the hash of another, so check this before trusting its transfers. */
+export const isWellFormed = ({ shape, id }: SheetScope, { transfers, withdrawal }: Sheet): boolean =>
+  fitsShape(SHAPES[shape], id, transfers) &&
+  transfers.every(({ payee, amount }) => payee > 0 && amount < AMOUNT_LIMIT) &&
+  withdrawal < BALANCE_LIMIT;
+
+export const isSignedBy = (owner: string, scope: SheetScope, sheet: HashedSheet): boolean =>
+  verifyEd25519(fromHex(owner), sheetSigningBytes(scope, sheet), sheet.signature);
+
+/** Those of the sheets that lead to the chain's `lastSheet`, and those that continue it. Both are in order. */
+export function splitSheets(sheets: readonly HashedSheet[], lastSheet: string): Record<"settled" | "pending", readonly HashedSheet[]> {
+  const before = (link: string): readonly HashedSheet[] => {
+    const sheet = sheets.find((each) => each.link === link);
+    return sheet === undefined ? [] : [...before(sheet.previous), sheet];
+  };
+  const after = (link: string): readonly HashedSheet[] => {
+    const sheet = sheets.find((each) => each.previous === link);
+    return sheet === undefined ? [] : [sheet, ...after(sheet.link)];
+  };
+  return { settled: before(lastSheet), pending: after(lastSheet) };
+}
+
+export const spendingOf = (sheets: readonly Pick<Sheet, "transfers" | "withdrawal">[]): bigint =>
+  sheets.reduce((sum, { transfers, withdrawal }) => sum + totalOf(transfers) + withdrawal, 0n);

@@ -1,0 +1,44 @@
+/** `sealstone private show`, and the venue's `create` and `retire`. */
+
+import { type Command, Option } from "commander";
+import { privateTransfers } from "../../../client/validity/index.ts";
+import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { resolveAccount } from "../../../node/cli/testnet_account.ts";
+import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { SHAPE_NAMES, type ShapeName } from "../../../types/validity/shapes.ts";
+import { reportGoverned } from "../../margin/commands/venue.ts";
+import { withSigner } from "../../settlement/commands/sending.ts";
+import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
+
+const SHAPE_ABOUT = "full: 2,048 transfers in a proof; small: 20, for trying it out";
+
+export function addRollups(parent: Command): void {
+  withTrustOptions(parent.command("show").description("list the rollups")).action(show);
+  withSigner(parent.command("create").description("for the venue: admit a rollup"))
+    .argument("<asset>", "a symbol such as USD")
+    .option("--operator <account>", "who runs it, and sees all its payments; default: you")
+    .addOption(new Option("--shape <name>", SHAPE_ABOUT).choices(SHAPE_NAMES).default("full"))
+    .action(async (asset: string, options: Options & { readonly operator?: string; readonly shape: ShapeName }) => {
+      const { node, shape } = options;
+      const operator = options.operator === undefined ? undefined : await resolveAccount(options.operator, { name: "--operator", node });
+      const governed = await sent((await signerOf(options)).create({ asset, operator, shape }));
+      reportGoverned(options, governed, ["created", "the creation of"], `a private rollup of ${asset}`);
+    });
+  addSigned(parent, "retire", "for the venue: end a rollup's deposits and batches for good; its owners exit")
+    .argument(...ASSET)
+    .action(async (asset: string | undefined, options: Options) => {
+      const governed = await sent((await signerOf(options)).retire(choiceOf(asset, options)));
+      reportGoverned(options, governed, ["retired", "the end of"], "the private rollup");
+    });
+}
+
+async function show(options: TrustChoice & JsonChoice): Promise<void> {
+  const rollups = await orFail(clientOf(options).use(privateTransfers).private.rollups());
+  const rows = rollups.map(({ rollup, escrow, symbol, accounts, batches, shape, operator, url, isRetired }) => [
+    ...[rollup, `${escrow} ${symbol}`, accounts, batches, shape, operator].map(String),
+    isRetired ? "retired" : printable(url) || "none yet",
+  ]);
+  const table = formatTable([["Rollup", "Escrow", "Accounts", "Batches", "Shape", "Operator", "Address"], ...rows], { right: [1, 2, 3] });
+  const text = rows.length === 0 ? "There is no private rollup. The venue opens one with: sealstone private create" : table;
+  printResult({ rollups }, { json: options.json, text, pipe: "text" });
+}

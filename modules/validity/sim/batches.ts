@@ -1,0 +1,131 @@
+/** The batches of a simulated operator: honest ones, and one for each way in which it might cheat, alone or with an owner. */
+
+import { maskBalance, sheetHashOf, type Transfer, totalOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
+import { type BuiltBatch, buildBatch, type Member } from "../../../crypto/validity/batch_builder.ts";
+import { inverseOf } from "../../../crypto/validity/poseidon.ts";
+import type { RollupScope } from "../../../crypto/validity/statement.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { sheetSigningBytes } from "../../../types/validity/batch.ts";
+import { numberOfBytes, reduce } from "../../../types/validity/elements.ts";
+import { SHAPES } from "../../../types/validity/shapes.ts";
+import type { AccountRecord } from "../../../types/validity/validity.ts";
+
+export interface Owner {
+  readonly id: number;
+  readonly account: AccountRecord;
+  readonly key: bigint;
+  sign(message: Uint8Array): Uint8Array;
+}
+
+export interface Means {
+  readonly scope: RollupScope;
+  readonly stream: Stream;
+  readonly nowMs: number;
+  /** From two to four. */
+  readonly owners: readonly Owner[];
+  /** The last sheet that each account has signed for an honest batch. */
+  readonly signed: Map<number, Member["sheet"]>;
+}
+
+const SHEET_LIFE_MS = 30_000;
+
+const balanceOf = ({ key, account }: Owner): bigint => unmaskBalance(key, account) + account.waiting;
+export const memberOf = ({ stream }: Means, owner: Owner, sheet?: Member["sheet"]): Member => ({
+  ...owner,
+  newSalt: numberOfBytes(stream.bytes(16)) | 1n,
+  sheet,
+});
+
+export function sheetOf(
+  means: Means,
+  owner: Owner,
+  transfers: readonly Transfer[],
+  terms: { withdrawal?: bigint; expiresAtMs?: number } = {},
+) {
+  const secrets = { salt: numberOfBytes(means.stream.bytes(16)), transfers };
+  const sheet = {
+    ...secrets,
+    hash: sheetHashOf(SHAPES.small, secrets),
+    withdrawal: 0n,
+    expiresAtMs: means.nowMs + SHEET_LIFE_MS,
+    ...terms,
+  };
+  const message = sheetSigningBytes({ ...means.scope, id: owner.id }, { ...sheet, previous: owner.account.lastSheet });
+  return { ...sheet, signature: owner.sign(message) };
+}
+
+export function honestBatch(means: Means): BuiltBatch {
+  const { stream, owners, signed } = means;
+  const members = owners.map((owner) => {
+    if (stream.chance(0.3)) return memberOf(means, owner);
+    const share = (): bigint => (balanceOf(owner) * BigInt(stream.below(100))) / 1_000n;
+    const transfers = Array.from({ length: stream.below(6) }, () => ({ payee: stream.pick(owners).id, amount: share() }));
+    const rest = balanceOf(owner) - totalOf(transfers);
+    signed.set(owner.id, sheetOf(means, owner, transfers, { withdrawal: stream.pick([0n, 0n, 0n, rest / 3n, rest]) }));
+    return memberOf(means, owner, signed.get(owner.id));
+  });
+  return buildBatch(means.scope, members);
+}
+
+type Cheat = (means: Means, rich: Owner, other: Owner) => BuiltBatch;
+
+/** `rich` has this sheet, and `other` none. */
+const withSheet = (means: Means, [rich, other]: readonly [Owner, Owner], sheet: Member["sheet"]): BuiltBatch =>
+  buildBatch(means.scope, [memberOf(means, rich, sheet), memberOf(means, other)]);
+
+/** The operator pretends that the account has so much more. */
+const enriched = (owner: Owner, amount: bigint): Owner => ({
+  ...owner,
+  account: { ...owner.account, waiting: owner.account.waiting + amount },
+});
+
+export const CHEATS: Readonly<Record<string, Cheat>> = {
+  negativeAmount: (means, rich, other) => withSheet(means, [other, rich], sheetOf(means, other, [{ payee: rich.id, amount: -1n }])),
+  overdraft: (means, rich, other) =>
+    withSheet(means, [rich, other], sheetOf(means, rich, [{ payee: other.id, amount: balanceOf(rich) + 1n }])),
+  payeeOutside: (means, rich, other) => withSheet(means, [rich, other], sheetOf(means, rich, [{ payee: 0, amount: 1n }])),
+  replay: (means, rich, other) =>
+    buildBatch(
+      means.scope,
+      means.owners.map((owner) => memberOf(means, owner, owner === rich || owner === other ? means.signed.get(owner.id) : undefined)),
+    ),
+  expired: (means, rich, other) => withSheet(means, [rich, other], sheetOf(means, rich, [], { expiresAtMs: means.nowMs })),
+  otherSigner: (means, rich, other) =>
+    withSheet(means, [rich, other], sheetOf(means, { ...rich, sign: other.sign }, [{ payee: other.id, amount: 1n }])),
+  absorbsTooMuch: (means, rich) => buildBatch(means.scope, [memberOf(means, enriched(rich, 1n))]),
+  otherTransfers: (means, rich, other) =>
+    withSheet(means, [rich, other], { ...sheetOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] }),
+  otherKey: (means, rich) =>
+    buildBatch(means.scope, [
+      memberOf(means, {
+        ...rich,
+        key: rich.key + 1n,
+        account: { ...rich.account, value: maskBalance(0n, { key: rich.key + 1n, salt: rich.account.salt }) },
+      }),
+    ]),
+  /** The first place pays, and the second overwrites it. */
+  twice: (means, rich, other) =>
+    buildBatch(means.scope, [
+      memberOf(means, rich, sheetOf(means, rich, [{ payee: other.id, amount: 1n }])),
+      memberOf(means, rich),
+      memberOf(means, other),
+    ]),
+  /** The new balance keeps what is withdrawn. */
+  freeWithdrawal(means, rich) {
+    const honest = buildBatch(means.scope, [memberOf(means, rich, { ...sheetOf(means, rich, [], { withdrawal: 1n }), withdrawal: 0n })]);
+    return { ...honest, places: honest.places.map((place) => ({ ...place, sheet: place.sheet && { ...place.sheet, withdrawal: 1n } })) };
+  },
+  /** A payee of the whole field's width, who gets nothing, lets a sheet without transfers be opened as one that pays. */
+  widePayee(means, rich, other) {
+    const batch = withSheet(means, [rich, other], { ...sheetOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] });
+    const payee = reduce(-(BigInt(other.id) * 2n ** 48n + 1n) * 2n ** 128n * inverseOf(2n ** 112n));
+    return { ...batch, secrets: batch.secrets.with((rich.id < other.id ? 0 : 12) + 4, payee) };
+  },
+};
+
+/** `count` is the number of earlier cheats, so that a run tries each in turn. */
+export function cheatingBatch(means: Means, count: number): BuiltBatch {
+  const [rich, other] = means.owners.toSorted((left, right) => Number(balanceOf(right) - balanceOf(left))) as [Owner, Owner];
+  const cheats = Object.values(CHEATS);
+  return (cheats[count % cheats.length] as Cheat)(means, rich, other);
+}

@@ -1,0 +1,29 @@
+/** The state of validity in a ledger, for the workload and the invariants. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { DisputeClock } from "../../../types/modules/dispute_time.ts";
+import type { AccountRecord, RollupRecord } from "../../../types/validity/validity.ts";
+import { validity } from "../api.ts";
+
+export interface RollupView extends RollupRecord {
+  readonly rollup: number;
+  readonly accounts: readonly { readonly id: number; readonly account: AccountRecord }[];
+}
+
+const ENTRIES_MAX = 1_000;
+
+/** Undefined while the module is not active. */
+export function viewOf({ modules }: Pick<Ledger, "modules">) {
+  const active = modules.active.find(({ api }) => api.id === validity.id);
+  if (active === undefined) return undefined;
+  const entriesOf = (name: string) => active.tables[name]?.list({ limit: ENTRIES_MAX }).entries ?? [];
+  const accountsOf = (rollup: unknown) =>
+    entriesOf("accounts").flatMap(({ key, value }) => (key.rollup === rollup ? [{ id: key.id, account: value }] : []));
+  return {
+    account: active.account,
+    clock: (active.tables.clock?.get({}) ?? { disputeMs: 0, timeMs: 0 }) as unknown as DisputeClock,
+    rollups: entriesOf("rollups").map(
+      ({ key, value }) => ({ ...key, ...value, accounts: accountsOf(key.rollup) }) as unknown as RollupView,
+    ),
+  };
+}

@@ -1,0 +1,24 @@
+/** The part of validity in the simulator: owners and a cheating operator, tokens in place of proofs, a model, and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
+import { peopleOf } from "../../venue/sim/index.ts";
+import { validity } from "../api.ts";
+import { createFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { verifyToken } from "./tokens.ts";
+import { actorsOf, PARAMETERS, PrivateTraffic } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  directory: import.meta.dirname,
+  parameters: PARAMETERS,
+  verifyProof: verifyToken,
+  genesis: (keys) =>
+    namesModule(keys.scenario, validity.name) ? { spenders: actorsOf(keys), feePayers: peopleOf(keys).slice(0, 2) } : undefined,
+  startTraffic(context) {
+    if (context.nodes !== undefined && namesModule(context.scenario, validity.name)) new PrivateTraffic(context, context.nodes).start();
+    return undefined;
+  },
+  createFollower,
+  mutants: MUTANTS,
+};

@@ -1,0 +1,239 @@
+/** ZK13: the model of validity, which knows all secrets. It keeps plain balances in integers, and takes a batch only if its transfers give
+ *  the new ones. With `state/` it shares the declaration and the hash function, and nothing of the circuit or the codecs. */
+
+import { Buffer } from "node:buffer";
+import { sha256 } from "../../../crypto/hashes.ts";
+import { poseidon } from "../../../crypto/validity/poseidon.ts";
+import { decoded, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
+import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { MODULUS } from "../../../types/validity/shapes.ts";
+import type { AccountRecord } from "../../../types/validity/validity.ts";
+import type { VenueService } from "../../venue/state/service.ts";
+import { validity } from "../api.ts";
+import { secretsIn } from "./tokens.ts";
+
+type Context = ModuleContext<typeof validity> & { readonly venue: VenueService };
+
+/** The plain balance behind each masked value that a true batch has written. A batch that is rolled back leaves entries that nothing
+ *  refers to. */
+export type Balances = Map<string, bigint>;
+
+interface Row {
+  readonly id: number;
+  readonly value: string;
+  readonly salt: bigint;
+  readonly absorbed: bigint;
+  /** Hash, expiry, withdrawal and signature. */
+  readonly sheet: Buffer | undefined;
+}
+
+const ZERO = "0".repeat(64);
+const [ROW_BYTES, TERMS_BYTES, SHEET_BYTES] = [68, 56, 120];
+const LIMITS = { small: { rows: 4, proofBytes: 5_600 }, full: { rows: 64, proofBytes: 6_368 } };
+
+const numberOf = (bytes: Uint8Array): bigint => bytes.reduceRight((high, byte) => 256n * high + BigInt(byte), 0n);
+const numberIn = (hex: string): bigint => numberOf(Buffer.from(hex, "hex"));
+const withdrawalOf = ({ sheet }: Row): bigint => numberOf(sheet?.subarray(40, TERMS_BYTES) ?? new Uint8Array(0));
+
+export const plainBalanceOf = (balances: Balances, { value, salt }: AccountRecord): bigint | undefined =>
+  salt === 0n ? 0n : balances.get(value);
+
+function rowsIn(bytes: Buffer, { rows: max, proofBytes }: (typeof LIMITS)["small"]): readonly Row[] | undefined {
+  const rows: Row[] = [];
+  let rest = bytes.subarray(0, Math.max(0, bytes.length - proofBytes));
+  while (rest.length > 0) {
+    const length = ROW_BYTES + (rest[0] === 1 ? SHEET_BYTES : 0);
+    if (rest.length < length || rest.readUInt8(0) > 1 || rest[3] !== 0) return undefined;
+    const [salt, absorbed] = [numberOf(rest.subarray(36, 52)), numberOf(rest.subarray(52, ROW_BYTES))];
+    const sheet = length > ROW_BYTES ? rest.subarray(ROW_BYTES, length) : undefined;
+    rows.push({ id: rest.readUInt16LE(1), value: rest.toString("hex", 4, 36), salt, absorbed, sheet });
+    rest = rest.subarray(length);
+  }
+  const isGood = (row: Row, at: number): boolean =>
+    row.id > (rows[at - 1]?.id ?? 0) && row.salt > 0n && numberIn(row.value) < MODULUS && withdrawalOf(row) < 2n ** 64n;
+  const hasGoodSheet = ({ sheet }: Row): boolean =>
+    sheet === undefined || (numberOf(sheet.subarray(0, 32)) < MODULUS && sheet.readBigUInt64LE(32) < 2n ** 53n);
+  return rows.length >= 1 && rows.length <= max && rows.every(isGood) && rows.every(hasGoodSheet) ? rows : undefined;
+}
+
+function messageOf({ chainId }: Context, rollup: number, { id, sheet }: Row, previous: string): Buffer {
+  const numbers = Buffer.alloc(8);
+  numbers.writeUInt32LE(rollup, 0);
+  numbers.writeUInt16LE(id, 4);
+  const parts = [Buffer.from("sls/sheet/1".padEnd(16, "\0")), Buffer.from(chainId, "hex"), numbers, Buffer.from(previous, "hex")];
+  return Buffer.concat([...parts, (sheet as Buffer).subarray(0, TERMS_BYTES)]);
+}
+
+/** The new plain balances, if the secrets are those of the accounts and sheets, and explain the new values. */
+function settledBalances(known: Balances, rows: readonly (Row & { readonly account: AccountRecord })[], secrets: readonly bigint[]) {
+  const places = [0, 1, 2, 3].map((at) => {
+    const [key = 0n, salt = 0n, ...rest] = secrets.slice(12 * at, 12 * at + 12);
+    return { key, salt, transfers: [0, 2, 4, 6, 8].map((from) => ({ payee: rest[from] as bigint, amount: rest[from + 1] as bigint })) };
+  });
+  const balances = new Map(
+    rows.map((row) => [BigInt(row.id), (plainBalanceOf(known, row.account) ?? 0n) + row.absorbed - withdrawalOf(row)]),
+  );
+  for (const [at, { key, salt, transfers }] of places.entries()) {
+    const row = rows[at];
+    if (row === undefined ? key !== 0n : poseidon(1n, [key]) !== numberIn(row.account.tag)) return undefined;
+    if (transfers.some(({ payee, amount }) => payee >= 2n ** 16n || amount >= 2n ** 48n)) return undefined;
+    const words = transfers.map(({ payee, amount }) => (payee * 2n ** 48n + amount).toString(16).padStart(16, "0"));
+    const packed = [salt, BigInt(`0x${words.slice(0, 3).join("")}`), BigInt(`0x${words.slice(3).join("")}`)];
+    if (row?.sheet === undefined ? packed.some((each) => each > 0n) : poseidon(3n, packed) !== numberOf(row.sheet.subarray(0, 32)))
+      return undefined;
+    for (const { payee, amount } of transfers.filter((each) => each.amount > 0n)) {
+      if (row === undefined || !balances.has(payee)) return undefined;
+      balances.set(BigInt(row.id), (balances.get(BigInt(row.id)) as bigint) - amount);
+      balances.set(payee, (balances.get(payee) as bigint) + amount);
+    }
+  }
+  const plain = [...balances.values()];
+  const isMasked = ({ value, salt }: Row, at: number): boolean =>
+    (poseidon(2n, [places[at]?.key ?? 0n, salt]) + (plain[at] as bigint)) % MODULUS === numberIn(value);
+  return plain.every((balance) => balance >= 0n && balance < 2n ** 64n) && rows.every(isMasked) ? plain : undefined;
+}
+
+function settleOf(context: Context, known: Balances) {
+  const { tables, block, emit, bank, parameters } = context;
+  return decoded(context, "settle", ({ rollup, number, batch }) => {
+    const record = tables.rollups.get({ rollup });
+    if (record === undefined) return "rollupNotFound";
+    if (context.sender.id !== record.operator) return "notOperator";
+    if (record.isRetired) return "rollupRetired";
+    if (record.batches !== number - 1) return "staleBatch";
+    if (record.triedAtMs > 0 && block.timeMs - record.triedAtMs < parameters.proofEveryMs) return "tooSoon";
+    const rows = rowsIn(Buffer.from(batch), LIMITS[record.shape])?.map((row) => ({
+      ...row,
+      account: tables.accounts.get({ rollup, id: row.id }) as AccountRecord,
+    }));
+    if (rows === undefined) return "badBatch";
+    for (const row of rows) {
+      const { account, sheet } = row;
+      if (account === undefined) return "noAccount";
+      if (account.isExiting && account.exitAtMs <= disputeTimeOf(tables.clock)) return "exiting";
+      if (account.waiting < row.absorbed) return "staleBatch";
+      if (sheet === undefined) continue;
+      if (sheet.readBigUInt64LE(32) <= block.timeMs) return "sheetExpired";
+      const message = messageOf(context, rollup, row, account.lastSheet);
+      if (!context.verifyEd25519(Buffer.from(account.owner, "hex"), message, sheet.subarray(TERMS_BYTES))) return "badSignature";
+    }
+    let { escrow } = record;
+    if (rows.reduce((left, row) => left - withdrawalOf(row), escrow) < 0n) return "escrowTooSmall";
+    const plain = record.shape === "small" ? settledBalances(known, rows, secretsIn(batch.subarray(-LIMITS.small.proofBytes))) : undefined;
+    const charge = (): void => tables.rollups.put({ rollup }, { ...record, triedAtMs: block.timeMs });
+    if (!context.isProven(Uint8Array.of(plain === undefined ? 0 : 1), charge)) return "badProof";
+    for (const [at, row] of rows.entries()) {
+      const [{ id, value, salt, account }, amount] = [row, withdrawalOf(row)];
+      const isPaid = amount === 0n || bank.tryPay({ to: account.owner, amount, asset: record.asset }) === "ok";
+      const link = row.sheet && Buffer.from(sha256(messageOf(context, rollup, row, account.lastSheet))).toString("hex");
+      const waiting = account.waiting - row.absorbed + (isPaid ? 0n : amount);
+      escrow -= isPaid ? amount : 0n;
+      known.set(value, plain?.[at] as bigint);
+      tables.accounts.put({ rollup, id }, { ...account, value, salt, waiting, lastSheet: link ?? account.lastSheet });
+      if (amount !== 0n) emit.withdrawn({ rollup, id, owner: account.owner, amount, isPaid });
+    }
+    tables.rollups.put({ rollup }, { ...record, escrow, batches: number, triedAtMs: block.timeMs });
+    emit.settled({ rollup, number, accounts: rows.length, sheets: rows.filter(({ sheet }) => sheet).length });
+    return "ok";
+  });
+}
+
+function rollupOperations(context: Context) {
+  const { tables, emit, venue, bank, sender, parameters } = context;
+  return {
+    create: decoded(context, "create", (terms) => {
+      if (!venue.isApproved()) return "notApproved";
+      const rollup = tables.rollups.count + 1;
+      if (rollup > 100 || tables.rollups.list({ limit: 100 }).entries.filter(({ value }) => !value.isRetired).length > 3)
+        return "tooManyRollups";
+      bank.open(terms);
+      tables.rollups.put({ rollup }, { ...terms, url: "", isRetired: false, escrow: 0n, lastId: 0, batches: 0, triedAtMs: 0 });
+      emit.created({ ...terms, rollup });
+      return "ok";
+    }),
+    retire: decoded(context, "retire", ({ rollup }) => {
+      const record = tables.rollups.get({ rollup });
+      if (!venue.isApproved()) return "notApproved";
+      if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
+      tables.rollups.put({ rollup }, { ...record, isRetired: true });
+      emit.retired({ rollup });
+      return "ok";
+    }),
+    setUrl: decoded(context, "setUrl", ({ rollup, url }) => {
+      const record = tables.rollups.get({ rollup });
+      if (record?.operator !== sender.id) return record === undefined ? "rollupNotFound" : "notOperator";
+      tables.rollups.put({ rollup }, { ...record, url });
+      return "ok";
+    }),
+    open: decoded(context, "open", ({ rollup, tag, keyNonce }) => {
+      const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
+      if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
+      if (numberIn(tag) >= MODULUS) return "badElement";
+      if (tables.owners.get({ rollup, owner }) !== undefined) return "accountExists";
+      const id = record.lastId + 1;
+      if (id > 65_535) return "rollupFull";
+      bank.take({ amount: parameters.accountFee });
+      const zeros = { value: ZERO, salt: 0n, waiting: 0n, lastSheet: ZERO, isExiting: false, exitAtMs: 0 };
+      tables.accounts.put({ rollup, id }, { ...zeros, owner, tag, keyNonce });
+      tables.owners.put({ rollup, owner }, { id });
+      tables.rollups.put({ rollup }, { ...record, lastId: id });
+      emit.opened({ rollup, id, owner });
+      return "ok";
+    }),
+  };
+}
+
+function ownerOperations(context: Context, known: Balances) {
+  const { tables, emit, bank, sender, parameters } = context;
+  const read = (rollup: number) => {
+    const [owner, id] = [sender.id, tables.owners.get({ rollup, owner: sender.id })?.id ?? 0];
+    return { own: { rollup, id, owner }, id, record: tables.rollups.get({ rollup }), account: tables.accounts.get({ rollup, id }) };
+  };
+  return {
+    deposit: decoded(context, "deposit", ({ rollup, amount }) => {
+      const { own, id, record, account } = read(rollup);
+      if (record === undefined || account === undefined) return record === undefined ? "rollupNotFound" : "noAccount";
+      if (record.isRetired || account.isExiting) return record.isRetired ? "rollupRetired" : "exiting";
+      if ((record.escrow + amount) >> 64n > 0n) return "escrowTooLarge";
+      bank.take({ amount, asset: record.asset });
+      tables.accounts.put({ rollup, id }, { ...account, waiting: account.waiting + amount });
+      tables.rollups.put({ rollup }, { ...record, escrow: record.escrow + amount });
+      emit.deposited({ ...own, amount });
+      return "ok";
+    }),
+    exit: decoded(context, "exit", ({ rollup }) => {
+      const { own, id, record, account } = read(rollup);
+      if (record === undefined || account === undefined) return record === undefined ? "rollupNotFound" : "noAccount";
+      if (account.isExiting) return "exiting";
+      const exitAtMs = parameters.exitMs + disputeTimeOf(tables.clock);
+      tables.accounts.put({ rollup, id }, { ...account, isExiting: true, exitAtMs });
+      emit.exitRequested({ ...own, exitAtMs });
+      return "ok";
+    }),
+    claim: decoded(context, "claim", ({ rollup, key }) => {
+      const { own, id, record, account } = read(rollup);
+      if (record === undefined || account === undefined) return record === undefined ? "rollupNotFound" : "noAccount";
+      if (!account.isExiting) return "notExiting";
+      if (account.exitAtMs > disputeTimeOf(tables.clock)) return "exitTooEarly";
+      if (numberIn(key) >= MODULUS) return "badElement";
+      if (account.salt > 0n && poseidon(1n, [numberIn(key)]) !== numberIn(account.tag)) return "wrongKey";
+      const amount = (plainBalanceOf(known, account) as bigint) + account.waiting;
+      bank.pay({ to: sender.id, amount, asset: record.asset });
+      tables.accounts.delete({ rollup, id });
+      tables.owners.delete({ rollup, owner: sender.id });
+      tables.rollups.put({ rollup }, { ...record, escrow: record.escrow - amount });
+      emit.exited({ ...own, amount });
+      return "ok";
+    }),
+  };
+}
+
+export const createModel = (known: Balances): ModuleState => ({
+  ...implement(validity, (context: Context) => ({
+    operations: { ...rollupOperations(context), ...ownerOperations(context, known), settle: settleOf(context, known) },
+    withProof: ["settle"],
+    queries: { status: () => undefined },
+    beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
+  })),
+  verifyProof: ([verdict]) => verdict === 1,
+});

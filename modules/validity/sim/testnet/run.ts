@@ -1,0 +1,196 @@
+/** Private transfers on a testnet, in rounds of one proof. It knows every amount, and at the end compares each owner's money with what
+ *  its own sums give (ZK13). */
+
+import { randomInt } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createClient } from "../../../../client/modules/client.ts";
+import { privateTransfers } from "../../../../client/validity/index.ts";
+import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
+import { messageOf } from "../../../../node/command/failure.ts";
+import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { operatorOf } from "../../../../testnet/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { SHAPES } from "../../../../types/validity/shapes.ts";
+import { quantileOf, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { validity } from "../../api.ts";
+import type { PrivateSettings } from "./index.ts";
+import { type OperatorProcess, startOperatorProcess } from "./operator_process.ts";
+
+export interface ValiditySummary {
+  /** Settled. */
+  readonly transfers: number;
+  readonly proofs: number;
+  /** The median. */
+  readonly proveMs: number | null;
+  /** Owners who have left without the operator. */
+  readonly exits: number;
+  /** Each owner has what the settled transfers give, in the rollup or after an exit, and the escrow is the sum of what is left. */
+  readonly conserved: boolean;
+}
+
+interface Owner {
+  readonly client: ReturnType<typeof clientOf>;
+  readonly id: number;
+  /** Its private and public money together, by our sums. */
+  units: bigint;
+}
+
+interface Run {
+  readonly context: ModuleContext;
+  readonly settings: PrivateSettings;
+  readonly rollup: number;
+  readonly owners: readonly Owner[];
+  readonly operator: OperatorProcess;
+  readonly totals: { transfers: number; proofs: number; exits: number; transactions: number; readonly proveMs: number[] };
+}
+
+const ASSET = FEE_ASSET + 1;
+const [DEPOSIT, AMOUNT_MAX] = [10n ** 10n, 10 ** 6];
+const [DEADLINE_MS, TIMES_KEPT] = [120_000, 1_000];
+/** Long enough for all owners of a round to hand in their sheets. */
+const GATHER_MS = { small: 500, full: 8_000 };
+const { suite: bls } = await loadBlsSuite();
+
+function clientOf({ targets }: ModuleContext, { account: id, seed }: FundedAccount, first = 0) {
+  const urls = targets().map(({ rpc }) => rpc);
+  const url = urls.map((_, at) => urls[(first + at) % urls.length] as string);
+  const options = {
+    url,
+    bls,
+    account: { id, sign: createEd25519Signer(seed) },
+    deadlineMs: DEADLINE_MS,
+    requestDeadlineMs: DEADLINE_MS / 4,
+  };
+  return createClient(options).use(privateTransfers).use(validity);
+}
+
+export async function startPrivateTransfers(settings: PrivateSettings, context: ModuleContext): Promise<ModuleRun> {
+  const [signer, ...accounts] = context.accounts as [FundedAccount, ...FundedAccount[]];
+  const venue = clientOf(context, operatorOf(context.files));
+  const findOwn = async () => (await venue.private.rollups()).findLast((each) => each.operator === signer.account && !each.isRetired);
+  // On a resumed network, the earlier run's owners may have left or not.
+  const earlier = await findOwn();
+  if (earlier !== undefined) await venue.private.retire({ rollup: earlier.rollup });
+  await venue.private.create({ asset: ASSET, operator: signer.account, shape: settings.shape });
+  const [rollup, directory] = [(await findOwn())?.rollup ?? 0, mkdtempSync(join(tmpdir(), "sealstone-operator-"))];
+  const words = { rollup, data: directory, node: context.targets()[0]?.rpc, gather: `${GATHER_MS[settings.shape]}ms` };
+  const operator = startOperatorProcess(
+    signer.seed,
+    Object.entries(words).map(([name, value]) => `--${name}=${value}`),
+  );
+  const cleanUp = () => operator.end("SIGTERM").then(() => rmSync(directory, { recursive: true, force: true }));
+  try {
+    context.say(`an operator compiles the circuit in the ${settings.shape} shape`);
+    await operator.next("serving");
+    const owners = await Promise.all(accounts.map((account, at) => enter(clientOf(context, account, at), rollup)));
+    await operator.next("ready");
+    const totals = { transfers: 0, proofs: 0, exits: 0, transactions: 2 + owners.length, proveMs: [] };
+    return keepPaying({ context, settings, rollup, owners, operator, totals }, cleanUp);
+  } catch (error) {
+    await cleanUp();
+    throw error;
+  }
+}
+
+async function enter(client: Owner["client"], rollup: number): Promise<Owner> {
+  const { units } = await client.balance({ asset: ASSET });
+  return { client, units, id: (await client.private.deposit({ rollup, amount: DEPOSIT })).id };
+}
+
+/** A measured run ends its round, so it has at least one proof. */
+function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
+  const { context, settings, totals } = run;
+  let [isStopped, isExiting] = [false, false];
+  async function pay(): Promise<void> {
+    do await playRound(run);
+    while (!isStopped && !settings.killsOperator);
+    isExiting = settings.killsOperator;
+    if (isExiting) await killAndExit(run);
+  }
+  const paying = pay().then(
+    () => undefined,
+    (error: unknown) => {
+      if (!isStopped) context.say(`the private transfers have stopped: ${messageOf(error)}`);
+      return { error };
+    },
+  );
+  context.say(`${run.owners.length} owners make ${settings.transfers} private transfers for each proof`);
+  return {
+    openTransactions: () => totals.transactions,
+    async stop() {
+      isStopped = true;
+      const failure = context.isMeasured || isExiting ? await paying : undefined;
+      await cleanUp();
+      if (failure !== undefined) throw failure.error;
+    },
+    conclude: () => summarize(run),
+  };
+}
+
+/** Returns a function that books the transfers. */
+async function handIn({ settings, owners, rollup }: Run): Promise<() => void> {
+  const size = SHAPES[settings.shape].transfers;
+  const sheets = owners.slice(0, Math.ceil(settings.transfers / size)).map((payer, at) => ({
+    payer,
+    transfers: Array.from({ length: Math.min(size, settings.transfers - at * size) }, () => ({
+      payee: owners[(at + randomInt(1, owners.length)) % owners.length] as Owner,
+      amount: BigInt(randomInt(1, AMOUNT_MAX)),
+    })),
+  }));
+  const sending = sheets.map(({ payer, transfers }) =>
+    payer.client.private.pay({ rollup, transfers: transfers.map(({ payee, amount }) => ({ to: payee.id, amount })), waitMs: 0 }),
+  );
+  await Promise.all(sending);
+  return () => {
+    for (const { payer, transfers } of sheets) {
+      for (const { payee, amount } of transfers) {
+        payer.units -= amount;
+        payee.units += amount;
+      }
+    }
+  };
+}
+
+async function playRound(run: Run): Promise<void> {
+  const { totals, operator, settings } = run;
+  const book = await handIn(run);
+  for (const goal = totals.transfers + settings.transfers; totals.transfers < goal; ) {
+    const event = await operator.next("settled");
+    totals.transfers += event.transfers;
+    totals.proofs++;
+    totals.transactions++;
+    totals.proveMs[(totals.proofs - 1) % TIMES_KEPT] = event.proveMs;
+  }
+  book();
+}
+
+async function killAndExit(run: Run): Promise<void> {
+  const { context, operator, owners, rollup, totals } = run;
+  const killing = operator.next("proving").then(() => operator.end("SIGKILL"));
+  // An owner who is late finds the operator gone.
+  await Promise.all([killing, Promise.allSettled([handIn(run)])]);
+  context.say("the operator is killed while it proves; every owner exits");
+  const exits = await Promise.all(owners.map(({ client }) => client.private.exit({ rollup, wait: true })));
+  totals.exits = exits.filter(({ stage }) => stage === "exited").length;
+}
+
+async function summarize({ context, owners, rollup, totals }: Run): Promise<ModuleReport> {
+  const { transfers, proofs, exits } = totals;
+  const minHeight = context.finalHeight();
+  const held = await Promise.all(
+    owners.map(async ({ client, units }) => {
+      const record = readValue(await client.validity.rollups.get({ rollup }, { minHeight }));
+      const inside = exits > 0 ? 0n : (await client.private.balance({ rollup })).units;
+      return { inside, escrow: record?.escrow, isRight: inside + (await client.balance({ asset: ASSET })).units === units };
+    }),
+  );
+  const sum = held.reduce((all, { inside }) => all + inside, 0n);
+  const conserved = held.every(({ isRight, escrow }) => isRight && escrow === sum);
+  const summary: ValiditySummary = { transfers, proofs, proveMs: quantileOf(totals.proveMs, 0.5), exits, conserved };
+  const text = `${transfers} transfers in ${proofs} proofs of ${summary.proveMs} ms, ${exits} exits, money ${conserved ? "" : "NOT "}conserved`;
+  return { summary, text };
+}

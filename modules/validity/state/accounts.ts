@@ -1,0 +1,79 @@
+/** What owners do without the operator. ZK5 they open accounts and deposit. ZK8 they exit. */
+
+import { tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { elementOfHex, isElement, ZERO_HEX } from "../../../types/validity/elements.ts";
+import { BALANCE_LIMIT, ID_MAX } from "../../../types/validity/shapes.ts";
+import type { Context, Input } from "./context.ts";
+
+export function open({ tables, bank, sender, emit, parameters }: Context, { rollup, tag, keyNonce }: Input<"open">) {
+  const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
+  if (record === undefined) return "rollupNotFound";
+  if (record.isRetired) return "rollupRetired";
+  if (!isElement(tag)) return "badElement";
+  if (tables.owners.has({ rollup, owner })) return "accountExists";
+  if (record.lastId === ID_MAX) return "rollupFull";
+  bank.take({ amount: parameters.accountFee });
+  const id = record.lastId + 1;
+  const empty = { value: ZERO_HEX, salt: 0n, waiting: 0n, lastSheet: ZERO_HEX, isExiting: false, exitAtMs: 0 };
+  tables.rollups.put({ rollup }, { ...record, lastId: id });
+  tables.accounts.put({ rollup, id }, { owner, tag, keyNonce, ...empty });
+  tables.owners.put({ rollup, owner }, { id });
+  emit.opened({ rollup, id, owner });
+  return "ok";
+}
+
+export function deposit(context: Context, { rollup, amount }: Input<"deposit">) {
+  const own = findOwn(context, rollup);
+  if (typeof own === "string") return own;
+  const { record, id, account } = own;
+  if (record.isRetired) return "rollupRetired";
+  if (account.isExiting) return "exiting";
+  if (record.escrow + amount >= BALANCE_LIMIT) return "escrowTooLarge";
+  context.bank.take({ amount, asset: record.asset });
+  context.tables.rollups.put({ rollup }, { ...record, escrow: record.escrow + amount });
+  context.tables.accounts.put({ rollup, id }, { ...account, waiting: account.waiting + amount });
+  context.emit.deposited({ rollup, id, owner: account.owner, amount });
+  return "ok";
+}
+
+export function requestExit(context: Context, { rollup }: Input<"exit">) {
+  const own = findOwn(context, rollup);
+  if (typeof own === "string") return own;
+  const { id, account } = own;
+  if (account.isExiting) return "exiting";
+  const exitAtMs = disputeTimeOf(context.tables.clock) + context.parameters.exitMs;
+  context.tables.accounts.put({ rollup, id }, { ...account, isExiting: true, exitAtMs });
+  context.emit.exitRequested({ rollup, id, owner: account.owner, exitAtMs });
+  return "ok";
+}
+
+export function claim(context: Context, { rollup, key }: Input<"claim">) {
+  const { tables, bank, emit } = context;
+  const own = findOwn(context, rollup);
+  if (typeof own === "string") return own;
+  const { record, id, account } = own;
+  if (!account.isExiting) return "notExiting";
+  if (disputeTimeOf(tables.clock) < account.exitAtMs) return "exitTooEarly";
+  if (!isElement(key)) return "badElement";
+  // No batch has named an account without a mask, so a wrong tag traps no deposit.
+  const isMasked = account.salt !== 0n;
+  if (isMasked && tagOf(elementOfHex(key)) !== account.tag) return "wrongKey";
+  const amount = account.waiting + (isMasked ? unmaskBalance(elementOfHex(key), account) : 0n);
+  if (amount > record.escrow) return "escrowTooSmall";
+  const { owner } = account;
+  bank.pay({ to: owner, amount, asset: record.asset });
+  tables.rollups.put({ rollup }, { ...record, escrow: record.escrow - amount });
+  tables.accounts.delete({ rollup, id });
+  tables.owners.delete({ rollup, owner });
+  emit.exited({ rollup, id, owner, amount });
+  return "ok";
+}
+
+function findOwn({ tables, sender }: Context, rollup: number) {
+  const record = tables.rollups.get({ rollup });
+  if (record === undefined) return "rollupNotFound";
+  const id = tables.owners.get({ rollup, owner: sender.id })?.id ?? 0;
+  const account = tables.accounts.get({ rollup, id });
+  return account === undefined ? "noAccount" : { record, id, account };
+}

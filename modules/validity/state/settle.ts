@@ -1,0 +1,65 @@
+/** ZK6: checks a batch against the state and the owners' signatures, has its proof verified, and applies it. */
+
+import { linkOf } from "../../../crypto/validity/accounts.ts";
+import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { decodeBatch, type Place, sheetSigningBytes } from "../../../types/validity/batch.ts";
+import { SHAPES } from "../../../types/validity/shapes.ts";
+import type { AccountRecord } from "../../../types/validity/validity.ts";
+import type { Context, Input } from "./context.ts";
+
+type CheckedPlace = Place & { readonly account: AccountRecord };
+
+export function settle(context: Context, { rollup, number, batch: bytes }: Input<"settle">) {
+  const { tables, block, chainId, parameters } = context;
+  const record = tables.rollups.get({ rollup });
+  if (record === undefined) return "rollupNotFound";
+  if (record.operator !== context.sender.id) return "notOperator";
+  if (record.isRetired) return "rollupRetired";
+  if (number !== record.batches + 1) return "staleBatch";
+  if (record.triedAtMs !== 0 && block.timeMs < record.triedAtMs + parameters.proofEveryMs) return "tooSoon";
+  const batch = decodeBatch(SHAPES[record.shape], bytes);
+  if (batch === undefined) return "badBatch";
+  const places: CheckedPlace[] = [];
+  for (const place of batch.places) {
+    const checked = checkPlace(context, rollup, place);
+    if (typeof checked === "string") return checked;
+    places.push(checked);
+  }
+  // ZK10: whatever a proof says, a rollup never pays out another's money.
+  if (places.reduce((sum, { sheet }) => sum + (sheet?.withdrawal ?? 0n), 0n) > record.escrow) return "escrowTooSmall";
+  const tried = { ...record, triedAtMs: block.timeMs };
+  const inputs = inputsOf({ chainId, rollup, shape: record.shape }, places);
+  const job = encodeJob({ shape: record.shape, inputs, proof: batch.proof });
+  if (!context.isProven(job, () => tables.rollups.put({ rollup }, tried))) return "badProof";
+  const paid = places.reduce((sum, place) => sum + applyPlace(context, { rollup, asset: record.asset }, place), 0n);
+  tables.rollups.put({ rollup }, { ...tried, batches: number, escrow: record.escrow - paid });
+  context.emit.settled({ rollup, number, accounts: places.length, sheets: places.filter(({ sheet }) => sheet !== undefined).length });
+  return "ok";
+}
+
+function checkPlace(context: Context, rollup: number, place: Place) {
+  const { id, absorbed, sheet } = place;
+  const account = context.tables.accounts.get({ rollup, id });
+  if (account === undefined) return "noAccount";
+  if (account.isExiting && disputeTimeOf(context.tables.clock) >= account.exitAtMs) return "exiting";
+  if (absorbed > account.waiting) return "staleBatch";
+  if (sheet === undefined) return { ...place, account };
+  if (context.block.timeMs >= sheet.expiresAtMs) return "sheetExpired";
+  const message = sheetSigningBytes({ chainId: context.chainId, rollup, id }, { ...sheet, previous: account.lastSheet });
+  return context.verifyEd25519(fromHex(account.owner), message, sheet.signature) ? { ...place, account } : "badSignature";
+}
+
+/** Returns what has left the escrow. */
+function applyPlace(context: Context, { rollup, asset }: { readonly rollup: number; readonly asset: number }, place: CheckedPlace): bigint {
+  const { id, account, value, salt, absorbed, sheet } = place;
+  const [{ owner, lastSheet: previous }, amount] = [account, sheet?.withdrawal ?? 0n];
+  // An owner who closes the receiving account must not spoil everybody's proof.
+  const isPaid = context.bank.tryPay({ to: owner, amount, asset }) === "ok";
+  const waiting = account.waiting - absorbed + (isPaid ? 0n : amount);
+  const lastSheet = sheet === undefined ? previous : linkOf({ chainId: context.chainId, rollup, id }, { ...sheet, previous });
+  context.tables.accounts.put({ rollup, id }, { ...account, value, salt, waiting, lastSheet });
+  if (amount > 0n) context.emit.withdrawn({ rollup, id, owner, amount, isPaid });
+  return isPaid ? amount : 0n;
+}

@@ -1,0 +1,45 @@
+/** Private transfers in a simulated cluster, the testnet's options, and the chaos scenario on real processes. */
+
+import { execFile } from "node:child_process";
+import process from "node:process";
+import { promisify } from "node:util";
+import t from "tap";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { runScenario } from "../../../simulator/run.ts";
+import { findScenario, modules } from "../../../test/support/simulator.ts";
+import { findLibrary } from "../node/kimchi/library.ts";
+import { testnet } from "../sim/testnet/index.ts";
+
+t.setTimeout(300_000);
+
+const skip = (findLibrary() === undefined && "o1js is not installed") || (OWN_RUNTIME !== "node" && "it runs on Node");
+
+t.test("ZK13: activated by a plan, a rollup equals its model through a state sync and a change of validators", async (t) => {
+  const verdicts = new Set();
+  const counted = (state) => ({
+    ...state,
+    verifyProof(job) {
+      verdicts.add(state.verifyProof(job));
+      return state.verifyProof(job);
+    },
+  });
+  const observed = modules.map((each) => (each.name === "validity" ? { ...each, state: counted(each.state) } : each));
+  t.equal(runScenario(findScenario("validity_plan_members").scenario, { modules: observed }).violation, undefined);
+  t.equal(verdicts.size, 2, "true and false tokens were verified");
+});
+
+t.test("the testnet's options choose the shape, and refuse what cannot run", async (t) => {
+  const plan = (values) => testnet.plan(values, { application: "ledger", kept: undefined });
+  t.equal(plan({}), undefined);
+  t.throws(() => plan({ "kill-operator": true }), /needs --private-transfers/);
+  t.throws(() => plan({ "private-transfers": "2049" }), { code: "usage" });
+  if (findLibrary() === undefined) return t.throws(() => plan({ "private-transfers": "20" }), /npm install --save-exact o1js/);
+  t.match(plan({ "private-transfers": "20" }), { accounts: 5, settings: { shape: "small" } });
+  t.match(plan({ "private-transfers": "2048" }), { accounts: 65, settings: { shape: "full" } });
+});
+
+t.test("ZK8, ZK13: on real processes the operator dies while it proves, and every owner exits", { skip }, async (t) => {
+  const args = ["scripts/chaos.ts", "--scenario", "operator-gone"];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: PROJECT_ROOT, timeout: 280_000 });
+  t.match(stdout + stderr, /20 transfers in \d proofs of \d+ ms, 4 exits, money conserved/);
+});

@@ -1,0 +1,271 @@
+/** The rules of private transfers on the real ledger, beside the model, and what needs no o1js of codec, circuit and operator. */
+
+import t from "tap";
+import { closeAccount, openAccount, transfer } from "../../../client/operations.ts";
+import { SheetBook } from "../../../client/validity/sheet_book.ts";
+import { tagOf } from "../../../crypto/validity/accounts.ts";
+import { buildBatch } from "../../../crypto/validity/batch_builder.ts";
+import { isSatisfied } from "../../../crypto/validity/circuit.ts";
+import { exampleOf } from "../../../crypto/validity/example.ts";
+import { poseidon } from "../../../crypto/validity/poseidon.ts";
+import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../../../crypto/validity/proof_codec.ts";
+import { hashedSheetOf } from "../../../crypto/validity/sheets.ts";
+import { inputsOf } from "../../../crypto/validity/statement.ts";
+import { decodeBatch, encodeBatch, sheetSigningBytes } from "../../../types/validity/batch.ts";
+import { bytesOfElement, elementOfHex, hexOfElement, numberOfBytes, ZERO_HEX } from "../../../types/validity/elements.ts";
+import { MODULUS, proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
+import { validity } from "../api.ts";
+import { node } from "../node/index.ts";
+import { findLibrary } from "../node/kimchi/library.ts";
+import { pinnedOf } from "../node/kimchi/verifier.ts";
+import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
+import { tokenOf } from "../sim/tokens.ts";
+import { state } from "../state/index.ts";
+import { ASSET, FUNDS, openWorld, PARAMETERS } from "./world.ts";
+
+/** The first person has this sheet, and all of `named` are in the batch. */
+function paying(world, transfers, terms, named) {
+  const means = world.means(named);
+  const members = means.owners.map((owner, at) => memberOf(means, owner, at === 0 ? sheetOf(means, owner, transfers, terms) : undefined));
+  return buildBatch(means.scope, members);
+}
+
+t.test("ZK5, ZK6: a batch moves hidden balances and pays a withdrawal, while a deposit that came later waits", async (t) => {
+  const world = openWorld();
+  const [ada, bob, , , eve] = world.people;
+  const batch = paying(world, [{ payee: 2, amount: 300n }], { withdrawal: 50n });
+  t.equal(world.send(bob, "deposit", { amount: 7n }), "ok");
+  t.same([world.settle(batch, { by: ada }), world.settle(batch, { number: 2 }), world.settle(batch)], ["notOperator", "staleBatch", "ok"]);
+  t.same(
+    [world.balanceOf(ada), world.balanceOf(bob), world.ownerOf(bob).account.waiting, world.rollup().escrow],
+    [650n, 1_307n, 7n, 3_957n],
+  );
+  t.ok(elementOfHex(world.ownerOf(ada).account.value) > 2n ** 200n, "the stored value is masked");
+  t.equal(world.settle(batch), "staleBatch");
+  const open = (person, tag = tagOf(1n)) => world.send(person, "open", { tag, keyNonce: 0n });
+  t.same(
+    [open(ada), open(eve, hexOfElement(MODULUS)), world.send(eve, "deposit", { amount: 1n })],
+    ["accountExists", "badElement", "noAccount"],
+  );
+  t.equal(world.send(ada, "deposit", { rollup: 2, amount: 1n }), "rollupNotFound");
+  for (let round = 0; round < 5; round++) t.equal(world.settle(honestBatch(world.means())), "ok");
+});
+
+t.test("ZK6, ZK7, ZK13: each way of cheating is refused, by the ledger and by the model", async (t) => {
+  const world = openWorld();
+  const means = world.means();
+  means.signed.set(1, sheetOf(means, means.owners[0], [{ payee: 2, amount: 1n }]));
+  t.equal(
+    world.settle(
+      buildBatch(
+        means.scope,
+        means.owners.map((owner) => memberOf(means, owner, means.signed.get(owner.id))),
+      ),
+    ),
+    "ok",
+  );
+  const others = {
+    replay: "badSignature",
+    expired: "sheetExpired",
+    otherSigner: "badSignature",
+    absorbsTooMuch: "staleBatch",
+    twice: "badBatch",
+  };
+  for (const [name, cheat] of Object.entries(CHEATS)) {
+    const fresh = world.means();
+    t.equal(world.settle(cheat(fresh, ...fresh.owners)), others[name] ?? "badProof", name);
+  }
+  t.same(world.people.slice(0, 4).map(world.balanceOf), [999n, 1_001n, 1_000n, 1_000n]);
+});
+
+t.test("ZK6: a withdrawal to a closed account waits, and the batch holds", async (t) => {
+  const world = openWorld();
+  const [ada, bob] = world.people;
+  const batch = paying(world, [], { withdrawal: 400n });
+  t.equal(world.sendSlots(ada, [transfer({ to: bob.account, asset: ASSET, amount: FUNDS - 1_000n })]), "ok");
+  t.equal(world.sendSlots(ada, [closeAccount({ asset: ASSET, to: bob.account })]), "ok");
+  t.equal(world.settle(batch), "ok");
+  t.same([world.balanceOf(ada), world.ownerOf(ada).account.waiting, world.rollup().escrow], [1_000n, 400n, 4_000n]);
+  t.equal(world.sendSlots(ada, [openAccount({ account: ada.account, asset: ASSET })]), "ok");
+  t.same([world.settle(paying(world, [], { withdrawal: 1_000n })), world.rollup().escrow], ["ok", 3_000n]);
+});
+
+t.test("ZK6: a batch has one encoding", async (t) => {
+  const batch = { ...exampleOf("small"), proof: new Uint8Array(proofBytesOf(SHAPES.small)) };
+  const [bytes, [first, second]] = [encodeBatch(batch), batch.places];
+  t.same(encodeBatch(decodeBatch(SHAPES.small, bytes)), bytes);
+  const changed = (change) => [{ ...first, ...change }];
+  const sheets = [{ hash: hexOfElement(MODULUS) }, { withdrawal: 2n ** 64n }].map((change) => ({ sheet: { ...first.sheet, ...change } }));
+  const singles = [{ id: 0 }, { salt: 0n }, { value: hexOfElement(MODULUS) }, ...sheets].map(changed);
+  for (const places of [[], [second, first], [...batch.places, { ...first, id: 9 }], ...singles])
+    t.equal(decodeBatch(SHAPES.small, encodeBatch({ ...batch, places })), undefined);
+  for (const bad of [
+    bytes.subarray(1),
+    bytes.subarray(0, -1),
+    Uint8Array.of(...bytes, 0),
+    bytes.with(0, 2),
+    bytes.with(3, 1),
+    new Uint8Array(0),
+  ])
+    t.equal(decodeBatch(SHAPES.small, bad), undefined);
+});
+
+t.test("ZK7: the challenge covers the chain, the rollup and every other input", async (t) => {
+  const [{ places, inputs, secrets }, scope] = [exampleOf("small"), { chainId: ZERO_HEX, rollup: 1, shape: "small" }];
+  t.ok(isSatisfied(SHAPES.small, { inputs, secrets }));
+  const [one, challenges] = [hexOfElement(1n), [inputs.at(-1)]];
+  for (const [at, place] of places.entries()) {
+    const old = [{ tag: one }, { value: one }, { salt: 99n }].map((change) => ({ account: { ...place.account, ...change } }));
+    const sheets = [{ hash: one }, { withdrawal: 50n }].map((change) => ({ sheet: { ...place.sheet, ...change } }));
+    for (const change of [{ id: 99 }, { value: one }, { salt: 1n }, { absorbed: 1n }, ...old, ...sheets])
+      challenges.push(inputsOf(scope, places.with(at, { ...place, ...change })).at(-1));
+  }
+  for (const change of [{ rollup: 2 }, { chainId: one }]) challenges.push(inputsOf({ ...scope, ...change }, places).at(-1));
+  t.equal(new Set(challenges).size, 1 + 4 * 9 + 2);
+});
+
+t.test("ZK7: Poseidon gives what o1js gives", async (t) => {
+  t.equal(poseidon(0n, [1n, 2n]), 17017029585017630513954937283105772963331887127320430819007921583560430366787n);
+});
+
+t.test("ZK8: an exit waits in dispute time, ends batches for the account, and needs the key", async (t) => {
+  const world = openWorld();
+  const [ada, , , , eve] = world.people;
+  const claim = (person, key = person.key) => world.send(person, "claim", { key: hexOfElement(key) });
+  t.equal(world.send(eve, "open", { tag: hexOfElement(5n), keyNonce: 0n }), "ok");
+  t.same([world.send(eve, "deposit", { amount: 9n }), world.send(eve, "exit")], ["ok", "ok"]);
+  t.same([claim(ada), world.send(ada, "exit"), world.send(ada, "exit")], ["notExiting", "ok", "exiting"]);
+  t.equal(world.send(ada, "deposit", { amount: 1n }), "exiting");
+  t.equal(world.settle(paying(world, [{ payee: 2, amount: 1n }])), "ok", "a proof under way holds");
+  world.advance(100 * PARAMETERS.exitMs);
+  t.equal(claim(ada), "exitTooEarly", "a standstill does not count");
+  for (const ms of [2_000, 2_000]) world.advance(ms);
+  t.equal(world.settle(paying(world, [])), "exiting");
+  t.same([claim(ada, ada.key + 1n), claim(ada, ada.key + MODULUS), claim(ada), claim(ada)], ["wrongKey", "badElement", "ok", "noAccount"]);
+  t.same([claim(eve), world.rollup().escrow], ["ok", 3_001n], "a tag without a key traps no deposit");
+  t.same([world.send(ada, "open", { tag: tagOf(1n), keyNonce: 0n }), world.ownerOf(ada).id], ["ok", 6]);
+});
+
+t.test("ZK9: the venue admits four rollups, a false proof uses up a try, and a retired rollup only lets owners out", async (t) => {
+  const world = openWorld();
+  const [{ operator }, [ada]] = [world, world.people];
+  const create = (by, asset = ASSET) => world.send(by, "create", { operator: ada.account, asset, shape: "full" });
+  t.same(
+    [create(ada), create(operator, 9), world.send(ada, "retire"), world.send(ada, "setUrl", { url: "x" })],
+    ["notApproved", "assetNotFound", "notApproved", "notOperator"],
+  );
+  t.same(
+    [2, 3, 4, 5].map(() => create(operator)),
+    ["ok", "ok", "ok", "tooManyRollups"],
+  );
+  const batch = paying(world, []);
+  t.equal(world.settle(batch, { proof: tokenOf({ secrets: [] }) }), "badProof");
+  t.same([world.settle(batch, { afterMs: PARAMETERS.proofEveryMs - 1 }), world.settle(batch, { afterMs: 1 })], ["tooSoon", "ok"]);
+  t.same([world.send(operator, "retire"), create(operator), world.send(ada, "exit")], ["ok", "ok", "ok"]);
+  t.same([world.settle(paying(world, [])), world.send(ada, "deposit", { amount: 1n })], ["rollupRetired", "rollupRetired"]);
+});
+
+t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof takes out of a full batch", async (t) => {
+  const world = openWorld({ people: 64, opened: 64, shape: "full", verifyProof: () => true });
+  t.equal(world.send(world.people[0], "deposit", { amount: 2n ** 64n - 64_000n }), "escrowTooLarge");
+  const withdrawing = (withdrawal) => {
+    const means = world.means();
+    const places = means.owners.map((owner) => ({
+      id: owner.id,
+      value: ZERO_HEX,
+      salt: 1n,
+      absorbed: 0n,
+      sheet: sheetOf(means, owner, [], { withdrawal }),
+    }));
+    return world.settle({ places }, { proof: new Uint8Array(proofBytesOf(SHAPES.full)) });
+  };
+  t.same([withdrawing(1_001n), withdrawing(1_000n), world.rollup().escrow], ["escrowTooSmall", "ok", 0n]);
+});
+
+t.test("ZK2: the codec refuses every number that is not canonical, and every point off the curve", async (t) => {
+  const { proof } = pinnedOf("small");
+  const { points, scalars } = decodeProof(SHAPES.small, proof);
+  t.same(encodeProof({ points, scalars }), proof);
+  const plus = (bytes, added) => bytesOfElement(numberOfBytes(bytes) + added);
+  const zero = bytesOfElement(0n);
+  const badPoints = ({ x, y }) => [
+    { x: plus(x, 1n), y },
+    { x: plus(x, COORDINATE_MODULUS), y },
+    { x, y: plus(y, COORDINATE_MODULUS) },
+    { x: zero, y: zero },
+  ];
+  const damaged = [
+    ...points.flatMap((point, at) => badPoints(point).map((bad) => encodeProof({ points: points.with(at, bad), scalars }))),
+    ...scalars.map((_, at) => encodeProof({ points, scalars: scalars.with(at, bytesOfElement(MODULUS)) })),
+    proof.subarray(1),
+    pinnedOf("full").proof,
+  ];
+  t.equal(damaged.filter((bytes) => decodeProof(SHAPES.small, bytes) !== undefined).length, 0);
+});
+
+t.test(
+  "ZK1, ZK13: without o1js a node warns of a plan and stops before it, and the state has no verifier",
+  { skip: findLibrary() !== undefined && "o1js is installed" },
+  async (t) => {
+    const [warnings, install] = [[], /npm install --save-exact o1js@3\.1\.0/];
+    const start = (modules) => node.start({ ledger: { height: 5, modules }, log: { warn: (text) => warnings.push(text) } });
+    const modules = { active: [], upgrades: { pending: { height: 9, modules: [validity] } } };
+    const service = start(modules);
+    t.match(warnings, [install]);
+    service.beforeBlock(8);
+    t.throws(() => service.beforeBlock(9), install);
+    modules.upgrades.pending = undefined;
+    t.doesNotThrow(() => service.beforeBlock(9), "the plan is cancelled");
+    t.throws(() => start({ active: [{ api: validity }], upgrades: {} }), install);
+    t.equal(state.verifyProof, undefined);
+  },
+);
+
+t.test("ZK12: an operator takes only sheets that it can settle, keeps them over a restart, and names nobody who leaves", async (t) => {
+  const [world, store] = [openWorld({ opened: 5 }), new Map()];
+  const { scope, owners, nowMs } = world.means();
+  const [ada, bob] = owners;
+  const records = (ids) => new Map(ids.map((id) => [id, world.rollup().accounts.find((each) => each.id === id)?.account]));
+  const sheet = (previous, payments, amount, change = {}) => {
+    const terms = {
+      previous,
+      payments: payments.map(hexOfElement),
+      transfers: [{ payee: 2, amount }],
+      withdrawal: 0n,
+      expiresAtMs: nowMs + 600_000,
+    };
+    const hashed = hashedSheetOf({ ...scope, id: 1 }, { ...terms, ...change });
+    return { ...hashed, signature: (change.by ?? ada).sign(sheetSigningBytes({ ...scope, id: 1 }, hashed)) };
+  };
+  let book = new SheetBook(scope, store);
+  const accept = (given) => book.accept(1, world.ownerOf(world.people[0]).account, given, nowMs);
+  t.notOk(book.register(1, ada.account, hexOfElement(bob.key)));
+  for (const { id, account, key } of owners) t.ok(book.register(id, account, hexOfElement(key)));
+  for (const bad of [
+    sheet(ZERO_HEX, [1n], 2n ** 48n),
+    sheet(ZERO_HEX, [1n], 1n, { by: bob }),
+    sheet(ZERO_HEX, [1n], 1n, { expiresAtMs: nowMs }),
+  ])
+    t.equal(accept(bad), "badSheet");
+  const first = sheet(ZERO_HEX, [1n, 2n], 600n);
+  t.same([sheet(ZERO_HEX, [1n], 1n), first, first, sheet(ZERO_HEX, [3n], 1n), sheet(first.link, [3n], 401n)].map(accept), [
+    "ok",
+    "ok",
+    "ok",
+    "conflict",
+    "insufficientFunds",
+  ]);
+  book = new SheetBook(scope, store);
+  t.same([sheet(ZERO_HEX, [1n, 2n, 3n], 700n), sheet(first.link, [3n], 400n)].map(accept), ["conflict", "ok"], "it may be in a proof");
+  const { members } = book.take(records(book.choose()), nowMs);
+  t.same([members.length, world.settle(buildBatch(scope, members)), world.balanceOf(world.people[1])], [4, "ok", 1_600n]);
+  book.noteSettled(members, nowMs);
+  world.send(world.people[1], "exit");
+  const next = book.take(records(book.choose()), nowMs);
+  t.same(
+    [next.dropped, next.members.filter(({ id, sheet }) => id === 2 || sheet), book.waitingSinceMs],
+    [[1], [], Number.POSITIVE_INFINITY],
+  );
+  t.throws(() => new SheetBook({ ...scope, rollup: 2 }, store), /another rollup/);
+  t.throws(() => new SheetBook(scope, new Map([[1, "{"]])), /account 1 is damaged/);
+});

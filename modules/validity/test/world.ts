@@ -1,0 +1,96 @@
+/** A rollup on the real ledger, with tokens for proofs. The model follows every block. */
+
+import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
+import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { localErrorsOf } from "../../../types/modules/result_codes.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
+import { encodeBatch } from "../../../types/validity/batch.ts";
+import { encodeKeys } from "../../../types/venue/announcement.ts";
+import { state as markets } from "../../markets/state/index.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as venue } from "../../venue/state/index.ts";
+import { validity } from "../api.ts";
+import { viewOf } from "../sim/chain_view.ts";
+import { createFollower } from "../sim/follower.ts";
+import { tokenOf, verifyToken } from "../sim/tokens.ts";
+import { state } from "../state/index.ts";
+
+export const PARAMETERS = { accountFee: 5n, proofEveryMs: 100, exitMs: 5_000 };
+export const [ASSET, FUNDS] = [2, 2n ** 70n];
+
+export function personOf(index) {
+  const seed = new Uint8Array(32).fill(index + 1);
+  return { account: toHex(ed25519PublicKeyOf(seed)), key: BigInt(77_000 + index), sign: (message) => signEd25519(seed, message) };
+}
+
+/** `operator` is the venue too. The first `opened` people have accounts with 1,000 units each. */
+export function openWorld({
+  people: count = 5,
+  opened = 4,
+  shape = "small",
+  verifyProof = verifyToken,
+  isModelled = shape === "small",
+} = {}) {
+  const [operator, ...people] = Array.from({ length: 1 + count }, (_, index) => personOf(index));
+  const signers = { keys: encodeKeys([operator.account]), threshold: 1, guardian: operator.account, delayMs: 0 };
+  const states = [markets, venue, { ...state, verifyProof }];
+  const base = openModuleChain([{ state: markets }, { state: venue, parameters: signers }, { state, parameters: PARAMETERS }]).genesis;
+  const genesis = {
+    ...base,
+    assets: [...base.assets, { asset: ASSET, decimals: 0, issuer: accountAt(999) }],
+    balances: [operator, ...people].flatMap(({ account }) => [1, ASSET].map((asset) => ({ account, asset, amount: FUNDS }))),
+  };
+  const [chainId, nonces] = [chainIdOf(genesis), new Map()];
+  const openLedger = (own = states[2]) => createLedger({ genesis, chainId, modules: states.with(2, own), suites: { verifyEd25519 } });
+  const ledger = openLedger();
+  const follower = isModelled ? createFollower({ ledger, openLedger }) : undefined;
+  let timeMs = genesis.timeMs;
+
+  function execute(transactions, afterMs) {
+    timeMs += afterMs;
+    const block = { height: ledger.height + 1, timeMs, rules: genesis.parameters.rules, transactions, opened: [] };
+    const result = ledger.execute(block);
+    const error = result.moduleFailures?.[0]?.message ?? follower?.follow(block, result);
+    if (error !== undefined) throw new Error(error);
+    return result;
+  }
+
+  function sendSlots({ account: sender }, operations, afterMs = 1) {
+    const nonce = nonces.get(sender) ?? 0;
+    nonces.set(sender, nonce + 1);
+    const payload = { chainId, sender, nonce, expiryHeight: ledger.height + 1, feeMax: 0n, operations };
+    const { transaction } = ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
+    const [code] = execute([transaction], afterMs).receipts[0].operationCodes;
+    return localErrorsOf(operations, [code], [validity])[0]?.name ?? ledger.describeCode(code);
+  }
+
+  const send = (person, name, input = {}, afterMs = 1) =>
+    sendSlots(person, slotsOf(validity, name, name === "create" ? input : { rollup: 1, ...input }), afterMs);
+  const rollup = () => viewOf(ledger).rollups[0];
+  const ownerOf = (person) => ({ ...person, ...rollup().accounts.find(({ account }) => account.owner === person.account) });
+  const [stream, signed, scope] = [createStream(1, "world"), new Map(), { chainId, rollup: 1, shape }];
+  send(operator, "create", { operator: operator.account, asset: ASSET, shape });
+  for (const person of people.slice(0, opened)) {
+    send(person, "open", { tag: tagOf(person.key), keyNonce: 0n });
+    send(person, "deposit", { amount: 1_000n });
+  }
+  return {
+    operator,
+    people,
+    ledger,
+    send,
+    sendSlots,
+    rollup,
+    ownerOf,
+    means: (named = people.slice(0, opened)) => ({ scope, stream, signed, nowMs: timeMs, owners: named.map(ownerOf) }),
+    settle: (batch, { by = operator, afterMs = PARAMETERS.proofEveryMs, proof = tokenOf(batch), number = rollup().batches + 1 } = {}) =>
+      send(by, "settle", { number, batch: encodeBatch({ ...batch, proof }) }, afterMs),
+    advance: (ms) => execute([], ms),
+    balanceOf: (person) => unmaskBalance(person.key, ownerOf(person).account) + ownerOf(person).account.waiting,
+  };
+}

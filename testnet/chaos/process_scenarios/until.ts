@@ -1,0 +1,13 @@
+/** Lets a scenario's script wait for a state of the chain. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { CommandFailure } from "../../../node/command/failure.ts";
+
+export const WAIT_MS_MAX = 90_000;
+const LOOK_MS = 100;
+
+/** Throws CommandFailure "liveness" on a timeout. */
+export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
+  for (const untilMs = performance.now() + WAIT_MS_MAX; !(await isSo()); await sleep(LOOK_MS))
+    if (performance.now() > untilMs) throw new CommandFailure("liveness", `not within ${WAIT_MS_MAX / 1_000} s: ${what}`);
+}
