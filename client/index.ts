@@ -49,6 +49,23 @@ export {
   type TradedAsset,
 } from "./catalog.ts";
 export type { ChainTrust } from "./certified_header.ts";
+export {
+  type Channel,
+  type ChannelBalances,
+  type ChannelClosing,
+  type ChannelOutcome,
+  type ChannelQuote,
+  type ChannelShares,
+  type ChannelStorage,
+  type ChannelStore,
+  type ChannelSuite,
+  type ChannelsClient,
+  type ChannelUpdate,
+  type ChannelView,
+  channels,
+  type NewChannel,
+  openBrowserChannelStore,
+} from "./channels/index.ts";
 export { type ChainEvent, type FollowEventsOptions, followEvents } from "./events.ts";
 export { type FeeAmount, type FeeError, type FeeOptions, gasOf, type OfferRequest, offerFor } from "./fees.ts";
 export {

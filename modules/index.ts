@@ -8,6 +8,7 @@ import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
+import { channels } from "./channels/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
 import { lending } from "./lending/api.ts";
@@ -175,6 +176,13 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: programs,
     state: () => import("./programs/state/index.ts"),
+  },
+  {
+    api: channels,
+    state: () => import("./channels/state/index.ts"),
+    sim: () => import("./channels/sim/index.ts"),
+    testnet: () => import("./channels/sim/testnet/index.ts"),
+    commands: () => import("./channels/commands/index.ts"),
   },
   {
     api: rollups,

@@ -107,6 +107,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./rollups_bench.ts")).benchRollups(),
   },
   {
+    name: "channels",
+    about: "payments and trades in state channels, over WebSockets and synced on both sides",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./channels_bench.ts")).benchChannels(),
+  },
+  {
     name: "reconcile",
     about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
     relativeTo: "hash64Us",

@@ -63,6 +63,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly hotMarket?: boolean | undefined;
   /** Each validator's threads for shards, or a list such as "0,1,2" for the validators in turn. */
   readonly shardWorkers?: number | string | undefined;
+  /** Payments and trades a second in state channels. */
+  readonly channels?: number | undefined;
+  /** A client closes its channel with an old state, and a watchtower overrules it. */
+  readonly staleClose?: boolean | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

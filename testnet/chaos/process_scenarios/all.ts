@@ -8,6 +8,7 @@ import { operatorGone } from "./operator_gone.ts";
 import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
 import type { ProcessScenario } from "./scenario.ts";
+import { staleClose } from "./stale_close.ts";
 
 export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   fullNodeJoins,
@@ -17,5 +18,6 @@ export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   withhold,
   badBlob,
   moveCrash,
+  staleClose,
   operatorGone,
 ];

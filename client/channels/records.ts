@@ -1,0 +1,78 @@
+/** CH3: what the client, the provider and a tower keep of a channel. */
+
+import { acceptedQuote, signatureFields, stateFields, towerRequest } from "../../types/channels/messages.ts";
+import { type Infer, type Schema, t } from "../../types/schema/index.ts";
+import { channelError } from "./errors.ts";
+import type { ChannelPorts } from "./ports.ts";
+
+const firmState = t.object({ ...stateFields, ...signatureFields });
+const proposal = t.object({ ...stateFields, quote: t.nullable(acceptedQuote) });
+/** `height` is a block after which the channel was proven to exist, so that an older state cannot pass as its end. */
+const shared = { format: t.literal(1), height: t.u64 };
+
+export const TOWERS_MAX = 8;
+
+const SCHEMAS = {
+  client: t.object({
+    ...shared,
+    seed: t.hash,
+    provider: t.string,
+    towers: t.list(t.string, TOWERS_MAX),
+    firm: t.nullable(firmState),
+    pending: t.nullable(proposal),
+  }),
+  provider: t.object({ ...shared, firm: t.nullable(firmState) }),
+  tower: t.object({ ...shared, signed: towerRequest }),
+};
+
+export type FirmState = Infer<typeof firmState>;
+export type Proposal = Infer<typeof proposal>;
+export type StoreRole = keyof typeof SCHEMAS;
+export type Held<Role extends StoreRole> = Infer<(typeof SCHEMAS)[Role]>;
+
+/** A record as it was read. */
+export interface Entry<Value> {
+  readonly value: Value | undefined;
+  /** Syncs the next value, or deletes the record. Throws ClientError "storeChanged" if anybody has written it since it was read. */
+  replace(next: Value | undefined): Promise<Entry<Value>>;
+}
+
+export interface Records<Value> {
+  read(channel: number): Promise<Entry<Value>>;
+  channels(): Promise<readonly number[]>;
+}
+
+export function recordsOf<Role extends StoreRole>(
+  { store, chain }: Pick<ChannelPorts, "store" | "chain">,
+  role: Role,
+): Records<Held<Role>> {
+  const schema = SCHEMAS[role] as unknown as Schema<Held<Role>>;
+  // A tower may change the account that pays its fees.
+  const prefix = `${role}/${chain.chainId}/${role === "tower" ? "" : `${chain.account}/`}`;
+  const entryOf = (key: string, previous: string | undefined, value: Held<Role> | undefined): Entry<Held<Role>> => ({
+    value,
+    async replace(changed) {
+      const next = changed && JSON.stringify(schema.write(changed));
+      if (!(await store.swap(key, { previous, next }))) throw channelError("storeChanged");
+      return entryOf(key, next, changed);
+    },
+  });
+  return {
+    async read(channel) {
+      const text = await store.get(prefix + channel);
+      const value = text === undefined ? undefined : schema.read(parseJson(text));
+      if (text !== undefined && value === undefined) throw channelError("storeDamaged", `Channel ${channel} cannot be used`);
+      return entryOf(prefix + channel, text, value);
+    },
+    channels: async () => (await store.keys(prefix)).map((key) => Number(key.slice(prefix.length))),
+  };
+}
+
+/** Undefined unless the text is JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,11 @@
+/** What the handlers of channels share. */
+
+import type { ModuleContext } from "../../../ledger/modules/interface.ts";
+import type { ChannelRecord } from "../../../types/channels/channels.ts";
+import type { channels } from "../api.ts";
+
+export type Context = ModuleContext<typeof channels>;
+
+export const totalsOf = ({ tables }: Context) => tables.totals.get({}) ?? { opened: 0, overruled: 0 };
+
+export const isParty = ({ sender }: Context, { client, provider }: ChannelRecord): boolean => [client, provider].includes(sender.id);
