@@ -210,6 +210,18 @@ export type { NewSeries, SurfaceReport } from "./options/venue.ts";
 export type { ChainView, ExpiryView, PortfolioPosition, PortfolioView, SeriesView, UnderlyingGreeks, VaultView } from "./options/views.ts";
 export type { FeedChange } from "./oracles/feed_change.ts";
 export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
+export {
+  type ProgramArguments,
+  type ProgramClient,
+  type ProgramDeployment,
+  type ProgramMethods,
+  type ProgramOutput,
+  type ProgramReceipt,
+  type ProgramRecord,
+  type ProgramTerms,
+  type ProgramTrial,
+  program,
+} from "./programs/index.ts";
 export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";
 export type { ColdAmount, ColdHoldings, ColdOptions, ReviveOptions } from "./rent/revival.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";

@@ -176,6 +176,9 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: programs,
     state: () => import("./programs/state/index.ts"),
+    sim: () => import("./programs/sim/index.ts"),
+    testnet: () => import("./programs/sim/testnet/index.ts"),
+    commands: () => import("./programs/commands/index.ts"),
   },
   {
     api: channels,

@@ -19,7 +19,7 @@ import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { PRICING_CALLBACKS, type PricingCallbacks, type Tariff, type TariffReading } from "./tariff.ts";
 
 const SLOTS_AT = 4 * PAYLOAD.operations;
-const noUse = () => ({ transaction: 0, gas: 0, sealed: 0, hookGas: 0, urgentTransaction: 0, urgentGas: 0 });
+const noUse = () => ({ transaction: 0, gas: 0, sealed: 0, hookGas: 0, handlerGas: 0, urgentTransaction: 0, urgentGas: 0 });
 type Counts = ReturnType<typeof noUse>;
 
 export class FeeMeter {
@@ -45,6 +45,7 @@ export class FeeMeter {
   #isBuilt = false;
   #counts = noUse();
   #lastUse = useOf(noUse());
+  #lastHandlerGas = 0;
   /** SH14: the part of the block's gas that other shards have run, by shard. */
   readonly #shardGas = new Float64Array(SHARDS_MAX);
   /** The part of its cost that the running transaction has paid, in thousandths. */
@@ -75,7 +76,7 @@ export class FeeMeter {
 
   /** Undefined on a chain with fixed fees. */
   get reading(): TariffReading | undefined {
-    return this.#tariff && { ...this.#tariff, weights: this.#weightList, use: this.#lastUse };
+    return this.#tariff && { ...this.#tariff, weights: this.#weightList, use: this.#lastUse, handlerGas: this.#lastHandlerGas };
   }
 
   /** Forgets what dry runs have counted. */
@@ -92,6 +93,7 @@ export class FeeMeter {
     // SH14: only the busiest shard's gas raises prices.
     const use = useOf({ ...this.#counts, gas: Math.max(onHub, ...this.#shardGas) });
     this.#lastUse = use;
+    this.#lastHandlerGas = this.#counts.handlerGas;
     this.#callee.runAsHook((callbacks) => callbacks.record(use));
     this.#readTariff(this.#callee);
   }
@@ -147,9 +149,10 @@ export class FeeMeter {
     return mayRun;
   }
 
-  /** MK30: counts the gas of calls, which their relayer pays at `gasPrice`. */
+  /** MK30, MK37: counts gas that was paid at `gasPrice`, beside the fee. */
   countGas(gas: number): void {
     this.#counts.gas += USE_SCALE * gas;
+    this.#counts.handlerGas += USE_SCALE * gas;
   }
 
   get gasPrice(): number {

@@ -32,4 +32,6 @@ export interface TariffReading extends Tariff {
   readonly weights: readonly OperationWeight[];
   /** Of the last block that this ledger executed. All zero before the first. */
   readonly use: BlockUse;
+  /** MK30, MK37: the part of that use which handlers have counted, in thousandths of a gas. */
+  readonly handlerGas: number;
 }

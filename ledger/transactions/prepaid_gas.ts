@@ -51,7 +51,6 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
     accounts.journal?.label("fee", reader, 0);
     const isExact = accounts.move(payer, payee, cost, 0);
     assert(isExact, "L7: prepaid gas in range does not carry");
-    meter.countGas(gas);
     return true;
   };
 }

@@ -137,6 +137,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./vm_bench.ts")).benchVm(),
   },
   {
+    name: "programs",
+    about: "programs on the ledger: a call of the vault, and the time of a unit of fuel in host calls",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./programs_bench.ts")).benchPrograms(),
+  },
+  {
     name: "sealing",
     about: "threshold sealing: seal, check, share, combine, open, prove, deal",
     relativeTo: "ed25519VerifyUs",

@@ -51,6 +51,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly privateTransfers?: number | undefined;
   /** Their operator is killed during its second proof, and every owner exits. */
   readonly killOperator?: boolean | undefined;
+  /** Calls of a vault program in each second. */
+  readonly programs?: number | undefined;
+  /** Compile bombs, endless loops and mutated code run beside that vault. Defaults to false. */
+  readonly hostilePrograms?: boolean | undefined;
   /** A watched account with payments, which is reconciled with an outside book at the end. Defaults to false. */
   readonly reconcile?: boolean | undefined;
   /** So many breaks are planted between the two books. */

@@ -92,6 +92,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/channels/test/users.test.ts",
   "modules/namespaces/test/cluster.test.ts",
   "modules/namespaces/test/follow.test.ts",
+  "modules/programs/test/cluster.test.ts",
+  "modules/programs/test/users.test.ts",
   "modules/blobs/test/users.test.ts",
   "modules/rollups/test/cluster.test.ts",
   "modules/bridges/test/users.test.ts",

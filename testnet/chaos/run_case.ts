@@ -3,6 +3,7 @@
 import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
+import { findRuntime } from "../../node/command/runtimes.ts";
 import { INVARIANTS } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
@@ -169,7 +170,9 @@ async function runReal(
     if (scripted.traffic !== undefined) {
       const modules = (await loadTestnetModules?.()) ?? [];
       const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
-      return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell, traffic: { modules, modulePlans, receipts: true } });
+      const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
+      const traffic = { modules, modulePlans, receipts: true };
+      return runMixedReleases({ onLook: undefined, ...run, runtime: mixes ? "mixed" : run.runtime, validators, chaos, tell, traffic });
     }
     const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
     const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));

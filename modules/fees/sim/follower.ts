@@ -1,5 +1,6 @@
 /** Checks a ledger after each block: its prices are the model's, no fee exceeds its offer, and no offer is refused that FE3 or FE4
- *  accepts. Fees and use are computed from the transactions and their result codes. Only the gas of hooks is taken from the ledger. */
+ *  accepts. Fees and use are computed from the transactions and their result codes. Only the gas of hooks and handlers is taken from
+ *  the ledger. */
 
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
@@ -58,7 +59,7 @@ export function createFollower({ ledger }: Pick<FollowerContext, "ledger">): Fol
       }
       const error = findRefusalError(charges, model) ?? findDebitError(charges, { isExact: true });
       const hookGas = Math.min(tariff.use.hookGas, Math.floor((model.targets.gas * elapsedMs) / 2));
-      model.addBlock(useOf(charges, { hookGas, returned: block.built && model.floors }), elapsedMs);
+      model.addBlock(useOf(charges, { hookGas: hookGas + tariff.handlerGas, returned: block.built && model.floors }), elapsedMs);
       return error ?? findPriceError(model, tariff);
     },
   };

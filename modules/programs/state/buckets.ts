@@ -1,7 +1,7 @@
 /** VM7, VM9: the fuel that a block may still burn. What it draws is counted in memory and stored at its end, because the work of a failed
  *  call was done, and a record would be rolled back with it. */
 
-import { BUCKET_FUEL } from "../../../types/programs/limits.ts";
+import { BUCKET_FUEL, gasOfFuel } from "../../../types/programs/limits.ts";
 import type { Context } from "./context.ts";
 
 type Bucket = keyof typeof BUCKET_FUEL;
@@ -23,11 +23,12 @@ export class Buckets {
     return BUCKET_FUEL[bucket] - this.#lacking[bucket];
   }
 
-  /** The caller has checked `left`. */
+  /** The caller has checked `left`. The fuel also counts as use of gas (FE2). */
   draw(bucket: Bucket, fuel: number): void {
     this.#begin();
     this.#lacking[bucket] += fuel;
-    this.#isDrawn = true;
+    this.#isDrawn ||= fuel > 0;
+    this.#context.hosting.countGas(gasOfFuel(fuel));
   }
 
   endBlock(): void {

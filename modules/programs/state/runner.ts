@@ -4,7 +4,7 @@ import { programIdOf } from "../../../crypto/program_ids.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { EVENT_DATA_BYTES_MAX, FUEL_MAX, gasOfFuel, isProgramName, RESERVED_METHODS } from "../../../types/programs/limits.ts";
+import { EVENT_DATA_BYTES_MAX, FUEL_MAX, isProgramName, RESERVED_METHODS } from "../../../types/programs/limits.ts";
 import { type Prepared, run } from "../vm/index.ts";
 import type { Buckets } from "./buckets.ts";
 import type { Codes } from "./codes.ts";
@@ -79,7 +79,7 @@ export class Runner {
 
   /** VM9: runs the timers that are due, in order, until one does not fit the bucket. */
   runTimers(buckets: Buckets): void {
-    const { tables, block, hosting, emit, attempt } = this.#context;
+    const { tables, block, emit, attempt } = this.#context;
     while (tables.timers.count > 0) {
       const [first] = tables.timers.list({ limit: 1 }).entries;
       if (first === undefined || first.key.atMs > block.timeMs || first.value.fuel > buckets.left("timers")) return;
@@ -91,7 +91,6 @@ export class Runner {
       const call = { program, method: "onTimer", input: NO_BYTES, fuel, depositMax: 0n, ...NO_PAYMENT };
       const isOk = attempt(() => this.#run(code, call, undefined, report) === "ok");
       buckets.draw("timers", report.fuelUsed);
-      hosting.countGas(gasOfFuel(fuel));
       emit.timerRan({ program, dueMs: atMs, fuelUsed: report.fuelUsed, isOk });
     }
   }

@@ -20,8 +20,11 @@ import { state as rentState } from "../../rent/state/index.ts";
 import { shards } from "../../shards/api.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { programs } from "../api.ts";
+import { exampleCode } from "../examples/index.ts";
+import { BOMBS, ENDLESS, mutantOf } from "../sim/hostile.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../sim/operations.ts";
 import { resultsOf, scriptCode, steps } from "../sim/script.ts";
+import { assemble } from "../vm/assembler.ts";
 import { eventsOf, GAS_PRICE, ID, PARAMETERS, ProgramsWorld, SCRIPT, scripted } from "./world.ts";
 
 const linked = (slots) => slots.map((slot) => ({ ...slot, flags: 1 }));
@@ -293,4 +296,27 @@ t.test("VM12: rent evicts no account of a program", async (t) => {
   const keyOf = (id) => concatBytes([fromHex(id), Uint8Array.of(COIN, 0, 0, 0)]);
   const evict = (id) => world.send("bob", slotsOf(rent, "evict", { accounts: keyOf(id) }));
   t.same([evict(ID), evict(idOf("erin"))], ["nothingToEvict", "ok"]);
+});
+
+t.test("VM14: bombs and endless loops trap, mutated code is refused or runs, and a restored ledger agrees", async (t) => {
+  const world = new ProgramsWorld();
+  const vault = exampleCode("vault");
+  const mutated = new Set();
+  world.addTwin();
+  for (let number = 0; number < 12; number++) {
+    const [code, name] = [mutantOf(vault, number), `mutant-${number}`];
+    const deposit = callOf(name, { method: "deposit", ...paying(1) });
+    const plans = [...uploadsOf(code), installOf(code), creationOf(name, code), deposit].map((slots) => ["alice", slots]);
+    mutated.add(world.run(plans, 1_000).codes.find((result) => result !== "ok") ?? "ok");
+  }
+  t.ok(mutated.delete("badCode") && mutated.delete("ok"), "some are refused, and some work");
+  t.same(
+    [...mutated].filter((result) => result !== "trapped" && result !== "noMethod"),
+    [],
+  );
+  const texts = [BOMBS.nestedLoops(), ENDLESS.empty, ENDLESS.recursion];
+  for (const [at, text] of texts.entries()) world.deploy(`endless-${at}`, assemble(text));
+  world.addTwin();
+  const calls = texts.map((_, at) => ["bob", callOf(`endless-${at}`, { method: "go", fuel: 10_000_000 })]);
+  t.same(world.run(calls).codes, ["trapped", "trapped", "trapped"]);
 });

@@ -2,6 +2,7 @@
 
 import { badBlob, withhold } from "./blobs.ts";
 import { fullNodeJoins } from "./full_node_joins.ts";
+import { hostilePrograms } from "./hostile_programs.ts";
 import { moveCrash } from "./move_crash.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
 import { operatorGone } from "./operator_gone.ts";
@@ -20,4 +21,5 @@ export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   moveCrash,
   staleClose,
   operatorGone,
+  hostilePrograms,
 ];

@@ -1,0 +1,21 @@
+# A plan activates programs. Open and sealed calls and timers go on while one validator returns by state sync and one is replaced.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: programs_state_sync
+seed: 1914
+validators: 5
+protocol: { deltaMsMin: 100, deltaMsMax: 2000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16 }
+sealing: { perSecond: 1, keygenWindowMs: 500 }
+members:
+  seats: 4
+  changes:
+    - { type: rotate, validator: 1, to: 4, at: 5s }
+modules:
+  perSecond: 2
+  upgrades:
+    - { at: 200ms, modules: [{ name: programs }] }
+workload: { clients: 1, perSecond: 5 }
+faults:
+  - { type: kill, validator: 2, at: 1.5s, for: 3s }
+phases: { faultsMs: 6.5s }
+expect: pass
