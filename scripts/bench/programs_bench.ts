@@ -5,7 +5,7 @@ import process from "node:process";
 import { DOLLAR, idOf, MarginWorld, type Plan, USD } from "../../modules/margin/sim/world.ts";
 import { programs } from "../../modules/programs/api.ts";
 import { exampleCode } from "../../modules/programs/examples/index.ts";
-import { callOf, type CallTerms, creationOf, installOf, uploadsOf } from "../../modules/programs/sim/operations.ts";
+import { type CallTerms, callOf, creationOf, installOf, uploadsOf } from "../../modules/programs/sim/operations.ts";
 import { state } from "../../modules/programs/state/index.ts";
 import { assemble } from "../../modules/programs/vm/assembler.ts";
 import { assert } from "../../types/assert.ts";

@@ -37,7 +37,8 @@ export function callersOf({ scenario, ed25519 }: WorkloadKeys): readonly [Actor,
 }
 
 /** Rollups deploy code of their own, and need the bucket for that. */
-export const hasOwnTraffic = ({ scenario }: WorkloadKeys): boolean => namesModule(scenario, programs.name) && !namesModule(scenario, "rollups");
+export const hasOwnTraffic = ({ scenario }: WorkloadKeys): boolean =>
+  namesModule(scenario, programs.name) && !namesModule(scenario, "rollups");
 
 export function parametersOf(keys: WorkloadKeys) {
   const isOpen = !hasOwnTraffic(keys);
