@@ -18,6 +18,7 @@ import { publicKeysOf, sealKeyFile } from "../../crypto/key_file.ts";
 import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../types/bridges/evidence.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import { HashColumn } from "../../types/collections/hash_column.ts";
@@ -159,6 +160,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(upgradePlanCodec, modules.plans),
   codecCases(signedPlanCodec, modules.signedPlans),
   codecCases(tableProofCodec, [modules.tableProof]),
+  codecCases(bridgeEvidenceCodec, [modules.bridgeEvidence]),
   codecCases(
     plannedGenesisCodec,
     [samples.genesis, { ...samples.genesis, origin: samples.origin }].map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),

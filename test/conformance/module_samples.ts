@@ -3,7 +3,7 @@
 import { toHex } from "../../types/bytes.ts";
 import type { TableProof } from "../../types/modules/table_proof.ts";
 import type { PlannedModule, SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { counting } from "./samples.ts";
+import { CHAIN_ID, certificates, counting, header, validatorSet } from "./samples.ts";
 
 const planned: PlannedModule = { id: 7, version: 258, declaration: toHex(counting(32, 0x70)), parameters: counting(5, 1) };
 
@@ -29,4 +29,17 @@ export const tableProof: TableProof = {
   moduleSiblings: nodes(8, 0x40),
   metaRoot: counting(32, 0x50),
   stateSiblings: nodes(3, 0x60),
+};
+
+export const bridgeEvidence = {
+  chainId: CHAIN_ID,
+  finalities: [{ set: validatorSet, headers: [header], certificate: certificates[1] }],
+  proofs: {
+    record: counting(9, 0x10),
+    results: counting(2, 0),
+    first: 5,
+    previous: toHex(counting(32, 0x20)),
+    packets: [counting(7, 0x30)],
+    next: new Uint8Array(0),
+  },
 };
