@@ -6,10 +6,13 @@ import { FUEL_MAX, FUEL_PER_GAS, gasOfFuel, RUN_EVENTS_MAX } from "../../../type
 import { describeCode } from "../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
-import { type Host, type Prepared, trap } from "../vm/index.ts";
+import { type Charge, type Host, type Prepared, trap } from "../vm/index.ts";
 import type { Context, Instance } from "./context.ts";
 import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
 import type { Topics } from "./topics.ts";
+
+/** VM8: for adding or removing a cell, which also moves a deposit and changes the order of keys. */
+const CELL_FUEL = 4_000;
 
 export interface HostTerms {
   readonly program: AccountId;
@@ -39,11 +42,12 @@ export class LedgerHost implements Host {
     return this.#context.tables.cells.get(this.#cellKey(key))?.value;
   }
 
-  put(key: Uint8Array, value: Uint8Array): void {
+  put(key: Uint8Array, value: Uint8Array, charge: Charge): void {
     const { tables, parameters } = this.#context;
     const cellKey = this.#cellKey(key);
     const cell = tables.cells.get(cellKey);
     if (cell === undefined) {
+      charge(CELL_FUEL);
       this.#collect(parameters.cellDeposit);
       this.#edit(({ cells }) => ({ cells: cells + 1 }));
     }
@@ -51,11 +55,12 @@ export class LedgerHost implements Host {
     tables.cells.put(cellKey, { depositor, deposit, value });
   }
 
-  delete(key: Uint8Array): void {
+  delete(key: Uint8Array, charge: Charge): void {
     const { tables, bank } = this.#context;
     const cellKey = this.#cellKey(key);
     const cell = tables.cells.get(cellKey);
     if (cell === undefined) return;
+    charge(CELL_FUEL);
     tables.cells.delete(cellKey);
     this.#edit(({ cells }) => ({ cells: cells - 1 }));
     // As in L24, a depositor that has closed its account cannot keep a cell from being deleted.
@@ -75,11 +80,11 @@ export class LedgerHost implements Host {
     this.#context.emit.emitted({ program: this.#terms.program, data });
   }
 
-  query(kind: number, input: Uint8Array, charge: (fuel: number) => void): Uint8Array | undefined {
+  query(kind: number, input: Uint8Array, charge: Charge): Uint8Array | undefined {
     return this.#topics.answer(kind, { program: this.#terms.program, input, charge });
   }
 
-  operate(kind: number, input: Uint8Array, charge: (fuel: number) => void): number {
+  operate(kind: number, input: Uint8Array, charge: Charge): number {
     const { hosting } = this.#context;
     const slots = operatedSlotsOf(kind, input);
     if (slots === undefined) return programs.errors.notOpened.code;

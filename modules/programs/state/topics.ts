@@ -26,6 +26,10 @@ type Row = readonly number[] | undefined;
 const POSITION_FUEL = 1_000;
 const ROW_FIELD_BYTES = 8;
 
+/** The initial margin of absurd orders can pass 2^53. */
+const integerOf = (value: number): bigint =>
+  BigInt(Math.trunc(Math.max(-Number.MAX_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER))));
+
 export class Topics {
   readonly #hosting: Context["hosting"];
   /** By topic: the bytes of its input if they are fixed, and its answer. */
@@ -49,8 +53,7 @@ export class Topics {
     const row = length === input.length ? read?.(question, new DataView(input.buffer, input.byteOffset, length)) : undefined;
     if (row === undefined) return undefined;
     const view = new DataView(new ArrayBuffer(ROW_FIELD_BYTES * row.length));
-    for (const [index, value] of row.entries())
-      view.setBigInt64(ROW_FIELD_BYTES * index, BigInt(Math.min(value, Number.MAX_SAFE_INTEGER)), true);
+    for (const [index, value] of row.entries()) view.setBigInt64(ROW_FIELD_BYTES * index, integerOf(value), true);
     return new Uint8Array(view.buffer);
   }
 

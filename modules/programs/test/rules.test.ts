@@ -4,12 +4,14 @@
 import t from "tap";
 import { codeHashOf, programIdOf } from "../../../crypto/program_ids.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../../types/bytes.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { margin } from "../../../types/margin/margin.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { FEE_ACCOUNT, OPERATION_KINDS, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { guards } from "../../guards/api.ts";
 import { state as guardsState } from "../../guards/state/index.ts";
@@ -319,4 +321,30 @@ t.test("VM14: bombs and endless loops trap, mutated code is refused or runs, and
   world.addTwin();
   const calls = texts.map((_, at) => ["bob", callOf(`endless-${at}`, { method: "go", fuel: 10_000_000 })]);
   t.same(world.run(calls).codes, ["trapped", "trapped", "trapped"]);
+});
+
+t.test("VM14: no arguments of query and operate, and no caller of a view, make the host throw or leave a trace", async (t) => {
+  const world = new ProgramsWorld();
+  const stream = createStream(14, "host calls");
+  world.play("bob", [OPEN_SUBACCOUNT, marginStep("deposit", { asset: USD, grains: 50 * DOLLAR })], paying(100));
+  world.addTwin();
+  const sparse = (length) => Uint8Array.from({ length }, () => stream.pick([0, 0, 0, 0, 0, 0, 1, 2, 255]));
+  const layouts = Object.values(margin.operations);
+  const draw = () => {
+    const { number, bytes } = stream.pick(layouts);
+    return stream.pick([
+      steps.query(stream.between(0, 7), sparse(stream.pick([0, 2, 4, 6, 100]))),
+      steps.operate(0, new Uint8Array(64).with(0, stream.between(30, 46)).with(stream.between(1, 63), stream.pick([0, 1, 255]))),
+      steps.operate(256 * margin.id + number, sparse(stream.pick([0, bytes, bytes, 100]))),
+      steps.transfer(stream.pick([ID, FEE_ACCOUNT, MARKETS_ACCOUNT]), stream.between(0, 3), stream.pick([1n, 2n ** 128n - 1n])),
+    ]);
+  };
+  const callers = [ID, FEE_ACCOUNT, MARKETS_ACCOUNT, moduleAccountOf(programs.id), idOf("issuer"), idOf("erin")];
+  const results = new Set();
+  for (let round = 0; round < 100; round++) {
+    const payment = { asset: stream.between(1, 3), amount: stream.pick([0n, 1n, 2n ** 128n - 1n]) };
+    results.add(world.view([steps.put(9, 1), draw(), draw()], { caller: stream.pick(callers), ...payment }).result);
+    world.must(["bob", scripted(Array.from({ length: 8 }, draw), { fuel: 1_000_000 })]);
+  }
+  t.same([results.has("ok"), results.has("handlerFailed")], [true, false]);
 });

@@ -52,8 +52,8 @@ export interface Host {
   /** The 64 bytes of a cell. Undefined reads as zeros. */
   get(key: Uint8Array): Uint8Array | undefined;
   /** The value is never all zero: that is a `delete`. */
-  put(key: Uint8Array, value: Uint8Array): void;
-  delete(key: Uint8Array): void;
+  put(key: Uint8Array, value: Uint8Array, charge: Charge): void;
+  delete(key: Uint8Array, charge: Charge): void;
   /** What the program can spend, with the payment of this call. */
   balance(asset: number): bigint;
   /** The amount is above 0. Returns 0, or a code for the program. */

@@ -95,7 +95,11 @@ export function createHostCalls(memory: GuestMemory, running: () => RunningCall)
   const readMessage = (name: HostImportName, pointer: number, length: number): Uint8Array =>
     readAtMost(name, VM_LIMITS.messageBytes, pointer, length);
   return {
-    ...createStateCalls(memory, () => context().host),
+    ...createStateCalls(
+      memory,
+      () => context().host,
+      (fuel) => running().charge(fuel),
+    ),
     ...createPrecompiles(memory, chargeBytes),
     input: (to: number, room: number) => {
       chargeBytes("input", context().input.length);
@@ -125,7 +129,7 @@ export function createHostCalls(memory: GuestMemory, running: () => RunningCall)
   };
 }
 
-function createStateCalls(memory: GuestMemory, host: () => Host) {
+function createStateCalls(memory: GuestMemory, host: () => Host, charge: Charge) {
   return {
     get: (key: number, to: number) => {
       memory.check(to, CELL_VALUE_BYTES);
@@ -135,10 +139,10 @@ function createStateCalls(memory: GuestMemory, host: () => Host) {
     },
     put: (key: number, from: number) => {
       const value = memory.read(from, CELL_VALUE_BYTES);
-      if (value.every((byte) => byte === 0)) host().delete(memory.read(key, CELL_KEY_BYTES));
-      else host().put(memory.read(key, CELL_KEY_BYTES), value);
+      if (value.every((byte) => byte === 0)) host().delete(memory.read(key, CELL_KEY_BYTES), charge);
+      else host().put(memory.read(key, CELL_KEY_BYTES), value, charge);
     },
-    delete: (key: number) => host().delete(memory.read(key, CELL_KEY_BYTES)),
+    delete: (key: number) => host().delete(memory.read(key, CELL_KEY_BYTES), charge),
     balance: (asset: number, to: number) => memory.writeAmount(memory.check(to, AMOUNT_BYTES), host().balance(asset >>> 0)),
     transfer: (to: number, asset: number, from: number) => {
       const [payee, amount] = [memory.read(to, ACCOUNT_BYTES), memory.readAmount(from)];

@@ -1,15 +1,13 @@
 /** VM14: hostile programs run beside a vault on validators of both runtimes, and one validator has to compile them all again. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "../../../client/modules/client.ts";
 import { programIdOf } from "../../../crypto/program_ids.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { HOSTILE_PROGRAMS, hostileNameOf } from "../../../types/programs/hostile.ts";
 import { programs } from "../../../types/programs/programs.ts";
 import type { ProcessScenario } from "./scenario.ts";
+import { until } from "./until.ts";
 
-const WAIT_MS_MAX = 120_000;
-const LOOK_MS = 250;
 const KILLED = 1;
 
 interface Summary {
@@ -28,13 +26,11 @@ export const hostilePrograms: ProcessScenario = {
   prepare: () => ({
     async tell(stage) {
       const { instances } = createClient({ url: (await stage.status()).validators[0]?.rpc ?? "" }).use(programs).programs;
-      async function untilDeployed(number: number): Promise<void> {
-        for (const untilMs = performance.now() + WAIT_MS_MAX; performance.now() < untilMs; await sleep(LOOK_MS)) {
+      const untilDeployed = (number: number): Promise<void> =>
+        until(`${hostileNameOf(number)} is deployed`, async () => {
           const read = await instances.get({ program: programIdOf(hostileNameOf(number)) });
-          if (read.ok && read.value !== undefined) return;
-        }
-        throw new CommandFailure("liveness", `VM14: ${hostileNameOf(number)} was not deployed within ${WAIT_MS_MAX / 1_000} s`);
-      }
+          return read.ok && read.value !== undefined;
+        });
       await untilDeployed(HOSTILE_PROGRAMS / 2);
       const commands = ["kill", "restart"].map((act) => ({ type: "process", act, validator: KILLED }));
       await stage.act(`validator ${KILLED} is killed, and compiles the bombs again`, [KILLED], ...commands);
