@@ -344,7 +344,7 @@ export function health(subaccount: u16): Health | null {
   return row === null ? null : new Health(u32(row.i64()), row.i64(), row.i64(), row.i64(), row.i64());
 }
 
-/** Prices are in ticks. */
+/** The best prices are in ticks, as they were before this block. 0 means none. */
 @final export class Market {
   constructor(readonly base: u32, readonly quote: u32, readonly lot: i64, readonly tickValue: i64, readonly bid: i64, readonly ask: i64) {}
 }
@@ -415,7 +415,7 @@ export function setAgent(subaccount: u16, agent: Account, mayTrade: bool): i32 {
   return operateSlot(slot(36, subaccount, ALL_MARKETS).bytes32(agent).u8(mayTrade ? 2 : 0), 0);
 }
 
-/** The price is in ticks and the size in lots. */
+/** The price is in ticks and the size in lots. Orders trade at the end of the block, so this call does not see their fills. */
 export function placeOrder(subaccount: u16, market: u32, options: u8, price: u32, size: u32, id: u64): i32 {
   return operateSlot(slot(38, subaccount, market).u32(options).u32(price).u32(size), id);
 }
