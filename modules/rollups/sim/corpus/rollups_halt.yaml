@@ -8,7 +8,7 @@ modules:
   perSecond: 2
   genesis:
     - { name: rent }
-    - { name: programs, parameters: { deposit: "0", byteDeposit: "0", cellDeposit: "0", isOpen: true, deployers: "" } }
+    - { name: programs }
     - { name: rollups }
 workload: { clients: 1, perSecond: 1 }
 faults:

@@ -8,16 +8,18 @@ protocol: { deltaMsMin: 100, deltaMsMax: 200, commonHeightsApart: 16, joiningLea
 members:
   seats: 4
   changes:
-    - { type: rotate, validator: 1, to: 4, at: 5s }
+    - { type: rotate, validator: 1, to: 4, at: 6.5s }
 modules:
   perSecond: 2
   upgrades:
     - at: 200ms
+      heightsAhead: 8
       modules:
-        - { name: programs, parameters: { deposit: "0", byteDeposit: "0", cellDeposit: "0", isOpen: true, deployers: "" } }
+        - { name: programs }
         - { name: rollups }
 workload: { clients: 1, perSecond: 2 }
 faults:
-  - { type: kill, validator: 2, at: 2.5s, for: 2s }
+  - { type: kill, validator: 2, at: 3s, for: 3s }
 phases: { faultsMs: 9s }
 expect: pass
+expectStateSync: [2]
