@@ -85,8 +85,8 @@ export async function findOwn(context: Context, rollup: Rollup, signal: AbortSig
   return { rollup, scope, record, key, units: unmaskBalance(key, record) + record.waiting, height };
 }
 
-export const deriveKey = async (context: Context, { chainId, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
-  viewKeyOf(await sign(context, viewKeySigningBytes(chainId, { rollup, keyNonce })));
+export const deriveKey = async (context: Context, { createdOn, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
+  viewKeyOf(await sign(context, viewKeySigningBytes(createdOn as ChainId, { rollup, keyNonce })));
 
 export function signerOf({ session }: Context): NonNullable<Session["signer"]> {
   if (session.signer === undefined) throw inputError("Give an `account` to `createClient`.");

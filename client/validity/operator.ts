@@ -149,7 +149,9 @@ async function settleNext(service: Service, { prover, signal, onEvent }: Operato
   const [batch, dueAtMs] = [record.batches + 1, record.triedAtMs + proofEveryMs + IDLE_MS];
   // Sheets that arrive meanwhile still join this batch.
   await pause(Math.max(0, dueAtMs - lastProveMs - Date.now()), signal);
-  const records = await Promise.all(book.choose().map(async (id) => [id, await readAccount(service, id, { minHeight, signal })] as const));
+  // At that height a newer account would look as if it had exited.
+  const ids = book.choose().filter((id) => id <= record.lastId);
+  const records = await Promise.all(ids.map(async (id) => [id, await readAccount(service, id, { minHeight, signal })] as const));
   const { members, dropped } = book.take(new Map(records), Date.now());
   if (dropped.length > 0) onEvent?.({ type: "dropped", accounts: dropped });
   const sheets = members.flatMap(({ sheet }) => sheet ?? []);

@@ -10,8 +10,8 @@ import { SHAPES } from "../../types/validity/shapes.ts";
 import { validity as api } from "../../types/validity/validity.ts";
 import { pause } from "../events.ts";
 import { describeUnits } from "../modules/assets.ts";
-import { ClientError } from "../modules/errors.ts";
-import { type Context, findOwn, type OwnAccount, type Rollup, randomBytes, refusal, sign } from "./context.ts";
+import { ClientError, orThrow } from "../modules/errors.ts";
+import { type Context, findOwn, type OwnAccount, READ, type Rollup, randomBytes, refusal, sign } from "./context.ts";
 import { askOperator, type OperatorChoice, type OperatorView } from "./operator_link.ts";
 
 /** Transfers or a withdrawal that the operator has taken. It is plain JSON, and shows no amount. */
@@ -26,7 +26,7 @@ export interface PrivatePayment {
   readonly expiresAtMs: number;
 }
 
-/** settled, void: proven by the chain, and final. pending: the operator says that it waits. unknown: the operator does not show it, and
+/** settled, and void (it never will be): proven by the chain. pending: the operator says that it waits. unknown: the operator does not show it, and
  *  it may have been settled or still be until it expires. */
 export type PaymentOutcome = "settled" | "void" | "pending" | "unknown";
 
@@ -44,7 +44,12 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
   const id = toHex(randomBytes(32));
   const payees = [...new Set(addition.transfers.map(({ payee }) => payee))];
   const signed: HashedSheet[] = [];
-  const paymentOf = ({ link, previous, expiresAtMs }: HashedSheet) => ({ rollup: rollup.rollup, id, link, previous, expiresAtMs });
+  const lastExpiry = (): number => Math.max(...signed.map(({ expiresAtMs }) => expiresAtMs));
+  // Whichever attempt the operator shows, it holds all of them. Only a rival of the last one rules them all out.
+  const paymentOf = ({ link }: HashedSheet): PrivatePayment => {
+    const { previous } = signed.at(-1) as HashedSheet;
+    return { rollup: rollup.rollup, id, link, previous, expiresAtMs: lastExpiry() };
+  };
   try {
     while (signed.length < ATTEMPTS_MAX) {
       const own = await findOwn(context, rollup, choice.signal);
@@ -66,7 +71,7 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
     throw refusal("conflict", REFUSALS.conflict);
   } catch (error) {
     if (!(error instanceof ClientError) || signed.length === 0) throw error;
-    throw unfinished(error.reason, error.advice, Math.max(...signed.map(({ expiresAtMs }) => expiresAtMs)));
+    throw unfinished(error.reason, error.advice, lastExpiry());
   }
 }
 
@@ -76,8 +81,11 @@ export async function outcomeOf(
   payment: PrivatePayment,
   choice: OperatorChoice,
 ): Promise<PaymentOutcome> {
+  const clock = Date.now() < payment.expiresAtMs ? undefined : orThrow(await context.raw.clock.prove({}, { signal: choice.signal }), READ);
   const own = await findOwn(context, rollup, choice.signal);
   if (own.record.lastSheet === payment.link) return "settled";
+  const hasExpired = clock?.value !== undefined && clock.value.timeMs >= payment.expiresAtMs && own.height >= clock.height;
+  if (hasExpired && own.record.lastSheet === payment.previous) return "void";
   const { settled = [], pending = [] } = await askOperator(context, own, choice).catch((error: unknown): Partial<OperatorView> => {
     if (error instanceof ClientError) return {};
     throw error;
@@ -99,7 +107,7 @@ export async function awaitSettled(context: Context, rollup: Rollup, payment: Pr
       throw error;
     });
     if (outcome === "settled") return;
-    if (outcome === "void") throw refusal("sheetVoid", "Another sheet of yours was settled in its place, so nothing was paid. Pay again.");
+    if (outcome === "void") throw refusal("sheetVoid", "Its sheet has expired or was replaced, so nothing was paid. Pay again.");
   }
   const why = outcome === "pending" ? "It still waits at the operator." : "The operator no longer shows it.";
   throw unfinished(choice.signal?.aborted === true ? "aborted" : "deadline", why, payment.expiresAtMs);

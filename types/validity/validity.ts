@@ -20,9 +20,11 @@ const terms = { operator: t.account, asset: t.u32, shape: t.enum(...SHAPE_NAMES)
 /** `accountFee` is in the fee asset. An operator may try one proof in `proofEveryMs`. `exitMs` is in dispute time. */
 const parameters = { accountFee: t.u128, proofEveryMs: t.u32, exitMs: t.u32 };
 
-/** `escrow` is all that its accounts own. `lastId` is that of its newest account, and `triedAtMs` the time of its last proof. */
+/** `escrow` is all that its accounts own. `lastId` is that of its newest account, and `triedAtMs` the time of its last proof.
+ *  `createdOn` is the chain's id then, which a successor chain (E16) does not have. */
 export const ROLLUP = {
   ...terms,
+  createdOn: t.hash,
   url: t.text(URL_BYTES_MAX),
   isRetired: t.bool,
   escrow: amount,

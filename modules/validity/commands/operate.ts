@@ -75,7 +75,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
 function textOf(event: Event): string {
   if (event.type === "serving") return `serving rollup ${event.rollup} at ${event.url}; compiling the circuit`;
   if (event.type === "ready") return "the circuit is compiled";
-  if (event.type === "proving") return `proving batch ${event.batch}: ${event.transfers} transfers among ${event.accounts} accounts`;
+  if (event.type === "proving") return `proving batch ${event.batch}: transfers ${event.transfers}, accounts ${event.accounts}`;
   if (event.type === "settled") return `block ${event.height} has settled batch ${event.batch}; its proof took ${event.proveMs} ms`;
   if (event.type === "dropped") return `dropped the sheets of accounts ${event.accounts.join(", ")}: expired, or to a payee who leaves`;
   return `will try again: ${printable(event.message)}`;

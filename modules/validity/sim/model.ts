@@ -147,7 +147,8 @@ function rollupOperations(context: Context) {
       if (rollup > 100 || tables.rollups.list({ limit: 100 }).entries.filter(({ value }) => !value.isRetired).length > 3)
         return "tooManyRollups";
       bank.open(terms);
-      tables.rollups.put({ rollup }, { ...terms, url: "", isRetired: false, escrow: 0n, lastId: 0, batches: 0, triedAtMs: 0 });
+      const zeros = { escrow: 0n, lastId: 0, batches: 0, triedAtMs: 0 };
+      tables.rollups.put({ rollup }, { ...terms, ...zeros, createdOn: context.chainId, url: "", isRetired: false });
       emit.created({ ...terms, rollup });
       return "ok";
     }),

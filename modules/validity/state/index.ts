@@ -40,7 +40,8 @@ function create(context: Context, terms: Input<"create">) {
   if (all.length === ROLLUP_NUMBER_MAX || all.filter(({ isRetired }) => !isRetired).length === ROLLUPS_MAX) return "tooManyRollups";
   context.bank.open({ asset: terms.asset });
   const rollup = all.length + 1;
-  context.tables.rollups.put({ rollup }, { ...terms, url: "", isRetired: false, escrow: 0n, lastId: 0, batches: 0, triedAtMs: 0 });
+  const empty = { url: "", isRetired: false, escrow: 0n, lastId: 0, batches: 0, triedAtMs: 0 };
+  context.tables.rollups.put({ rollup }, { ...terms, ...empty, createdOn: context.chainId });
   context.emit.created({ rollup, ...terms });
   return "ok";
 }

@@ -140,6 +140,8 @@ t.test("private transfers on four validators", { skip }, async (t) => {
     stopping.abort();
     await running;
     await t.rejects(bob.pay({ to: evesId, amount: "5", waitMs: 1 }), { type: "unfinished", reason: "deadline" });
+    const waiting = await bob.pay({ to: evesId, amount: "5", waitMs: 0 });
+    t.same([await bob.outcome(waiting), await bob.outcome({ ...waiting, expiresAtMs: 1 })], ["pending", "void"]);
     t.has(await bob.exit({ wait: true }), { stage: "exited", amount: "271831.182845" });
     await t.rejects(ada.pay({ to: bobs, amount: "1" }), { message: /has no account/ });
   });

@@ -49,6 +49,7 @@ interface Run {
 }
 
 const ASSET = FEE_ASSET + 1;
+const ENTERING_MAX = 4;
 const [DEPOSIT, AMOUNT_MAX] = [10n ** 10n, 10 ** 6];
 const [DEADLINE_MS, TIMES_KEPT] = [120_000, 1_000];
 /** Long enough for all owners of a round to hand in their sheets. */
@@ -86,7 +87,12 @@ export async function startPrivateTransfers(settings: PrivateSettings, context: 
   try {
     context.say(`an operator compiles the circuit in the ${settings.shape} shape`);
     await operator.next("serving");
-    const owners = await Promise.all(accounts.map((account, at) => enter(clientOf(context, account, at), rollup)));
+    const owners: Owner[] = [];
+    // All at once would stall this process, which also measures finality.
+    for (let from = 0; from < accounts.length; from += ENTERING_MAX) {
+      const clients = accounts.slice(from, from + ENTERING_MAX).map((account, at) => clientOf(context, account, at));
+      owners.push(...(await Promise.all(clients.map((client) => enter(client, rollup)))));
+    }
     await operator.next("ready");
     const totals = { transfers: 0, proofs: 0, exits: 0, transactions: 2 + owners.length, proveMs: [] };
     return keepPaying({ context, settings, rollup, owners, operator, totals }, cleanUp);

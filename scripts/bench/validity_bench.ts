@@ -1,0 +1,32 @@
+/** The CPU time of compiling, proving and verifying a full batch of private transfers in one shape. It needs o1js, and about a minute.
+ *  Run: node scripts/bench/validity_bench.ts [small] */
+
+import process from "node:process";
+import { exampleOf } from "../../crypto/validity/example.ts";
+import { encodeJob } from "../../crypto/validity/statement.ts";
+import { compile } from "../../modules/validity/node/kimchi/compile.ts";
+import { requireLibrary } from "../../modules/validity/node/kimchi/library.ts";
+import { createVerifier } from "../../modules/validity/node/kimchi/verifier.ts";
+import { assert } from "../../types/assert.ts";
+import { SHAPES } from "../../types/validity/shapes.ts";
+
+const shape = process.argv[2] === "small" ? "small" : "full";
+const figures: Record<string, number> = { transfers: SHAPES[shape].places * SHAPES[shape].transfers };
+
+async function measure<T>(name: string, run: () => T | Promise<T>): Promise<T> {
+  const before = process.cpuUsage();
+  const result = await run();
+  const { user, system } = process.cpuUsage(before);
+  figures[name] = Math.round((user + system) / 1_000);
+  return result;
+}
+
+const example = exampleOf(shape);
+const verify = await createVerifier();
+// Compiling changes how the backend makes generators, to the same size that this shape's verifier asks for.
+const { prove } = await measure("compileMs", () => compile(requireLibrary(), SHAPES[shape]));
+const proof = await measure("proveMs", () => prove(example));
+const job = encodeJob({ shape, inputs: example.inputs, proof });
+for (const name of ["firstVerifyMs", "verifyMs"]) assert(await measure(name, () => verify(job)), "the proof holds");
+const memoryMb = Math.round(process.resourceUsage().maxRSS / 1_024);
+process.stdout.write(`${JSON.stringify({ ...figures, proofBytes: proof.length, memoryMb }, undefined, 2)}\n`);
