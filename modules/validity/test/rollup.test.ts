@@ -1,5 +1,8 @@
 /** The rules of private transfers on the real ledger, beside the model, and what needs no o1js of codec, circuit and operator. */
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import t from "tap";
 import { closeAccount, openAccount, transfer } from "../../../client/operations.ts";
 import { SheetBook } from "../../../client/validity/sheet_book.ts";
@@ -18,6 +21,7 @@ import { validity } from "../api.ts";
 import { node } from "../node/index.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { pinnedOf } from "../node/kimchi/verifier.ts";
+import { openOperatorStore } from "../node/operator_host.ts";
 import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
 import { tokenOf } from "../sim/tokens.ts";
 import { state } from "../state/index.ts";
@@ -222,7 +226,13 @@ t.test(
 );
 
 t.test("ZK12: an operator takes only sheets that it can settle, keeps them over a restart, and names nobody who leaves", async (t) => {
-  const [world, store] = [openWorld({ opened: 5 }), new Map()];
+  const directory = mkdtempSync(join(tmpdir(), "sealstone-operator-"));
+  const [world, store] = [openWorld({ opened: 5 }), openOperatorStore(join(directory, "data"))];
+  t.teardown(() => {
+    store.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  t.throws(() => openOperatorStore(join(directory, "data")), /another operator uses/);
   const { scope, owners, nowMs } = world.means();
   const [ada, bob] = owners;
   const records = (ids) => new Map(ids.map((id) => [id, world.rollup().accounts.find((each) => each.id === id)?.account]));
