@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { CommandFailure, systemCodeOf } from "../../../../node/command/failure.ts";
 import { findPeer } from "../../../../node/command/peers.ts";
@@ -18,7 +18,8 @@ export interface Library {
 }
 
 export function findLibrary(): Library | undefined {
-  const o1js = findPeer("o1js");
+  // Deno does not look at NODE_PATH by itself.
+  const o1js = findPeer("o1js", process.env.NODE_PATH?.split(delimiter));
   if (o1js === undefined || versionOf(join(dirname(o1js), "..", "..")) !== O1JS_VERSION) return undefined;
   try {
     const backend = createRequire(o1js).resolve(BACKEND);
