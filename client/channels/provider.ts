@@ -124,7 +124,7 @@ class Provider implements ChannelService {
   async #respond(request: Exclude<ProviderRequest, { readonly type: "terms" }>): Promise<ChannelResponse> {
     if (request.type === "join") return this.#join(request.channel);
     const served = this.channels.get(request.channel);
-    const record = served?.view.record ?? (await served?.view.look());
+    const record = served?.view.record ?? (await served?.view.refresh());
     if (served === undefined || record === undefined) return refuse("notSeen");
     return request.type === "quote" ? this.#quote(served.view, record, request) : this.#countersign(served, record, request);
   }
@@ -213,7 +213,7 @@ class Provider implements ChannelService {
 
   /** CH3, CH9: why the provider must not sign these net payments. */
   async #findRefusal(view: ChainView, last: FirmState | null, net: ChannelAmounts): Promise<Refusal | undefined> {
-    if (view.record?.phase !== "open" || !view.isRecent || !isCovered(view.record, net)) await view.look();
+    if (view.record?.phase !== "open" || !view.isRecent || !isCovered(view.record, net)) await view.refresh();
     const { record } = view;
     if (record?.phase !== "open" || last?.isFinal === true) return "closing";
     if (!view.isRecent) return "busy";

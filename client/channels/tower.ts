@@ -36,7 +36,7 @@ export async function createTower(options: ChannelPorts & TowerSettings): Promis
   async function watch(signed: TowerRequest): Promise<ChannelResponse> {
     const served = channels.get(signed.channel) ?? (await channels.admit(signed.channel, (record) => findRefusal(record, signed)));
     if (typeof served === "string") return refuse(served);
-    const record = served.view.record ?? (await served.view.look());
+    const record = served.view.record ?? (await served.view.refresh());
     const refusal = record === undefined ? "notSeen" : findRefusal(record, signed);
     if (refusal !== undefined) return refuse(refusal);
     await served.enqueue(async () => {

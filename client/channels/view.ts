@@ -14,6 +14,7 @@ export class ChainView {
   #last: ProvenChannel | undefined;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
   #minHeight: number;
+  #refreshing: Promise<ChannelRecord | undefined> | undefined;
   readonly #ports: Pick<ChannelPorts, "chain" | "clock">;
 
   constructor(ports: Pick<ChannelPorts, "chain" | "clock">, { channel, height }: { readonly channel: number; readonly height: number }) {
@@ -39,6 +40,14 @@ export class ChainView {
   get isRecent(): boolean {
     const last = this.#last;
     return last?.record !== undefined && this.#ports.clock.nowMs() - last.timeMs <= last.record.periodMs / 2;
+  }
+
+  /** `look` for requests of a peer. Those that come together share one proof. */
+  refresh(): Promise<ChannelRecord | undefined> {
+    this.#refreshing ??= this.look().finally(() => {
+      this.#refreshing = undefined;
+    });
+    return this.#refreshing;
   }
 
   /** The view never goes back to an earlier block. Throws ClientError. */

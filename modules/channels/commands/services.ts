@@ -15,6 +15,7 @@ import type { AmountInput } from "../../../client/settlement/amounts.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { channels } from "../api.ts";
 import { listen } from "../node/listener.ts";
+import { keepingFees } from "./fee_reserve.ts";
 import { type ChannelPrices, otherAmountOf } from "./prices.ts";
 
 /** Ed25519 by libsodium, for the option `suite` of a channel. */
@@ -84,6 +85,7 @@ export async function startProvider(settings: ProviderSettings): Promise<Running
   const towers = towerUrlsOf(settings.towers ?? []).map(createSocketLink);
   const provider = await createProvider({
     ...ports,
+    chain: keepingFees(client, ports, [first.asset, second.asset]),
     assets: [first.asset, second.asset],
     towers,
     join: (record) => (record.periodMs <= periodMsMax && accounts?.includes(record.client) !== false ? deposit : undefined),

@@ -61,7 +61,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     store.close();
     await net.stop();
   });
-  t.jobs = 3;
+  t.jobs = 4;
   const opening = { provider: provider.url, deposit: "5000 USD", store, suite: nativeSuite };
   const run = (from, ...words) => runSealstone("channel", ...words, "--node", net.url, "--store", file, "--from", `${from}`, "--json");
 
@@ -99,6 +99,15 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     t.same(textsOf((await own.close(channel, { store: empty }).finally(() => empty.close())).client), ["0 ETH", "5000 USD"]);
   });
 
+  t.test("CH1: a provider does not lock the money that it needs for the fees of disputes", async (t) => {
+    const [client, errors] = [clientOf(5), []];
+    const deposit = { asset: "USD", units: (await client.balance()).units - 1n };
+    const poor = await startProvider({ client, store, assets: ["USD"], deposit, onEvent: ({ message }) => errors.push(message) });
+    await t.rejects(clientOf(6).channels.open({ ...opening, provider: poor.url }), { reason: "notJoined" });
+    await poor.stop();
+    t.match(errors, [/too little would be left for fees/]);
+  });
+
   t.test("CH3: a browser keeps its channel across a reload, and the dashboard lists it", { skip: hasNoBrowser }, async (t) => {
     const entry = { entryPoints: [join(PROJECT_ROOT, "client", "index.ts")], bundle: true, format: "esm", write: false };
     const program = buildSync(entry).outputFiles[0].text;
@@ -126,7 +135,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     await page.setViewportSize(DESK);
     await page.goto(await net.openDashboard());
     await page.getByRole("link", { name: "Channels" }).click();
-    await page.getByRole("row", { name: /^\d open .*20\.0+ USD.*10\.0+ ETH/ }).waitFor();
+    await page.getByRole("row", { name: /^\d open .* 20\.0+ USD.*10\.0+ ETH/ }).waitFor();
     await checkLayout(t, page);
     t.same(errors, []);
   });
