@@ -224,6 +224,22 @@ export {
 } from "./programs/index.ts";
 export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";
 export type { ColdAmount, ColdHoldings, ColdOptions, ReviveOptions } from "./rent/revival.ts";
+export {
+  type NewRollup,
+  type Rollup,
+  type RollupArguments,
+  type RollupCallOptions,
+  type RollupClaimView,
+  type RollupClient,
+  type RollupConnectOptions,
+  type RollupDetails,
+  type RollupOutput,
+  type RollupPayments,
+  type RollupReceipt,
+  type RollupSendOptions,
+  type RollupSummary,
+  rollup,
+} from "./rollups/index.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
 export type { AmountInput, AmountView } from "./settlement/amounts.ts";

@@ -190,7 +190,10 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: rollups,
     state: () => import("./rollups/state/index.ts"),
+    node: () => import("./rollups/node/index.ts"),
     sim: () => import("./rollups/sim/index.ts"),
+    testnet: () => import("./rollups/sim/testnet/index.ts"),
+    commands: () => import("./rollups/commands/index.ts"),
   },
   {
     api: validity,

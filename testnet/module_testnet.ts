@@ -115,6 +115,8 @@ export interface ModuleRun {
 export interface ModuleReport {
   /** Appears in the JSON summary under the module's name. A report without it is left out. */
   readonly summary: unknown;
+  /** Replaces the module's name there. */
+  readonly field?: string;
   /** The line in the summary for people. */
   readonly text: string;
   /** Further fields of the summary, by their names. */

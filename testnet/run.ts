@@ -368,7 +368,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
   for (const [name, run] of parts.moduleRuns) {
     const report = await run.conclude();
     if (report.summary === undefined) continue;
-    for (const [field, each] of Object.entries({ [name]: report, ...report.others })) parts.moduleReports.set(field, each);
+    for (const [field, each] of Object.entries({ [report.field ?? name]: report, ...report.others })) parts.moduleReports.set(field, each);
   }
   const { finalHeight } = await monitor.sample();
   await compareUpTo(context, cluster, monitor, finalHeight);

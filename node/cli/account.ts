@@ -17,23 +17,27 @@ const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
 export const parseAccount = (text: string): AccountId | undefined => parseId(text);
 
 /** The account of a seed file or of a node's key file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
-export async function readAccount(seedFile: string | undefined): Promise<Account> {
+export const readAccount = async (seedFile: string | undefined): Promise<Account> =>
+  accountOfKeys({ ed25519Seed: await readSeed(seedFile) });
+
+/** The seed of that account, for a command that signs too often for the SDK's portable code. */
+export async function readSeed(seedFile: string | undefined): Promise<Uint8Array> {
   const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
   if (text === undefined)
     throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED; on a testnet, --from 0 will do");
   const digits = parseAccount(text);
-  if (digits !== undefined) return accountOfKeys({ ed25519Seed: fromHex(digits) });
-  if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return accountOfKeyFile(seedFile);
+  if (digits !== undefined) return fromHex(digits);
+  if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return seedOfKeyFile(seedFile);
   const other = seedFile === undefined ? "" : ", or be the encrypted key file that `sealstone keygen --out` writes";
   throw usageFailure(`${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits, as \`sealstone keys --out\` writes it${other}`);
 }
 
-async function accountOfKeyFile(path: string): Promise<Account> {
+async function seedOfKeyFile(path: string): Promise<Uint8Array> {
   if (process.env[PASSPHRASE_ENV] === undefined)
     throw usageFailure(`${path} is an encrypted key file; set ${PASSPHRASE_ENV} to its passphrase to sign with its account`);
   // Loaded only here, because it needs native addons.
   const { readKeyFile } = await import("../config/key_store.ts");
-  return accountOfKeys(await readKeyFile(path, await readPassphrase(PASSPHRASE_ENV, undefined), warn));
+  return (await readKeyFile(path, await readPassphrase(PASSPHRASE_ENV, undefined), warn)).ed25519Seed;
 }
 
 export function accountOfKeys({ ed25519Seed }: { readonly ed25519Seed: Uint8Array }): Account {

@@ -45,6 +45,14 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly namespaces?: number | undefined;
   /** Their entries in each second. Defaults to 1,000. */
   readonly entries?: number | undefined;
+  /** Calls a second of a vault in an optimistic rollup, with its sequencer and a verifier. */
+  readonly rollup?: number | undefined;
+  /** A claimant keeps claiming false roots of that rollup. */
+  readonly falseClaims?: boolean | undefined;
+  /** Nothing is claimed until a false claim can cover so many steps. */
+  readonly falseSteps?: number | undefined;
+  /** Its sequencer is killed and restarted every few seconds. */
+  readonly killSequencer?: boolean | undefined;
   /** Blobs of 1 MiB in each second. Needs `@typeberry/native`. */
   readonly blobs?: number | undefined;
   /** Private transfers in each proof of a validity rollup, up to 2,048. Needs `o1js`. */

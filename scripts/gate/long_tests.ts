@@ -97,6 +97,8 @@ export const LONG_TESTS: readonly string[] = [
   "modules/namespaces/test/follow.test.ts",
   "modules/programs/test/cluster.test.ts",
   "modules/programs/test/users.test.ts",
+  "modules/rollups/test/offchain.test.ts",
+  "modules/rollups/test/users.test.ts",
   "modules/blobs/test/users.test.ts",
   "modules/rollups/test/cluster.test.ts",
   "modules/bridges/test/users.test.ts",

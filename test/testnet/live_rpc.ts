@@ -9,7 +9,7 @@ import { description, findError } from "../node/rpc/described.ts";
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
 /** Of builders' nodes, of open markets, of chains whose validators change, and of a venue with keys. */
 const NOT_THERE =
-  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|shards/;
+  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
 const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
 
@@ -29,6 +29,7 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
   const queries = {
     "/v1/views": `?height=${height}`,
     "/v1/modules/namespaces/entries": "?name=rollup",
+    "/v1/modules/rollups/batches": "?rollup=1",
     "/v1/modules/blobs/pieces": "?number=1",
     "/v1/modules/blobs/sample": "?number=1&indices=0",
   };

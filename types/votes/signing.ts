@@ -50,6 +50,7 @@ export const TAGS = {
   rollupCall: tag("sls/rollup/1"),
   sheet: tag("sls/sheet/1"),
   viewKey: tag("sls/view-key/1"),
+  rollupReceipt: tag("sls/sequenced/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

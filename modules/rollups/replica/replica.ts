@@ -61,10 +61,10 @@ export class Replica {
     return this.#last;
   }
 
-  /** Runs the batch number `last.batches`. */
-  apply(data: BatchData): readonly StepResult[] {
+  /** Runs the batch number `last.batches`. `known` are its results from the last tree, if the caller has run it already. */
+  apply(data: BatchData, known?: readonly StepResult[]): readonly StepResult[] {
     const { batches, steps, taken, tree } = this.#last;
-    const results = this.#run(tree, data);
+    const results = known ?? this.#run(tree, data);
     const end = { batches: batches + 1, steps: steps + results.length, taken: taken + data.inbox.length, timeMs: data.timeMs };
     if (this.#options.load === undefined) this.#data.set(batches, data);
     this.#ends.push(end);
@@ -83,7 +83,7 @@ export class Replica {
 
   /** The state after so many batches. */
   checkpointAt(batches: number): Checkpoint {
-    const end = this.#endOf(batches);
+    const end = this.endOf(batches);
     let from = batches;
     while (this.#keptAt(from) === undefined) from--;
     let tree = this.#keptAt(from)?.tree;
@@ -104,7 +104,7 @@ export class Replica {
   /** OR8: the arguments of `prove` for the step that begins at `steps`. */
   proveStep(steps: number): { readonly batch: number; readonly proof: Uint8Array } {
     const batch = this.#batchesBefore(steps);
-    const [data, index, tree] = [this.#dataOf(batch), steps - this.#endOf(batch).steps, this.#treeAt(steps)];
+    const [data, index, tree] = [this.#dataOf(batch), steps - this.endOf(batch).steps, this.#treeAt(steps)];
     const witness = encodeWitness(tree, step(this.machine, tree, entryAt(data, index), data.timeMs).touched);
     const call = index - data.inbox.length;
     return { batch, proof: call < 0 ? witness : concatBytes([proveCall(data.calls, call), witness]) };
@@ -140,7 +140,7 @@ export class Replica {
 
   #treeAt(steps: number): Tree {
     const batch = this.#batchesBefore(steps);
-    const index = steps - this.#endOf(batch).steps;
+    const index = steps - this.endOf(batch).steps;
     if (index === 0) return this.checkpointAt(batch).tree;
     let trees = this.#opened.get(batch);
     if (trees === undefined) {
@@ -157,13 +157,14 @@ export class Replica {
     let [low, high] = [this.#first.batches, this.#last.batches];
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      if (this.#endOf(middle).steps <= steps) low = middle;
+      if (this.endOf(middle).steps <= steps) low = middle;
       else high = middle - 1;
     }
     return low;
   }
 
-  #endOf(batches: number): Omit<Checkpoint, "tree"> {
+  /** The counters after so many batches, without a replay. */
+  endOf(batches: number): Omit<Checkpoint, "tree"> {
     const end = this.#ends[batches - this.#first.batches];
     assert(end !== undefined, "the replica has these batches");
     return end;

@@ -4,6 +4,7 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
 const SIMULATED = { class: "rollups", scenario: "rollups_halt" } as const;
 const TESTED = { class: "rollups", test: "modules/rollups/test/rules.test.ts" } as const;
+const OFFCHAIN = { class: "rollups", test: "modules/rollups/test/offchain.test.ts" } as const;
 const DISPUTES = "modules/rollups/state/disputes.ts";
 const STEP = "modules/rollups/replica/step.ts";
 
@@ -88,5 +89,59 @@ export const MUTANTS: readonly Mutant[] = [
     find: "entriesFrom(tables.claims, { ...key, claim: 0 }, 1)[0]?.value.fromBatches ?? record.finalBatches",
     replace: "record.finalBatches",
     what: "Final batches are freed while an older claim still has to be defended with them.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/sequencer.ts",
+    name: "receipt-leaves-before-log",
+    rule: "OR24",
+    find: "if (this.#plans.orphans.length === 0) this.#plans.save();",
+    replace: "",
+    what: "The sequencer gives receipts for calls that are only in its memory.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/record_file.ts",
+    name: "record-not-synced",
+    rule: "OR20",
+    find: "this.#file.append(frameOf(record));\n    this.#file.sync();",
+    replace: "this.#file.append(frameOf(record));",
+    what: "A power cut loses calls that have receipts.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/plans.ts",
+    name: "restored-batch-takes-calls",
+    rule: "OR24",
+    find: "{ isSealed: true, logged:",
+    replace: "{ logged:",
+    what: "After a restart the sequencer adds calls to a batch that it may have posted.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/plans.ts",
+    name: "forced-batch-drops-calls",
+    rule: "OR26",
+    find: "this.list.splice(0).flatMap(({ calls }) => calls)",
+    replace: "this.list.splice(0).flatMap(() => [])",
+    what: "A forced batch makes the sequencer forget calls that have receipts.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/follower.ts",
+    name: "node-chooses-calls",
+    rule: "OR22",
+    find: "if (!isPlanned && !isProven(data)) {",
+    replace: "if (false) {",
+    what: "A verifier replays whatever calls a node sends.",
+  },
+  {
+    ...OFFCHAIN,
+    file: "modules/rollups/node/offchain/follower.ts",
+    name: "checkpoint-believed",
+    rule: "OR22",
+    find: "rootOfTree(final.tree) !== finalRoot",
+    replace: "false",
+    what: "An imported checkpoint is not compared with the final root.",
   },
 ];

@@ -8,6 +8,7 @@ import { oneKeyTwice } from "./one_key_twice.ts";
 import { operatorGone } from "./operator_gone.ts";
 import { poisonedForecast } from "./poisoned_forecast.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
+import { falseClaim, haltInDispute, sequencerGone } from "./rollups.ts";
 import type { ProcessScenario } from "./scenario.ts";
 import { staleClose } from "./stale_close.ts";
 
@@ -22,4 +23,7 @@ export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [
   staleClose,
   operatorGone,
   hostilePrograms,
+  falseClaim,
+  sequencerGone,
+  haltInDispute,
 ];

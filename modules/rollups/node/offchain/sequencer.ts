@@ -1,0 +1,229 @@
+/** OR24 to OR26: a sequencer. It runs calls at once, gives signed receipts, and posts them in batches. A verifier in the same process must
+ *  advance its follower. */
+
+import { sha256 } from "../../../../crypto/hashes.ts";
+import { nonceOf } from "../../../../crypto/rollups/keys.ts";
+import { createRateLimiter, type RateLimiter } from "../../../../p2p/rate_limiter.ts";
+import { fromHex, toHex } from "../../../../types/bytes.ts";
+import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
+import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type RollupCall } from "../../../../types/rollups/entries.ts";
+import { receiptSigningBytes } from "../../../../types/rollups/receipts.ts";
+import type { CallRefusal, SequencerReceipt } from "../../../../types/rollups/routes.ts";
+import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS } from "../../../../types/rollups/terms.ts";
+import type { StepResult } from "../../replica/step.ts";
+import { ChainError, type ChainView } from "./chain.ts";
+import { dataOf, type Head, type Plan, Plans } from "./plans.ts";
+import type { Folder } from "./record_file.ts";
+import type { VerifierParts } from "./verifier.ts";
+
+export interface SequencerParts extends VerifierParts {
+  readonly folder: Folder;
+  /** With the key of the rollup's sequencer. */
+  sign(message: Uint8Array): Uint8Array;
+  /** How long a batch that is not full waits for more calls. */
+  readonly batchMs: number;
+}
+
+/** `after`: so many inbox entries must have run. */
+export interface CallRequest {
+  readonly calls: readonly Uint8Array[];
+  readonly after: number;
+}
+
+export type CallResult = SequencerReceipt | CallRefusal;
+type Promised = Omit<SequencerReceipt, "signature">;
+
+const PLANS_MAX = 64;
+const RECEIPTS_MAX = 4 * PLANS_MAX * BATCH_ENTRIES_MAX;
+const SENDERS_MAX = 65_536;
+/** OR25: one sender gets this part of the rollup's fuel, and so do all first calls together. */
+const SENDER_SHARE = 1 / 8;
+/** No receipt is given once the chain has not been read for so long, or for half of `forceMs`. */
+const VIEW_AGE_MS_MAX = 30_000;
+const PAUSE_MS = 25;
+/** The chain will never take the batch as it is. */
+const VOIDING = ["badTime", "badBatch", "inboxOverdue"];
+
+const refused = (reason: CallRefusal["reason"]): CallRefusal => ({ status: "refused", reason });
+
+export class Sequencer {
+  readonly #parts: SequencerParts;
+  readonly #plans: Plans;
+  #seen: { readonly view: ChainView; readonly atMs: number } | undefined;
+  /** Inbox entries that no plan has, from the number `from` on. */
+  #waiting: { readonly from: number; readonly entries: InboxEntry[] } = { from: 0, entries: [] };
+  #openedMs = 0;
+  #promised = createBoundedMap<string, Promised>(RECEIPTS_MAX);
+  readonly #limiters = createBoundedMap<string, RateLimiter>(SENDERS_MAX);
+  /** After a failed write, memory has calls that the log may lack. */
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(parts: SequencerParts) {
+    const { follower, folder } = parts;
+    this.#parts = parts;
+    const plans = new Plans(follower.replica.machine, folder, follower.replica.last);
+    this.#plans = plans;
+    for (const plan of plans.list) for (const index of plan.calls.keys()) this.#promise(plan, index);
+    follower.listener = {
+      expected: (batch) => (plans.list[0]?.batch === batch ? { data: dataOf(plans.list[0]), results: plans.list[0].results } : undefined),
+      onApplied: (_before, _data, results) => plans.rebase(follower.replica.last, results),
+    };
+  }
+
+  /** The state after all calls that have receipts. Undefined while it catches up, or lacks one of the first `after` inbox entries. */
+  head(after = 0): Head | undefined {
+    const [{ head, open, orphans }, seen] = [this.#plans, this.#seen];
+    if (seen === undefined || this.#parts.follower.final === undefined || orphans.length > 0 || head.taken < after) return undefined;
+    const isFresh = this.#parts.clock.nowMs() - seen.atMs <= Math.min(VIEW_AGE_MS_MAX, Math.max(1_000, seen.view.forceMs / 2));
+    return isFresh && (open?.batch ?? head.batches) >= seen.view.batches ? head : undefined;
+  }
+
+  /** The calls that have receipts and are not proven posted. */
+  get waiting(): number {
+    return this.#plans.list.reduce((sum, { calls }) => sum + calls.length, this.#plans.orphans.length);
+  }
+
+  /** Runs the requests in order, and writes their calls to the log before it returns any receipt. Throws if that fails, and from then on. */
+  accept(requests: readonly CallRequest[]): readonly (readonly CallResult[])[] {
+    const { follower, sign } = this.#parts;
+    const results = this.#saved(() =>
+      requests.map(({ calls, after }) => calls.map((call) => ({ call, result: this.#admit(call, after) }))),
+    );
+    const signed = ({ call, result }: (typeof results)[number][number]): CallResult =>
+      result.status === "refused" ? result : { ...result, signature: sign(receiptSigningBytes(follower.replica.machine, call, result)) };
+    return results.map((ofRequest) => ofRequest.map(signed));
+  }
+
+  /** Reads the chain, and posts the next batch if it is due. Returns how long to pause. Throws ChainError. */
+  async round(): Promise<number> {
+    const [{ chain, clock, follower, batchMs, report }, plans] = [this.#parts, this.#plans];
+    const view = await chain.view();
+    this.#seen = { view, atMs: clock.nowMs() };
+    if (follower.final === undefined) return PAUSE_MS;
+    await this.#readInbox(view);
+    if (plans.head.batches >= view.batches) this.#saved(() => this.#planWaiting());
+    const plan = plans.list.find(({ batch }) => batch === view.batches);
+    if (plan === undefined || plan.fuel > view.fuel) return PAUSE_MS;
+    if (!plan.isSealed && plan.calls.length < BATCH_ENTRIES_MAX && clock.nowMs() < this.#openedMs + batchMs) return PAUSE_MS;
+    plan.isSealed = true;
+    const { batch, timeMs, inbox } = plan;
+    const input = { rollup: view.rollup, batch, timeMs, inbox: inbox.length, calls: dataOf(plan).calls };
+    const [result = "notExecuted"] = await chain.send([{ operation: "batch", input }]);
+    if (result === "ok") report({ type: "sent", operation: "batch", number: batch });
+    if (result === "ok" || result === "wrongBatch") return 0;
+    if (VOIDING.includes(result) && plans.list.includes(plan)) plans.void();
+    throw new ChainError(result, `Batch ${batch} was not taken (${result}).`);
+  }
+
+  close(): void {
+    this.#plans.close();
+  }
+
+  #saved<Result>(change: () => Result): Result {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    try {
+      const result = change();
+      if (this.#plans.orphans.length === 0) this.#plans.save();
+      return result;
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  }
+
+  #admit(bytes: Uint8Array, after: number): Promised | CallRefusal {
+    const [call, head, { machine }] = [decodeCall(bytes), this.head(after), this.#parts.follower.replica];
+    if (call === undefined) return refused("malformed");
+    if (head === undefined) return refused("behind");
+    const nonce = nonceOf(head.tree, call.sender);
+    if (call.nonce < nonce) return this.#promised.get(toHex(sha256(bytes))) ?? refused("nonceUsed");
+    if (call.nonce > nonce) return refused("nonceAhead");
+    if (this.#isFull(call.fuel)) return refused("busy");
+    // Before the sender's limit, which a forged call must not use up.
+    if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, bytes), call.signature)) return refused("badSignature");
+    return this.#takeShare(call) ? this.#plan(bytes) : refused("rateExceeded");
+  }
+
+  get #view(): ChainView {
+    return (this.#seen as { readonly view: ChainView }).view;
+  }
+
+  /** OR25: what is not posted fits one full bucket of the rollup, so it waits for fuel 10 s at most. */
+  #isFull(fuel: number): boolean {
+    const [{ list }, { batches, fuelPerSecond }] = [this.#plans, this.#view];
+    const unposted = list.reduce((sum, plan) => sum + (plan.batch >= batches ? plan.fuel : 0), 0);
+    return list.length >= PLANS_MAX || unposted + fuel > (fuelPerSecond * FUEL_BURST_MS) / 1_000;
+  }
+
+  #takeShare({ sender, nonce, fuel }: RollupCall): boolean {
+    const [key, nowMs, perSecond] = [nonce === 0 ? "first" : sender, this.#parts.clock.nowMs(), SENDER_SHARE * this.#view.fuelPerSecond];
+    const limiter = this.#limiters.get(key) ?? createRateLimiter({ perSecond, burst: Math.max(CALL_FUEL_MAX, perSecond), nowMs });
+    this.#limiters.set(key, limiter);
+    return limiter.take(fuel, nowMs);
+  }
+
+  #plan(call: Uint8Array): Promised {
+    const plans = this.#plans;
+    const hasRoom = ({ calls, fuel }: Plan): boolean =>
+      calls.length < BATCH_ENTRIES_MAX && fuel + declaredFuelOf(call) <= this.#batchFuelMax;
+    if (plans.open === undefined || !hasRoom(plans.open)) this.#planInbox();
+    if (plans.open !== undefined && hasRoom(plans.open)) plans.add(plans.open, call);
+    else this.#begin({ inbox: [], call });
+    const plan = plans.open as Plan;
+    return this.#promise(plan, plan.calls.length - 1);
+  }
+
+  get #batchFuelMax(): number {
+    return Math.max(CALL_FUEL_MAX, this.#view.fuelPerSecond);
+  }
+
+  /** Begins as many plans as the waiting inbox entries need. */
+  #planInbox(): void {
+    const { from, entries } = this.#waiting;
+    if (from !== this.#plans.head.taken) return;
+    while (entries.length > 0) {
+      let fuel = 0;
+      const beyond = entries.findIndex((entry, at) => {
+        fuel += entry.fuel;
+        return at === BATCH_ENTRIES_MAX || fuel > this.#batchFuelMax;
+      });
+      this.#begin({ inbox: entries.splice(0, beyond > 0 ? beyond : entries.length) });
+    }
+  }
+
+  /** A batch has the time of the newest block that the sequencer has seen, since no later block has an earlier one. */
+  #begin(entries: Parameters<Plans["begin"]>[1]): void {
+    this.#openedMs = this.#parts.clock.nowMs();
+    this.#plans.begin(Math.max(this.#plans.head.timeMs, this.#view.blockTimeMs), entries);
+  }
+
+  #promise({ batch, inbox, calls, results }: Plan, index: number): Promised {
+    const { outcome, output, message } = results[inbox.length + index] as StepResult;
+    const promised = { status: "sequenced", batch, index, outcome: outcome === "ok" ? "ok" : "failed", output, message } as const;
+    this.#promised.set(toHex(sha256(calls[index] as Uint8Array)), promised);
+    return promised;
+  }
+
+  async #readInbox(view: ChainView): Promise<void> {
+    const from = this.#plans.head.taken;
+    if (from >= view.queued || from < view.taken || this.#isFull(0)) return;
+    this.#waiting = { from, entries: [...(await this.#parts.chain.inbox(from))] };
+  }
+
+  /** OR26: inbox entries come first. Then the calls whose plans were void get new ones in their old order, unless they have run. */
+  #planWaiting(): void {
+    const plans = this.#plans;
+    if (plans.open === undefined) this.#planInbox();
+    const orphans = plans.orphans.splice(0);
+    if (orphans.length === 0) return;
+    this.#promised = createBoundedMap(RECEIPTS_MAX);
+    let calls = 0;
+    for (const bytes of orphans) {
+      const { sender, nonce } = decodeCall(bytes) as RollupCall;
+      if (nonce !== nonceOf(plans.head.tree, sender)) continue;
+      this.#plan(bytes);
+      calls++;
+    }
+    if (calls > 0) this.#parts.report({ type: "resequenced", calls });
+  }
+}

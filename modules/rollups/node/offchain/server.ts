@@ -1,0 +1,136 @@
+/** OR25: the HTTP routes of a sequencer. */
+
+import { Hono } from "hono";
+import { exitAt, nonceOf, outboxCountOf, proveExit } from "../../../../crypto/rollups/keys.ts";
+import { bodyOf } from "../../../../node/rpc/http/body.ts";
+import { badRequest, busy, failureResponse, notFound } from "../../../../node/rpc/http/errors.ts";
+import { mountRoutes, type ServedRoute, serve } from "../../../../node/rpc/http/serve.ts";
+import { createBudget } from "../../../../p2p/rate_limiter.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { callAt, isCallable } from "../../../../types/rollups/entries.ts";
+import {
+  callsRoute,
+  type ExitsPage,
+  exitsRoute,
+  nonceRoute,
+  PAGE_EXITS_MAX,
+  sequencerRoute,
+  viewRoute,
+} from "../../../../types/rollups/routes.ts";
+import { BATCH_ENTRIES_MAX, CALL_BYTES, CALL_FUEL_MAX } from "../../../../types/rollups/terms.ts";
+import { step } from "../../replica/step.ts";
+import type { Follower } from "./follower.ts";
+import type { Head } from "./plans.ts";
+import type { CallRequest, CallResult, Sequencer } from "./sequencer.ts";
+
+interface Served {
+  readonly sequencer: Sequencer;
+  readonly follower: Follower;
+  /** The sequencer cannot go on. */
+  onFailure(error: unknown): void;
+}
+
+/** In milliseconds of the one thread, for views and exits together. */
+const READ_TIME = { perSecond: 200, burst: 1_000 };
+/** The calls that wait for the next write. */
+const GATHERED_MAX = 8 * BATCH_ENTRIES_MAX;
+const SCANNED_MAX = 4_096;
+const NOBODY = "0".repeat(64) as AccountId;
+
+const behind = (): Response =>
+  failureResponse({
+    ...busy("the sequencer is catching up with the chain"),
+    code: "behind",
+    advice: "ask again in a moment",
+    retryAfterMs: 50,
+  });
+
+export function createSequencerApp(served: Served): Hono {
+  const app = new Hono();
+  mountRoutes(app, [serveCalls(served), ...serveReads(served)]);
+  app.notFound(() => failureResponse(notFound("this is the sequencer of a rollup, and no node", `see ${sequencerRoute.path}`)));
+  app.onError((error) => {
+    served.onFailure(error);
+    return failureResponse({
+      status: 500,
+      code: "internal",
+      message: "the sequencer has failed",
+      canRetry: true,
+      advice: "ask again later",
+    });
+  });
+  return app;
+}
+
+/** The requests of one turn of the event loop share one write. */
+function serveCalls({ sequencer }: Served): ServedRoute {
+  let gathered:
+    | { readonly requests: CallRequest[]; calls: number; readonly results: Promise<readonly (readonly CallResult[])[]> }
+    | undefined;
+  const gather = () => {
+    const requests: CallRequest[] = [];
+    const results = new Promise((resolve) => setImmediate(resolve)).then(() => {
+      gathered = undefined;
+      return sequencer.accept(requests);
+    });
+    return { requests, calls: 0, results };
+  };
+  return serve(callsRoute, async ({ after }, context) => {
+    const body = await bodyOf(context, BATCH_ENTRIES_MAX * CALL_BYTES);
+    if (body instanceof Response) return body;
+    const count = body.length / CALL_BYTES;
+    if (count === 0 || !Number.isInteger(count))
+      return failureResponse(badRequest(`the body has ${body.length} bytes`, `send whole calls of ${CALL_BYTES} bytes`));
+    gathered ??= gather();
+    if (gathered.calls + count > GATHERED_MAX)
+      return failureResponse({ ...busy("too many calls wait"), advice: "send them again in a moment" });
+    gathered.calls += count;
+    const at = gathered.requests.push({ calls: Array.from({ length: count }, (_, index) => callAt(body, index).slice()), after }) - 1;
+    return { results: (await gathered.results)[at] ?? [] };
+  });
+}
+
+function serveReads({ sequencer, follower }: Served): readonly ServedRoute[] {
+  const { machine } = follower.replica;
+  const budget = createBudget({ ...READ_TIME, nowMs: performance.now() });
+  function timed<Value>(after: number, read: (head: Head) => Value): Value | Response {
+    const [head, startMs] = [sequencer.head(after), performance.now()];
+    const retryAfterMs = budget.waitMs(startMs);
+    if (head === undefined) return behind();
+    if (retryAfterMs > 0)
+      return failureResponse({ ...busy("reads have used up their share of the time"), advice: "ask again", retryAfterMs });
+    const value = read(head);
+    budget.spend(performance.now() - startMs, performance.now());
+    return value;
+  }
+  return [
+    serve(sequencerRoute, () => ({ ...machine, batches: follower.replica.last.batches, waiting: sequencer.waiting })),
+    serve(nonceRoute, ({ account }) => {
+      const head = sequencer.head();
+      return head === undefined ? behind() : { nonce: nonceOf(head.tree, account) };
+    }),
+    serve(viewRoute, ({ method, input = new Uint8Array(), caller: sender = NOBODY, after }) => {
+      if (!isCallable(method)) return failureResponse(badRequest("no user can call this method", "name it by letters, digits and _"));
+      return timed(after, ({ tree, timeMs }) => {
+        const result = step(machine, tree, { sender, asset: 0, amount: 0n, fuel: CALL_FUEL_MAX, method, input }, timeMs);
+        return { ...result, outcome: result.outcome === "ok" ? ("ok" as const) : ("failed" as const) };
+      });
+    }),
+    serve(exitsRoute, (range) => timed(0, (head) => exitsOf(head, follower, range))),
+  ];
+}
+
+function exitsOf(
+  { tree }: Head,
+  { final }: Follower,
+  { account, from }: { readonly account: AccountId; readonly from: number },
+): ExitsPage {
+  const [count, finalCount] = [outboxCountOf(tree), outboxCountOf(final?.tree)];
+  const exits: ExitsPage["exits"][number][] = [];
+  let entry = from;
+  for (; entry < Math.min(count, from + SCANNED_MAX) && exits.length < PAGE_EXITS_MAX; entry++) {
+    const exit = exitAt(tree, entry);
+    if (exit?.to === account) exits.push({ ...exit, entry, proof: entry < finalCount ? proveExit(final?.tree, entry) : null });
+  }
+  return { exits, next: entry < count ? entry : null };
+}
