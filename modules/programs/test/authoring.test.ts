@@ -71,7 +71,7 @@ t.test("program new, build: the manual's commands make a counter, and its jar pa
 
 t.test(
   "program new, build: no file is replaced, and a missing compiler is named",
-  { skip: existsSync(join(PROJECT_ROOT, "node_modules/assemblyscript")) },
+  { skip: OWN_RUNTIME !== "node" && "its processes run on Node" },
   async (t) => {
     const { sealstone, path } = emptyFolder(t);
     t.match(sealstone("program new call --example capped-call", { NODE_PATH: "" }), { status: 0, stdout: /npm install assemblyscript/ });
