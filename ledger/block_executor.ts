@@ -17,7 +17,7 @@ import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { fixedPrices } from "../types/fees/prices.ts";
 import type { ChainParameters } from "../types/genesis.ts";
-import type { AccountId, StateRoot } from "../types/ids.ts";
+import type { AccountId, ChainId, StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { Span } from "../types/transactions/plain.ts";
@@ -26,6 +26,7 @@ import type { TransactionCodeName } from "../types/transactions/result_codes.ts"
 import { FeeMeter } from "./fees/fee_meter.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { Dispatch } from "./modules/dispatch.ts";
+import { dueTransactionsOf } from "./modules/free_operations.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
 import { transactionsWithProof } from "./modules/proofs.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
@@ -77,6 +78,7 @@ export class BlockExecutor {
     dispatch.queries.gasCounter = () => (meter.weights.size === 0 ? undefined : (transaction) => gasOf(transaction, terms));
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
+    dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.options.chainId as ChainId, holder);
     dispatch.queries.missingModules = () => this.upgrades.missing;
     dispatch.queries.dryRun = (simulation) => runtime.proofs.unverified(() => this.#groups.simulate(simulation));
     dispatch.queries.isAwaitingProofs = (block) => runtime.hasProofs && runtime.proofs.isOffThread && this.#isAwaitingProofs(block);
@@ -108,7 +110,9 @@ export class BlockExecutor {
     assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
     this.#expireDue(block.timeMs);
     for (const module of hooks) module.beginBlock?.(block);
+    runtime.keySharing = block.keySharing;
     runtime.runHooks("beginBlock");
+    runtime.keySharing = undefined;
     executor.begin(block);
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");

@@ -11,6 +11,7 @@ import { builders } from "./builders/api.ts";
 import { channels } from "./channels/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
+import { hidden } from "./hidden/api.ts";
 import { lending } from "./lending/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
@@ -202,5 +203,10 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./validity/sim/index.ts"),
     testnet: () => import("./validity/sim/testnet/index.ts"),
     commands: () => import("./validity/commands/index.ts"),
+  },
+  {
+    api: hidden,
+    state: () => import("./hidden/state/index.ts"),
+    node: () => import("./hidden/node/index.ts"),
   },
 ];

@@ -14,6 +14,7 @@ import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
 import type { MissingModules } from "./modules/missing_modules.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
 import type { SealedEnvelope } from "./sealing/envelope.ts";
+import type { DueTransaction, KeyHolder, KeySharing } from "./sealing/key_holder.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
 import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
@@ -99,6 +100,8 @@ export interface ExecutableBlock {
   readonly bundle?: readonly (readonly ParsedTransaction[])[] | undefined;
   /** On a chain whose validator set can change. */
   readonly epoch?: EpochUpdate | undefined;
+  /** MK40: the sealing key after this block's messages of the key generation. Absent while there is none. */
+  readonly keySharing?: KeySharing | undefined;
 }
 
 /** A final block before it is opened. */
@@ -291,6 +294,8 @@ export interface Queries {
   candidates(): CandidateTable;
   /** UP7: what this program lacks to execute a height that the state has scheduled. The engine executes no block from there on. */
   missingModules(): MissingModules | undefined;
+  /** MK42: the free transactions that this validator owes, also those that it has sent and that are not executed yet. */
+  dueTransactions(holder: KeyHolder): readonly DueTransaction[];
   /** MK45: true while `execute` would block on the verification of a proof. Ask again after the input `proofsVerified`. */
   isAwaitingProofs(block: NextBlock): boolean;
 }
@@ -308,6 +313,7 @@ export const EMPTY_QUERIES: Queries = {
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
   missingModules: () => undefined,
+  dueTransactions: () => [],
   isAwaitingProofs: () => false,
 };
 

@@ -18,6 +18,8 @@ export interface Secrets {
   /** Before the operation. */
   readonly held: Holdings;
   readonly randomness: Uint8Array;
+  /** HO12: only the simulator names another one. */
+  readonly rangeProver?: typeof proveRange;
 }
 
 export const proveWithdrawal = (statement: WithdrawalStatement, secrets: Secrets): Uint8Array =>
@@ -47,11 +49,11 @@ export function proveDealSide(
   return proveClaim(dealSideClaim(terms, given.role, given.side), given, [given.size, given.cash]);
 }
 
-function proveClaim(claim: Claim, { held, randomness }: Secrets, brought: readonly Opening[]): Uint8Array {
+function proveClaim(claim: Claim, { held, randomness, rangeProver = proveRange }: Secrets, brought: readonly Opening[]): Uint8Array {
   const known = [held.size, held.cash, ...brought];
   const openings = claim.forms.map(({ factors, constant }) => {
     const terms = known.map((opening, index) => ({ opening, factor: factors[index] ?? 0n }));
     return combineOpenings(terms, constant);
   });
-  return proveRange(claim.transcript, rangeStatementOf(claim), { openings, randomness });
+  return rangeProver(claim.transcript, rangeStatementOf(claim), { openings, randomness });
 }

@@ -17,16 +17,19 @@ import {
   type Statement,
 } from "./statements.ts";
 
-export function verifyStatement(statement: Statement, proof: Uint8Array): boolean {
+type RangeVerifier = typeof verifyRange;
+
+/** HO12: only the simulator names another `range`. */
+export function verifyStatement(statement: Statement, proof: Uint8Array, range: RangeVerifier = verifyRange): boolean {
   switch (statement.type) {
     case "withdrawal":
-      return verifyClaim(withdrawalClaim(statement), proof);
+      return verifyClaim(withdrawalClaim(statement), proof, range);
     case "band":
-      return verifyClaim(bandClaim(statement), proof);
+      return verifyClaim(bandClaim(statement), proof, range);
     case "order":
-      return verifyOrder(statement, proof);
+      return verifyOrder(statement, proof, range);
     case "deal":
-      return verifyDeal(statement, proof);
+      return verifyDeal(statement, proof, range);
     default:
       return unreachable(statement);
   }
@@ -37,27 +40,28 @@ export function verifyDealSide(
   terms: DealTerms,
   given: { readonly role: "first" | "second"; readonly side: DealSide },
   proof: Uint8Array,
+  range: RangeVerifier = verifyRange,
 ): boolean {
-  return verifyClaim(dealSideClaim(terms, given.role, given.side), proof);
+  return verifyClaim(dealSideClaim(terms, given.role, given.side), proof, range);
 }
 
-function verifyOrder(statement: OrderStatement, proof: Uint8Array): boolean {
+function verifyOrder(statement: OrderStatement, proof: Uint8Array, range: RangeVerifier): boolean {
   const { scope, buyCosts, ciphertexts } = statement;
   if (buyCosts.length !== ORDER_PRICES || ciphertexts.length !== 2 * ORDER_PRICES * HIDDEN_BYTES.ciphertext) return false;
   const claim = orderClaim(statement);
   return (
     areCiphertexts(claim.transcript.clone(), { key: scope.key, ciphertexts }, proof) &&
-    verifyClaim(claim, proof.subarray(HIDDEN_BYTES.ciphertextProof))
+    verifyClaim(claim, proof.subarray(HIDDEN_BYTES.ciphertextProof), range)
   );
 }
 
-function verifyDeal({ terms, first, second }: DealStatement, proof: Uint8Array): boolean {
+function verifyDeal({ terms, first, second }: DealStatement, proof: Uint8Array, range: RangeVerifier): boolean {
   const secondStart = HIDDEN_BYTES.ciphertextProof + HIDDEN_BYTES.bandProof;
   return (
     terms.size.length === HIDDEN_BYTES.ciphertext &&
     areCiphertexts(dealTranscript(terms), { key: terms.scope.key, ciphertexts: terms.size }, proof) &&
-    verifyDealSide(terms, { role: "first", side: first }, proof.subarray(HIDDEN_BYTES.ciphertextProof, secondStart)) &&
-    verifyDealSide(terms, { role: "second", side: second }, proof.subarray(secondStart))
+    verifyDealSide(terms, { role: "first", side: first }, proof.subarray(HIDDEN_BYTES.ciphertextProof, secondStart), range) &&
+    verifyDealSide(terms, { role: "second", side: second }, proof.subarray(secondStart), range)
   );
 }
 
@@ -75,8 +79,8 @@ function areCiphertexts(
   return verifyCiphertexts(transcript, { key: validPoint(key), ciphertexts }, proof.subarray(0, HIDDEN_BYTES.ciphertextProof));
 }
 
-function verifyClaim(claim: Claim, proof: Uint8Array): boolean {
-  return isProperPoint(claim.key) && claim.commitments.every(isPoint) && verifyRange(claim.transcript, rangeStatementOf(claim), proof);
+function verifyClaim(claim: Claim, proof: Uint8Array, range: RangeVerifier): boolean {
+  return isProperPoint(claim.key) && claim.commitments.every(isPoint) && range(claim.transcript, rangeStatementOf(claim), proof);
 }
 
 const isProperPoint = (bytes: Uint8Array): boolean => !isIdentity(bytes) && isPoint(bytes);

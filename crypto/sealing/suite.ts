@@ -13,41 +13,42 @@ import { DLEQ_CONTEXTS, hashInputs, hashToScalar, SEALING_TAGS } from "./transcr
 
 export function createSealingSuite<Point, Scalar>(group: Group<Point, Scalar>): SealingSuite {
   const lagrange = createLagrange(group);
+
+  const sharePoints: SealingSuite["sharePoints"] = ({ secretShare, points }) => {
+    const secret = group.parseScalar(secretShare);
+    assert(secret !== undefined, "a secret share is a scalar");
+    const inputs = parseAllEncoded(group, points);
+    assert(inputs !== undefined, "C1: shares are made of sealed parts that were checked");
+    const outputs = inputs.map(({ point }) => encoded(group, group.multiply(point, secret)));
+    const statement = shareStatement(group, { key: encoded(group, group.multiplyBase(secret)), inputs, outputs });
+    const nonce = hashToScalar(group, SEALING_TAGS.shareNonce, [secretShare, statement.seed]);
+    return { shares: outputs.map(({ bytes }) => bytes), proof: proveDleq(group, statement, { secret, nonce }) };
+  };
+
+  const verifyPointShares: SealingSuite["verifyPointShares"] = ({ shareKey, points, shares, proof }) => {
+    if (points.length === 0 || points.length > DLEQ_PAIRS_MAX || points.length !== shares.length) return false;
+    const key = parseEncoded(group, shareKey);
+    const inputs = parseAllEncoded(group, points);
+    const outputs = parseAllEncoded(group, shares);
+    if (key === undefined || inputs === undefined || outputs === undefined) return false;
+    return verifyDleq(group, shareStatement(group, { key, inputs, outputs }), proof);
+  };
+
   return {
     name: group.name,
     suite: group.suite,
     ...createCiphertexts(group, lagrange),
     ...createDeals(group, lagrange),
-
-    proveShares({ secretShare, sealed }) {
-      const secret = group.parseScalar(secretShare);
-      assert(secret !== undefined, "a secret share is a scalar");
-      const inputs = pointsOfSealed(group, sealed);
-      assert(inputs !== undefined, "C1: shares are made of sealed parts that were checked");
-      const outputs = inputs.map(({ point }) => encoded(group, group.multiply(point, secret)));
-      const statement = shareStatement(group, { key: encoded(group, group.multiplyBase(secret)), inputs, outputs });
-      const nonce = hashToScalar(group, SEALING_TAGS.shareNonce, [secretShare, statement.seed]);
-      return proveDleq(group, statement, { secret, nonce });
-    },
-
-    verifyShares({ shareKey, sealed, shares, proof }) {
-      if (sealed.length === 0 || sealed.length > DLEQ_PAIRS_MAX || sealed.length !== shares.length) return false;
-      const key = parseEncoded(group, shareKey);
-      const inputs = pointsOfSealed(group, sealed);
-      const outputs = parseAllEncoded(group, shares);
-      if (key === undefined || inputs === undefined || outputs === undefined) return false;
-      return verifyDleq(group, shareStatement(group, { key, inputs, outputs }), proof);
-    },
+    sharePoints,
+    verifyPointShares,
+    proveShares: ({ secretShare, sealed }) => sharePoints({ secretShare, points: pointsOfSealed(sealed) }).proof,
+    verifyShares: ({ shareKey, sealed, shares, proof }) => verifyPointShares({ shareKey, points: pointsOfSealed(sealed), shares, proof }),
   };
 }
 
-/** The U of each sealed part; undefined when one has none. */
-function pointsOfSealed<Point, Scalar>(group: Group<Point, Scalar>, sealed: readonly Uint8Array[]): EncodedPoint<Point>[] | undefined {
-  return parseAllEncoded(
-    group,
-    sealed.map((bytes) => splitSealed(bytes)?.point ?? new Uint8Array(0)),
-  );
-}
+/** The U of each sealed part; no bytes for one that has none. */
+const pointsOfSealed = (sealed: readonly Uint8Array[]): Uint8Array[] =>
+  sealed.map((bytes) => splitSealed(bytes)?.point ?? new Uint8Array(0));
 
 /** The seed of the weights hashes all pairs and Y_i: no share can be chosen after its weight is known. */
 function shareStatement<Point, Scalar>(

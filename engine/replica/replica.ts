@@ -24,6 +24,7 @@ import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
+import { advanceDuties } from "./sealing/duty_flow.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
 import { acceptOpeningMessage, advanceOpenings, onOpeningTimer, onSeedsFound } from "./sealing/opening_flow.ts";
@@ -190,6 +191,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "start":
       if (context.epochs !== undefined && context.application.query("candidates").activation !== undefined) notifyEpoch(context);
       submitDueMessage(context);
+      advanceDuties(context);
       return context.feed(input);
     case "sealing":
       return acceptSealing(context, input);

@@ -6,6 +6,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { KeySharing } from "../../types/sealing/key_holder.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
@@ -150,6 +151,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly parameters: ValuesOf<A["parameters"]>;
   /** MK32: the validators of the block under way, and between blocks those of the next one. It costs no work. */
   readonly validators: () => ValidatorSetContext;
+  /** MK40: the sealing key of the block under way. Undefined while there is none, and in any call but the hook `beginBlock`. */
+  readonly keySharing: () => KeySharing | undefined;
   /** What a word-form handler returns. */
   readonly codes: Readonly<
     Record<"ok" | (keyof A["errors"] & string) | BankCodeName, ResultCode<(keyof A["errors"] & string) | BankCodeName>>

@@ -1,8 +1,9 @@
 /** The interface between the kernel and a module: `implement` turns a declaration and its handlers into a `ModuleState`, and
  *  `createLedger` takes a list of these. The rules stand in SPEC.md. */
 
-import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
+import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Urgency } from "../../types/transactions/urgency.ts";
 import type { Movement } from "../bank/movement_journal.ts";
 import type { VerifyHook } from "./certificates.ts";
@@ -29,6 +30,8 @@ export interface ModuleState {
   readonly recordsMovements?: boolean;
   /** MK29 to MK31: it finds `remote` in its context. */
   readonly actsForPeers?: boolean;
+  /** MK42: it may have `duties` among its handlers. */
+  readonly usesSealingKey?: boolean;
   /** MK44: the verdict on a job of `isProven`, for a ledger without `proofVerifiers`. */
   readonly verifyProof?: ((job: Uint8Array) => boolean) | undefined;
   /** MK38: it finds `hosting` in its context, and may have `beforeTransactions` among its hooks. */
@@ -58,6 +61,15 @@ export interface PendingOperation {
   /** From `at`: the payload of a long operation, otherwise the 16 words of the slot. */
   readonly words: Uint32Array;
   readonly at: number;
+}
+
+/** MK42: a free operation that a validator owes since the block at `height`. */
+export interface Duty {
+  readonly operation: string;
+  readonly sequence: number;
+  readonly height: number;
+  /** Returns the arguments, or undefined if there are none. It runs outside the hook, so it can use no table. */
+  readonly make: () => Values | undefined;
 }
 
 /** Hooks run in the order of the module list (MK14). */
@@ -107,6 +119,11 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly prepaid?: { readonly [K in keyof A["operations"]]?: (head: Uint8Array) => number };
   /** MK28: the operations that carry certificates. A handler learns the result from `isVerified` of its context. */
   readonly verify?: { readonly [K in keyof A["operations"]]?: VerifyHook };
+  /** MK41: the operations that can be free. Each hook gets the handler's arguments and sender, and returns the sequence number under
+   *  which the operation is free now, if it is. Read-only. */
+  readonly free?: { readonly [K in keyof A["operations"]]?: (input: ValuesOf<A["operations"][K]>) => number | undefined };
+  /** MK42: ignored unless the module uses the sealing key. Read-only, and no block depends on it. */
+  readonly duties?: (holder: KeyHolder) => readonly Duty[];
   /** MK44: the operations whose handlers may call `isProven`. */
   readonly withProof?: readonly (keyof A["operations"] & string)[];
 } & Section<

@@ -5,6 +5,7 @@ import { payloadBytesOf } from "../../types/modules/layout.ts";
 import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_BYTES, OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
 import type { UrgentClaim } from "../../types/transactions/urgency.ts";
@@ -101,6 +102,21 @@ export class LongExecutor {
     if (!this.#isPayloadOf(operation.input, gatherPayload(slots, at, end - first, this.#payload))) return undefined;
     if (this.runtime.hasAdmit && this.#admit(LONG_KINDS.head, id, number, UNHASHED) !== 0) return undefined;
     return this.runtime.claimOf(operation.urgent, this.#payloadWords, UNHASHED);
+  }
+
+  /** MK41: whether the transaction in the reader is one operation that its module calls free under this nonce. */
+  isFree(): boolean {
+    const slots = this.#slots;
+    const { operationCount, nonce } = this.#reader;
+    const at = 4 * wordOf(0);
+    const operation = this.runtime.instanceOf(slots[at + SLOT.module] as number)?.operations[slots[at + SLOT.operation] as number];
+    if (operation?.free === undefined || this.endOf(0) !== operationCount || !this.#isAlone(operationCount)) return false;
+    if (slots[4 * wordOf(operationCount - 1) + SLOT.flags] !== 0 || hasReservedFlag(slots, at, operationCount)) return false;
+    this.#clearPayload(operationCount * OPERATION_BYTES);
+    if (!this.#isPayloadOf(operation.input, gatherPayload(slots, at, operationCount, this.#payload))) return false;
+    return (
+      this.runtime.freeSequenceOf(operation.free, operation.input.layout.decode(this.#payload, 0), UNHASHED) === nonce - FREE_NONCE_MIN
+    );
   }
 
   /** MK20: whether a hook `admit` would refuse the one-slot operation at word `at`. */

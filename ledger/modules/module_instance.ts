@@ -4,6 +4,7 @@ import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { assert } from "../../types/assert.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Movement } from "../bank/movement_journal.ts";
 import { idText } from "../tables/record_layout.ts";
 import type { VerifyHook } from "./certificates.ts";
@@ -31,6 +32,7 @@ export interface Environment extends BankOptions {
   readonly countStep: (id: number) => void;
   readonly isVerified: ModuleContext["isVerified"];
   readonly isProven: ModuleContext["isProven"];
+  readonly keySharing: ModuleContext["keySharing"];
   readonly isSuspended: ModuleContext["isSuspended"];
 }
 
@@ -48,6 +50,7 @@ export interface ModuleInstance {
     readonly input: LayoutWords;
     readonly urgent: Callable<Uint32Array, number> | undefined;
     readonly prepaid: Callable<Uint8Array, undefined> | undefined;
+    readonly free: Callable<Values | undefined, undefined> | undefined;
     readonly verify: VerifyHook | undefined;
     readonly proofOwner: ProofOwner | undefined;
     /** MK28, MK44: it must be all of an open transaction. */
@@ -63,6 +66,7 @@ export interface ModuleInstance {
   readonly record: Callable<readonly Movement[], undefined> | undefined;
   readonly admit: Callable<PendingOperation, undefined> | undefined;
   readonly price: Callable<number, number> | undefined;
+  readonly duties: Callable<KeyHolder, undefined> | undefined;
 }
 
 /** The planned parameters as an object. Undefined if they are not the canonical encoding of the declared ones. */
@@ -72,7 +76,7 @@ export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "plann
 
 /** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
 export function instantiate(
-  { api, create, isPrivileged, recordsMovements, hostsPrograms, verifyProof }: ModuleState,
+  { api, create, isPrivileged, recordsMovements, hostsPrograms, usesSealingKey, verifyProof }: ModuleState,
   stored: StoredModule,
   environment: Environment,
   services: Readonly<Record<string, unknown>>,
@@ -114,6 +118,7 @@ export function instantiate(
         input: new LayoutWords(layout, name),
         urgent: Object.hasOwn(handlers.urgent ?? {}, name) ? callableOf(handlers.urgent, name, "read", work.urgent) : undefined,
         prepaid: Object.hasOwn(handlers.prepaid ?? {}, name) ? callableOf(handlers.prepaid, name, "read", work.price) : undefined,
+        free: Object.hasOwn(handlers.free ?? {}, name) ? callableOf(handlers.free, name, "read", work.urgent) : undefined,
         verify,
         proofOwner,
         mustBeAlone: verify !== undefined || proofOwner !== undefined,
@@ -129,6 +134,7 @@ export function instantiate(
     record: recordsMovements === true ? callableOf(handlers, "record", "write", work.callback) : undefined,
     admit: hookOf("admit", "read"),
     price: hookOf("price", "read"),
+    duties: usesSealingKey === true ? callableOf(handlers, "duties", "read", work.query) : undefined,
   };
 }
 
@@ -155,6 +161,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     chainId: state.options.chainId as ChainId,
     isVerified: environment.isVerified,
     isProven: environment.isProven,
+    keySharing: environment.keySharing,
     isSuspended: environment.isSuspended,
     verifyEd25519: state.options.suites?.verifyEd25519 ?? verifyEd25519,
     sender: {

@@ -9,6 +9,7 @@ import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import type { KeySharing } from "../../types/sealing/key_holder.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
@@ -57,6 +58,8 @@ export class ModuleRuntime implements DeclaredModules {
   isPrepaid = false;
   /** MK38: counts blocks and dry runs. */
   period = 0;
+  /** MK40: set while the hooks `beginBlock` run. */
+  keySharing: KeySharing | undefined;
   /** MK31. */
   isHeaderRequested = false;
   /** MK28: of the running operation. */
@@ -103,6 +106,7 @@ export class ModuleRuntime implements DeclaredModules {
       executeFor: (id, operation) => this.#executeFor(id, operation),
       countStep: (id) => this.meter?.countStep(id),
       isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
+      keySharing: () => this.keySharing,
       isProven: (job, charge) => this.#isProven(job, charge),
       isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,
     };
@@ -294,6 +298,15 @@ export class ModuleRuntime implements DeclaredModules {
     const { key, rank = 0 } = urgency ?? {};
     if (frame.code !== 0 || typeof key !== "string" || key.length > URGENT_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
     return { group: `${hook.module}.${hook.name}`, key: `${hook.module}/${key}`, rank };
+  }
+
+  /** MK41: asks the hook `free` of an operation. If it fails, the operation is not free. */
+  freeSequenceOf<Input>(hook: Callable<Input, undefined>, input: Input, transaction: TransactionHash): number | undefined {
+    const { frame } = this;
+    this.#enter(transaction);
+    const sequence = frame.call(hook, input, undefined);
+    frame.transaction = undefined;
+    return frame.code === 0 && typeof sequence === "number" ? sequence : undefined;
   }
 
   /** L2: the fee of a transaction of so many slots, given the one that the chain's parameters ask. */

@@ -9,6 +9,7 @@ import { type ParsedTransaction, type ParseResult, type Refusal, type SignatureC
 import { plainBytes, toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import type { PlainFields } from "../../types/transactions/plain.ts";
 import { SplitCheck } from "../../types/transactions/split_check.ts";
 import { OPERATION_BYTES, OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
@@ -85,6 +86,9 @@ export function signatureOfOpen(bytes: Uint8Array, start: number, end: number): 
     rest: bytes.subarray(start + PAYLOAD_AT, end),
   });
 }
+
+/** MK41: such an open transaction is free or does not run, so it spends nothing. */
+export const hasFreeNonce = (bytes: Uint8Array, start: number): boolean => safeInteger(bytes, start + NONCE_AT) >= FREE_NONCE_MIN;
 
 /** Of an open transaction of this length. */
 export const operationCountOf = (length: number): number => (length - OPERATIONS_AT) / OPERATION_BYTES;

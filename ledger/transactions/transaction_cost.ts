@@ -15,7 +15,7 @@ import type { Dispatch } from "../modules/dispatch.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { OPERATION, OPERATIONS_AT, operationCountOf, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
+import { hasFreeNonce, OPERATION, OPERATIONS_AT, operationCountOf, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
 const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
 const ASSET_IN_OPERATION = 4 * OPERATION.asset;
@@ -97,6 +97,7 @@ export function hidesSpending({ bytes, sealed, keygen }: ParsedTransaction, term
 
 export function openHidesSpending(bytes: Uint8Array, start: number, end: number, { state, parameters }: CostTerms): boolean {
   const { tree, accounts } = state;
+  if (hasFreeNonce(bytes, start)) return false;
   return tree.modules.some(({ api }) => {
     const isCalled = callsModule(bytes.subarray(start, end), api.id);
     const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;

@@ -8,6 +8,7 @@ import type { HashColumn } from "../../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
 import { BELOW_PRICES, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
@@ -102,6 +103,10 @@ export class TransactionExecutor {
     const mayRevive = tenancy !== undefined && operationCountOf(end - start) === tenancy.revivalSlots;
     if (this.meter.isOn || mayRevive) this.#reader.loadUnhashed(bytes, start, end);
     else this.#reader.loadOpenEnvelope(bytes, start, end);
+    if (this.#reader.nonce >= FREE_NONCE_MIN) {
+      this.#reader.loadUnhashed(bytes, start, end);
+      if (this.#isFree(this.#state.meta.height + 1)) return OK;
+    }
     return mayRevive && tenancy.isOwnRevival(this.#reader) ? this.#checkRevived(reservedFees, rule) : this.#checkLoaded(reservedFees, rule);
   }
 
@@ -175,6 +180,7 @@ export class TransactionExecutor {
   }
 
   #executeLoaded(): Outcome {
+    if (this.#reader.nonce >= FREE_NONCE_MIN && this.#isFree(this.#context.height)) return this.#executeFree();
     const { tenancy } = this.#long.runtime;
     if (tenancy?.isOwnRevival(this.#reader) === true && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
     const charged = this.#chargeLoaded();
@@ -185,6 +191,27 @@ export class TransactionExecutor {
     const { runtime } = this.#long;
     if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepay();
     return this.#operations.run(this.#context);
+  }
+
+  /** MK41. */
+  #isFree(height: number): boolean {
+    const reader = this.#reader;
+    return this.#isOwnChain() && reader.expiryHeight >= height && reader.feeMax === 0 && this.#long.isFree();
+  }
+
+  #executeFree(): Outcome {
+    const { operationCount, hash } = this.#reader;
+    const code = this.#long.execute(0, operationCount, hash);
+    return code === 0
+      ? allOk(operationCount)
+      : { code: CODES.operationsFailed, operationCodes: new Array<number>(operationCount).fill(code) };
+  }
+
+  #isOwnChain(): boolean {
+    for (let word = 0; word < ID_WORDS; word++) {
+      if (this.#reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return false;
+    }
+    return true;
   }
 
   /** CS5: revives, and then takes the fee. If either fails, nothing has happened, and the transaction runs like any other. */
@@ -251,9 +278,7 @@ export class TransactionExecutor {
   /** The checks of L4, in the order of the codes. They change no state. Leaves the payer's slot in `#payer`. */
   #validateEnvelope(height: number, rule: OfferRule): TransactionCodeName {
     const reader = this.#reader;
-    for (let word = 0; word < ID_WORDS; word++) {
-      if (reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return "wrongChain";
-    }
+    if (!this.#isOwnChain()) return "wrongChain";
     if (reader.expiryHeight < height) return "expired";
     const fee = this.meter.isOn ? this.#movingFee(rule) : this.#fixedFee();
     if (reader.feeMax < fee) return "feeTooLow";

@@ -135,6 +135,18 @@ export interface SealingSuite {
     readonly proof: Uint8Array;
   }): boolean;
 
+  /** HO4: x_i·U for points that are no sealed parts, with the same proof. C1 holds for them too. None is the identity. */
+  sharePoints(given: { readonly secretShare: Uint8Array; readonly points: readonly Uint8Array[] }): {
+    readonly shares: readonly Uint8Array[];
+    readonly proof: Uint8Array;
+  };
+  verifyPointShares(given: {
+    readonly shareKey: Uint8Array;
+    readonly points: readonly Uint8Array[];
+    readonly shares: readonly Uint8Array[];
+    readonly proof: Uint8Array;
+  }): boolean;
+
   /** A validator's long-lived key to which dealt shares are sealed. The secret scalar is derived from at least 32 secret bytes. */
   deriveSecretKey(seed: Uint8Array): Uint8Array;
   publicKeyOf(secretKey: Uint8Array): Uint8Array;

@@ -6,6 +6,7 @@ import type {
   Application,
   BidderChange,
   EpochUpdate,
+  ExecutableBlock,
   GroupResult,
   ParsedTransaction,
   Receipts,
@@ -104,6 +105,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     built,
     bundle: groups,
     ...(turned === undefined ? {} : { epoch: turned.update }),
+    ...keySharingOf(parts),
   });
   const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
   const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
@@ -118,6 +120,14 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     changes: result.bidders ?? [],
     isHeaderRequested: result.isHeaderRequested === true,
   };
+}
+
+/** MK40: after a closing block the holders are the next set. */
+function keySharingOf({ keygen, epochs, validators }: ExecutionParts): Pick<ExecutableBlock, "keySharing"> {
+  const key = keygen?.live?.key;
+  if (key === undefined) return {};
+  const holders = (epochs?.validators.set ?? validators).validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
+  return { keySharing: { key, holders } };
 }
 
 /** E1: applies the block to the epoch machine, just before the application executes it. */

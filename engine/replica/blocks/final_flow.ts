@@ -15,6 +15,7 @@ import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { dropUnderpriced } from "../offer_flow.ts";
+import { advanceDuties } from "../sealing/duty_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
@@ -67,6 +68,7 @@ export function executeCommitted(context: Context, { blockHash, header }: Hashed
   // Inclusion lists follow the key at the executed height, and headers that at the proven one (SL2), so the two must not differ for long.
   const isOtherKey = keyIdAt(sealing, header.height) !== keyIdAt(sealing, execution.proven.height);
   if (isOtherKey || execution.isSnapshotHeld) context.feed({ type: "prove" });
+  advanceDuties(context);
 }
 
 /** Executes queued blocks as far as their bodies are held, and hands them to the store. */
@@ -93,6 +95,7 @@ export function drainFinalQueue(context: Context): void {
     seekBlocks(context);
     armSync(context);
   }
+  if (executed.length + finalized.length > 0) advanceDuties(context);
 }
 
 /** Queues blocks that a CC proves but consensus lacks, ascending from our final head. Consensus continues above them at once, while they

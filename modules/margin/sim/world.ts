@@ -208,9 +208,15 @@ export class MarginWorld {
   /** A block with the reports of `prices`, which hold from the next second on. */
   report(changes: Readonly<Record<number, number>> = {}): void {
     Object.assign(this.prices, changes);
+    const reports = this.reports();
+    if (reports.length > 0) this.must(...reports);
+  }
+
+  /** The transactions of `report`. */
+  reports(): readonly Plan[] {
     const prices = [BTC, ETH].map((market) => ({ feed: market - SPOT, price: this.prices[market] ?? 0 })).filter(({ price }) => price > 0);
     const report = slotsOf(oracles, "report", { timeMs: this.timeMs + 1, prices: encodePrices(prices) });
-    if (prices.length > 0) this.must(...REPORTERS.map((reporter): Plan => [reporter, report]));
+    return prices.length === 0 ? [] : REPORTERS.map((reporter): Plan => [reporter, report]);
   }
 
   /** Reports, and then runs the first block of the next second. */

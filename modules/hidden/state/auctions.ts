@@ -1,0 +1,166 @@
+/** The repeated call auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
+
+import { addPoints, type CiphertextParts, combinePoints, isPoint, splitCiphertext } from "../../../crypto/hidden/commitments.ts";
+import type { OrderStatement } from "../../../crypto/hidden/statements.ts";
+import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
+import { encodeFactors, encodeIntegers, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
+import {
+  AUCTION_LEVELS,
+  AUCTION_ORDERS_MAX,
+  AUCTION_ORDERS_MIN,
+  AUCTION_PRICES,
+  buyCostsOf,
+  factorsOf,
+  isLotInRange,
+  ladderAround,
+  pricesOf,
+  RESULTS_KEPT,
+} from "../../../types/hidden/terms.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { clear } from "./clearing.ts";
+import {
+  changeAccount,
+  changeOwn,
+  entriesIn,
+  entryOf,
+  findFreeMember,
+  type HiddenContext,
+  NO_BYTES,
+  NOBODY,
+  type Outcome,
+} from "./context.ts";
+import { dropRequest, requestOpening } from "./openings.ts";
+import { commitmentsOf, scopeOf, verify } from "./proofs.ts";
+
+type Ending = Omit<Parameters<HiddenContext["emit"]["auctionEnded"]>[0], "pool" | "auction" | "orders" | "closedAtMs" | "settledAtMs">;
+
+const NO_SUMS = new Uint8Array(AUCTION_LEVELS * POINT_BYTES);
+
+export function order(
+  context: HiddenContext,
+  { pool: number, version, note, ciphertexts, proof, ...input }: HiddenInput<"order">,
+): Outcome {
+  const { tables, block } = context;
+  const member = findFreeMember(context, { pool: number, owner: context.sender.id }, version);
+  if (typeof member === "string") return member;
+  const { key, pool } = member;
+  if (pool.kind !== "auction") return "wrongKind";
+  if (!pool.isLive) return "poolRetired";
+  const auction = tables.auctions.get({ pool: number });
+  if (auction?.number !== input.auction || block.timeMs >= auction.closesAtMs) return "auctionClosed";
+  if (auction.orders === AUCTION_ORDERS_MAX) return "auctionFull";
+  const terms = { auction: auction.number, buyCosts: buyCostsOf(ladderAround(auction.mid), pool), lotSize: BigInt(pool.lot) };
+  const statement: OrderStatement = {
+    type: "order",
+    scope: scopeOf(context, member),
+    account: commitmentsOf(member),
+    ...terms,
+    ciphertexts,
+  };
+  const verdict = verify(context, { statement, proof });
+  if (verdict !== "ok") return verdict;
+  const levels = Array.from({ length: AUCTION_LEVELS }, (_, level) => splitCiphertext(ciphertexts, level));
+  // MK44: a dry run takes a proof for true, also one whose points are none.
+  if (!levels.every(({ commitment, point }) => isPoint(commitment) && isPoint(point))) return "badProof";
+  const added = (sums: Uint8Array, part: keyof CiphertextParts): Uint8Array =>
+    concatBytes(partsOf(sums, POINT_BYTES).map((sum, level) => addPoints(sum, (levels[level] as CiphertextParts)[part])));
+  const sums = { commitments: added(auction.commitments, "commitment"), points: added(auction.points, "point") };
+  tables.auctions.put({ pool: number }, { ...auction, ...sums, orders: auction.orders + 1 });
+  tables.orders.put(key, { commitments: concatBytes(levels.map(({ commitment }) => commitment)) });
+  changeOwn(context, member, { note, status: "locked" });
+  context.emit.ordered({ ...key, auction: auction.number });
+  return "ok";
+}
+
+/** At the end of each block: closes the auction, gives up on its opening, or begins the next one. */
+export function advanceAuction(context: HiddenContext, pool: number): void {
+  const { tables, block, parameters } = context;
+  const auction = tables.auctions.get({ pool });
+  if (auction?.isClosed === true) {
+    const waitedMs = disputeTimeOf(tables.clock) - entryOf(tables.requests, { request: auction.request }).sinceMs;
+    if (waitedMs >= parameters.patienceMs) voidAuction(context, pool, "notOpened");
+  } else if (auction !== undefined && block.timeMs >= auction.closesAtMs) {
+    if (auction.orders < AUCTION_ORDERS_MIN) voidAuction(context, pool, "tooFewOrders");
+    else {
+      const request = requestOpening(context, { pool, owner: NOBODY }, auction);
+      tables.auctions.put({ pool }, { ...auction, isClosed: true, request });
+    }
+  }
+  if (!tables.auctions.has({ pool })) beginAuction(context, pool);
+}
+
+/** The mid of an open spot market; undefined unless it has a bid and an ask. */
+export function midOf({ markets }: HiddenContext, market: number): number | undefined {
+  const [bid, ask] = [markets.best(market, false), markets.best(market, true)];
+  return bid === 0 || ask === 0 || markets.stateOf(market) !== MARKET_STATES.open ? undefined : Math.floor((bid + ask) / 2);
+}
+
+export function settleAuction(context: HiddenContext, number: number, sums: readonly number[]): void {
+  const { tables } = context;
+  const pool = entryOf(tables.pools, { pool: number });
+  const { mid } = entryOf(tables.auctions, { pool: number });
+  const { price, volume, filled } = clear(sums, { prices: pricesOf(ladderAround(mid)), mid });
+  const factors = sums.map((total, level) =>
+    factorsOf(pool, { price, isSell: level >= AUCTION_PRICES, filled: filled[level] ?? 0, total }),
+  );
+  for (const { key, value } of entriesIn(tables.orders, number)) {
+    const account = entryOf(tables.accounts, key);
+    const lots = partsOf(value.commitments, POINT_BYTES);
+    const after = (asset: "size" | "cash"): string => {
+      const fills = factors.map((each, level) => ({ point: lots[level] as Uint8Array, factor: each[asset] }));
+      return toHex(combinePoints([{ point: fromHex(account[asset]), factor: 1n }, ...fills]));
+    };
+    changeAccount(context, key, {
+      ...account,
+      size: after("size"),
+      cash: after("cash"),
+      change: "filled",
+      factors: encodeFactors(factors),
+    });
+  }
+  const feeOf = (asset: "size" | "cash"): number =>
+    Number(factors.reduce((fee, each, level) => fee - each[asset] * BigInt(sums[level] ?? 0), 0n));
+  const [sizeFee, cashFee] = [feeOf("size"), feeOf("cash")];
+  const held = { sizeHeld: pool.sizeHeld - sizeFee, cashHeld: pool.cashHeld - cashFee };
+  tables.pools.put({ pool: number }, { ...pool, ...held, sizeDue: pool.sizeDue + sizeFee, cashDue: pool.cashDue + cashFee });
+  endAuction(context, number, { outcome: "settled", price, volume, sizeFee, cashFee }, encodeIntegers(sums));
+}
+
+/** Does nothing if the pool has no auction. */
+export function voidAuction(context: HiddenContext, pool: number, outcome: Exclude<Ending["outcome"], "settled">): void {
+  if (context.tables.auctions.has({ pool })) endAuction(context, pool, { outcome, price: 0, volume: 0, sizeFee: 0, cashFee: 0 }, NO_BYTES);
+}
+
+function endAuction(context: HiddenContext, pool: number, ending: Ending, sums: Uint8Array): void {
+  const { tables, block } = context;
+  const { number, mid, orders, closesAtMs, request } = entryOf(tables.auctions, { pool });
+  tables.auctions.delete({ pool });
+  if (orders === 0) return;
+  dropRequest(context, request);
+  for (const { key } of entriesIn(tables.orders, pool)) {
+    tables.orders.delete(key);
+    tables.accounts.put(key, { ...entryOf(tables.accounts, key), status: "free" });
+  }
+  const result = { ...ending, orders, closedAtMs: Math.min(closesAtMs, block.timeMs), settledAtMs: block.timeMs };
+  const kept = resultsIn(context, pool);
+  if (kept[0] !== undefined && kept.length === RESULTS_KEPT) tables.results.delete(kept[0].key);
+  tables.results.put({ pool, number }, { ...result, mid, sums });
+  context.emit.auctionEnded({ pool, auction: number, ...result });
+}
+
+/** The oldest first. */
+export function resultsIn({ tables }: HiddenContext, pool: number): ReturnType<HiddenContext["tables"]["results"]["list"]>["entries"] {
+  return tables.results.list({ from: { pool, number: 0 }, limit: RESULTS_KEPT }).entries.filter(({ key }) => key.pool === pool);
+}
+
+function beginAuction(context: HiddenContext, number: number): void {
+  const { tables, block } = context;
+  const pool: PoolRecord = entryOf(tables.pools, { pool: number });
+  const mid = midOf(context, pool.market);
+  if (mid === undefined || !isLotInRange(mid * pool.tickValue)) return;
+  tables.pools.put({ pool: number }, { ...pool, auctions: pool.auctions + 1 });
+  const empty = { orders: 0, isClosed: false, request: 0, commitments: NO_SUMS, points: NO_SUMS };
+  tables.auctions.put({ pool: number }, { number: pool.auctions + 1, mid, closesAtMs: block.timeMs + pool.collectMs, ...empty });
+}

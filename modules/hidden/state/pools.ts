@@ -1,0 +1,135 @@
+/** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
+
+import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
+import type { ListedPool } from "../../../types/hidden/pool_list.ts";
+import {
+  COLLECT_MS,
+  edgesOf,
+  FEE_PPM_MAX,
+  isLotInRange,
+  isNearEdge,
+  LOT_GRAINS_LIMIT,
+  PERCENT,
+  POOLS_LIVE_MAX,
+  POOLS_MAX,
+  type Valuation,
+} from "../../../types/hidden/terms.ts";
+import type { Market } from "../../../types/markets/markets.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { STATUS } from "../../margin/state/service.ts";
+import { payVenue } from "./accounts.ts";
+import { midOf, voidAuction } from "./auctions.ts";
+import { closePosition, lapse } from "./bands.ts";
+import { count, entriesIn, entryOf, type HiddenContext, type HiddenError, ONLY, type Outcome } from "./context.ts";
+
+type Reason = Parameters<HiddenContext["emit"]["poolRetired"]>[0]["reason"];
+type KindTerms = Pick<PoolRecord, "kind" | "feePpm" | "collectMs" | "value" | "lotValue" | "hasIndex" | "fundingBase">;
+
+/** A funding sum may be negative, and a field may not. */
+const FUNDING_OFFSET = 2 ** 52;
+const EMPTY = { accounts: 0, sizeHeld: 0, cashHeld: 0, sizeDue: 0, cashDue: 0, auctions: 0, isHeld: false, heldSinceMs: 0 } as const;
+
+export const livePoolsOf = ({ tables }: HiddenContext): readonly { readonly pool: number; readonly market: number }[] =>
+  tables.live.list({ limit: POOLS_LIVE_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));
+
+/** Each opens once for each key. */
+export function openListedPools(context: HiddenContext, listed: readonly ListedPool[]): void {
+  for (const [index, pool] of listed.entries()) {
+    const keys = context.tables.keys.get(ONLY);
+    if (keys === undefined || (keys.listed & (1 << index)) !== 0) continue;
+    if (openPool(context, pool) === "ok") context.tables.keys.put(ONLY, { ...keys, listed: keys.listed | (1 << index) });
+  }
+}
+
+/** Changes nothing unless it succeeds. */
+export function openPool(context: HiddenContext, input: ListedPool): Outcome {
+  const { tables, markets } = context;
+  const key = tables.keys.get(ONLY)?.key;
+  if (key === undefined) return "noSealingKey";
+  if (tables.live.count === POOLS_LIVE_MAX || tables.pools.count === POOLS_MAX) return "tooManyPools";
+  const market = markets.market(input.market);
+  if (market === undefined || markets.shards.shardOf(input.market) !== 0) return "badMarket";
+  const lot = { lots: input.lots, lot: market.lot * input.lots, tickValue: market.tickValue * input.lots };
+  if (input.lots === 0 || Math.max(lot.lot, lot.tickValue) >= LOT_GRAINS_LIMIT) return "badTerms";
+  const terms = market.clearing === undefined ? auctionTermsOf(context, market, input) : marginTermsOf(context, input);
+  if (typeof terms === "string") return terms;
+  const digitsOf = (asset: number): number => markets.asset(asset)?.grainDigits ?? 0;
+  const assets = { sizeAsset: market.base, cashAsset: market.quote, sizeDigits: digitsOf(market.base), cashDigits: digitsOf(market.quote) };
+  const pool = count(context, "pools");
+  tables.pools.put({ pool }, { ...EMPTY, ...terms, ...lot, ...assets, isLive: true, market: input.market, key });
+  tables.live.put({ pool }, { market: input.market });
+  context.emit.poolOpened({ pool, kind: terms.kind, market: input.market, key });
+  return "ok";
+}
+
+export function retirePool(context: HiddenContext, { pool }: HiddenInput<"retirePool">): Outcome {
+  if (!context.venue.isApproved()) return "notVenue";
+  if (!context.tables.live.has({ pool })) return context.tables.pools.has({ pool }) ? "poolRetired" : "poolNotFound";
+  retire(context, pool, "venue");
+  return "ok";
+}
+
+/** HO8, PM5: from here on the pool only pays out. */
+export function retire(context: HiddenContext, number: number, reason: Reason): void {
+  const { tables } = context;
+  const pool = entryOf(tables.pools, { pool: number });
+  voidAuction(context, number, "retired");
+  for (const { key } of entriesIn(tables.bands, number)) closePosition(context, key, pool.value);
+  tables.pools.put({ pool: number }, { ...pool, isLive: false, isHeld: false });
+  tables.live.delete({ pool: number });
+  context.emit.poolRetired({ pool: number, reason, value: pool.value });
+  payVenue(context, number);
+}
+
+/** At the start of each block, after margin has moved its marks. */
+export function advanceValue(context: HiddenContext, number: number, before: PoolRecord): void {
+  const { tables, parameters } = context;
+  const mark = markOf(context, before.market);
+  if (mark === undefined) return retire(context, number, "noValue");
+  const lotValue = before.lots * mark.lotValue;
+  const target = lotValue - before.lots * (mark.funding - before.fundingBase);
+  if (target < 1 || lotValue < 1 || Math.max(target, lotValue) >= LOT_GRAINS_LIMIT) return retire(context, number, "noValue");
+  if (!before.isHeld && target === before.value && lotValue === before.lotValue && mark.hasIndex === before.hasIndex) return;
+  const bands = entriesIn(tables.bands, number);
+  const edges = bands.map(({ value }) => edgesOf(value));
+  const value = Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
+  const valuation: Valuation = { value, lotValue };
+  const nowMs = disputeTimeOf(tables.clock);
+  const isHeld = value !== target;
+  const heldSinceMs = !isHeld ? 0 : before.isHeld && value === before.value ? before.heldSinceMs : nowMs;
+  tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs });
+  if (isHeld && nowMs - heldSinceMs >= parameters.patienceMs) return retire(context, number, "heldAtEdge");
+  for (const { key, value: band } of bands) {
+    if (band.request === 0 && isNearEdge(edgesOf(band), valuation, PERCENT.lapse)) lapse(context, key, { band, value });
+  }
+}
+
+function auctionTermsOf(
+  context: HiddenContext,
+  market: Market,
+  { lots, feePpm, collectMs }: HiddenInput<"openPool">,
+): KindTerms | HiddenError {
+  const mid = midOf(context, market.market);
+  if (!isLotInRange(market.lot * lots) || (mid !== undefined && !isLotInRange(mid * market.tickValue * lots))) return "badTerms";
+  if (feePpm > FEE_PPM_MAX || collectMs < COLLECT_MS.min || collectMs > COLLECT_MS.max) return "badTerms";
+  return { kind: "auction", feePpm, collectMs, value: 0, lotValue: 0, hasIndex: false, fundingBase: 0 };
+}
+
+function marginTermsOf(context: HiddenContext, { market, lots }: HiddenInput<"openPool">): KindTerms | HiddenError {
+  const mark = markOf(context, market);
+  if (mark?.hasIndex !== true) return "badMarket";
+  const lotValue = lots * mark.lotValue;
+  if (!isLotInRange(lotValue)) return "badTerms";
+  return { kind: "margin", feePpm: 0, collectMs: 0, value: lotValue, lotValue, hasIndex: true, fundingBase: mark.funding };
+}
+
+/** Of one lot of a perpetual. Undefined: the market is none, or is being delisted. */
+function markOf(
+  { margin: { store } }: HiddenContext,
+  market: number,
+): { lotValue: number; funding: number; hasIndex: boolean } | undefined {
+  store.sync();
+  const contract = store.contract(market);
+  if (contract === undefined || contract.status === STATUS.settling) return undefined;
+  return { lotValue: contract.price.lotValue, funding: contract.price.whole + FUNDING_OFFSET, hasIndex: contract.status === STATUS.live };
+}

@@ -1,0 +1,62 @@
+/** The queries of the hidden module. They show only what its tables hold. */
+
+import type { Handlers } from "../../../ledger/modules/interface.ts";
+import type { AccountRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
+import { decodeFactors, decodeIntegers } from "../../../types/hidden/lists.ts";
+import { buyCostsOf, edgesOf, ladderAround, pricesOf } from "../../../types/hidden/terms.ts";
+import type { hidden } from "../api.ts";
+import { resultsIn } from "./auctions.ts";
+import { type AccountKey, countersOf, entriesIn, type HiddenContext, NO_POINT, ONLY } from "./context.ts";
+import { bucketMsOf } from "./proofs.ts";
+
+export function queriesOf(context: HiddenContext): Handlers<typeof hidden>["queries"] {
+  const { tables, parameters, block } = context;
+  return {
+    status() {
+      const { key = NO_POINT, sharing = 0 } = tables.keys.get(ONLY) ?? {};
+      const { pools, opened } = countersOf(context);
+      const { accountFee, patienceMs } = parameters;
+      return { accountFee, patienceMs, key, sharing, pools, opened, waiting: tables.requests.count, bucketMs: bucketMsOf(context) };
+    },
+    poolsFrom: ({ from }) => ({
+      pools: tables.pools.list({ from: { pool: from }, limit: 100 }).entries.map(({ key, value }) => poolViewOf(context, key.pool, value)),
+    }),
+    poolOf({ pool }) {
+      const record = tables.pools.get({ pool });
+      if (record === undefined) return undefined;
+      const members = entriesIn(tables.accounts, pool).map(({ key, value }) => accountViewOf(context, key, value));
+      return { ...poolViewOf(context, pool, record), timeMs: block.timeMs, members };
+    },
+    resultsOf({ pool }) {
+      if (!tables.pools.has({ pool })) return undefined;
+      const results = resultsIn(context, pool).map(({ key, value: { mid, sums, ...result } }) => ({
+        number: key.number,
+        ...result,
+        prices: pricesOf(ladderAround(mid)),
+        sums: decodeIntegers(sums).map(Number),
+      }));
+      return { results: results.reverse() };
+    },
+  };
+}
+
+function poolViewOf({ tables }: HiddenContext, pool: number, record: PoolRecord) {
+  const { sizeDue: _size, cashDue: _cash, auctions: _auctions, fundingBase: _base, heldSinceMs: _since, ...shown } = record;
+  const running = tables.auctions.get({ pool });
+  if (running === undefined) return { pool, ...shown, auction: null };
+  const { number, mid, closesAtMs, orders, isClosed } = running;
+  const ladder = ladderAround(mid);
+  const prices = { prices: pricesOf(ladder), buyCosts: buyCostsOf(ladder, record).map(Number) };
+  return { pool, ...shown, auction: { number, mid, closesAtMs, orders, isClosed, ...prices } };
+}
+
+function accountViewOf({ tables }: HiddenContext, key: AccountKey, { sizePoint: _point, ...account }: AccountRecord) {
+  const band = tables.bands.get(key);
+  return {
+    owner: key.owner,
+    ...account,
+    factors: decodeFactors(account.factors).map(({ size, cash }) => ({ size: Number(size), cash: Number(cash) })),
+    band: band === undefined ? null : { centre: band.centre, lotValue: band.lotValue, rate: band.rate, ...edgesOf(band) },
+    lots: band === undefined || band.lots === 0 ? null : band.isShort ? -band.lots : band.lots,
+  };
+}
