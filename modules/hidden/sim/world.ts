@@ -1,6 +1,7 @@
 /** What tests and planted bugs share: margin's world with the hidden module, an auction pool, a margin pool, and four holders of a
  *  sealing key, who answer when a test says so. The model follows every block. */
 
+import { verifyEd25519 as verifyPlanSignature } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { encodeScalar, innerProduct, powersOf, scalarFromBytes } from "../../../crypto/hidden/scalars.ts";
 import { publicGroup } from "../../../crypto/hidden/shares.ts";
@@ -40,7 +41,7 @@ const THRESHOLD = 3;
 /** Margin's names have no keys. */
 const signatureOf = (key: Uint8Array, message: Uint8Array): Uint8Array => concatBytes([sha256(concatBytes([key, message])), key]);
 const verifyEd25519 = (key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean =>
-  bytesEqual(signatureOf(key, message), signature);
+  bytesEqual(signatureOf(key, message), signature) || verifyPlanSignature(key, message, signature);
 export const personOf = (name: string): Person => ({ account: idOf(name), sign: (message) => signatureOf(fromHex(idOf(name)), message) });
 
 export interface HiddenOptions {
@@ -68,6 +69,7 @@ export class HiddenWorld {
     this.chain = new MarginWorld({
       later,
       jump: "50%",
+      terms: { initialPpm: 500_000 },
       traders: ["frank", "maker", ...traders],
       suites: { bls: createFastBls(), verifyEd25519 },
     });
