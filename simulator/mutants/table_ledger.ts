@@ -142,7 +142,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     rule: "L4",
     class: "replay",
     file: TRANSACTIONS,
-    find: 'if (reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return "wrongChain";',
+    find: "if (this.#reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return false;",
     replace: "void word;",
     what: "A transaction that was signed for another chain is executed on this one.",
   },
