@@ -28,11 +28,13 @@ const record = {
   batches: t.u64,
   steps: t.u64,
   timeMs: t.u64,
-  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel. */
+  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel and their hash. */
   queued: t.u64,
   queuedFuel: t.u128,
+  queuedHash: t.hash,
   taken: t.u64,
   takenFuel: t.u128,
+  takenHash: t.hash,
   /** OR2: what the bucket held at the dispute time `fuelMs`. */
   fuel: t.u64,
   fuelMs: t.u64,
@@ -51,7 +53,17 @@ const record = {
 };
 
 /** Its first entry runs at the step `firstStep`. It takes `inbox` entries from `firstInbox` on, and then has `calls` calls. */
-const batch = { firstStep: t.u64, firstInbox: t.u64, inbox: t.u16, calls: t.u16, timeMs: t.u64, callsRoot: t.hash };
+const batch = {
+  firstStep: t.u64,
+  firstInbox: t.u64,
+  inbox: t.u16,
+  calls: t.u16,
+  timeMs: t.u64,
+  callsRoot: t.hash,
+  /** OR3: the hash of the inbox without these entries, and with them. */
+  inboxHashBefore: t.hash,
+  inboxHashAfter: t.hash,
+};
 
 /** It leads from the root that was final when it was made. The period ends at the dispute time `endsMs`. `disputes` counts the open ones. */
 const claim = {
@@ -98,8 +110,8 @@ export const rollups = defineModule({
   tables: {
     rollups: { key: { rollup }, value: record, depth: 18, ordered: true },
     batches: { key: { rollup, batch: t.u64 }, value: batch, depth: 26 },
-    /** `queuedFuel` is that of this entry and all before it. */
-    inbox: { key: { rollup, entry: t.u64 }, value: { ...queued, queuedFuel: t.u128 }, depth: 26 },
+    /** `queuedFuel` and `queuedHash` are those of this entry and all before it. */
+    inbox: { key: { rollup, entry: t.u64 }, value: { ...queued, queuedFuel: t.u128, queuedHash: t.hash }, depth: 26 },
     claims: { key: { rollup, claim: t.u64 }, value: claim, ordered: true },
     disputes: { key: disputeKey, value: dispute, depth: 28, ordered: true },
     escrows: { key: { rollup, asset }, value: escrow, ordered: true },
@@ -116,7 +128,7 @@ export const rollups = defineModule({
   operations: {
     /** Posts batch 0, whose one inbox entry calls `init` with this fuel and input. */
     create: { ...terms, fuel, input },
-    /** `batch` is the rollup's next number, and `inbox` how many entries it takes. */
+    /** `batch` is the rollup's next number, and `inbox` how many entries it takes. A forced batch ignores `timeMs`. */
     batch: { rollup, batch: t.u64, timeMs: t.u64, inbox: t.u16, calls: t.trailingBytes(BATCH_ENTRIES_MAX * CALL_BYTES) },
     send: { rollup, asset, amount, fuel, method, input },
     claim: { rollup, batches: t.u64, root: t.hash },
@@ -181,6 +193,11 @@ export const rollups = defineModule({
     },
     /** The inbox entries from this one on, unless it is freed. */
     inboxOf: { input: { rollup, entry: t.u64 }, output: { entries: t.list(t.object({ entry: t.u64, ...queued }), ROLLUP_LISTED_MAX) } },
+    /** The inbox entries that a batch takes, unless it is freed. */
+    inboxOfBatch: {
+      input: { rollup, batch: t.u64 },
+      output: { entries: t.list(t.object({ entry: t.u64, ...queued }), BATCH_ENTRIES_MAX) },
+    },
     isPaid: { input: { rollup, entry: t.u64 }, output: { isPaid: t.bool } },
   },
   errors: {
@@ -194,7 +211,7 @@ export const rollups = defineModule({
     badTime: "Give the batch a time that is not before the last batch's, not after the block's, and not more than forceMs old.",
     notSequencer: "Only the sequencer posts calls. Anybody may post inbox entries alone, once the first of them is overdue.",
     inboxOverdue: "Take all overdue inbox entries before any call.",
-    rateExceeded: "The batch declares more fuel than the rollup's rate allows now. Post it later, or post fewer entries.",
+    rateExceeded: "The batch draws more fuel than the rollup's rate allows now. Post it later, or post fewer entries.",
     badClaim: "Claim the root at a number of batches that are posted, and more than are final.",
     claimNotFound: "No open claim has this number. It has been confirmed or refuted.",
     claimPending: "The claim's period is not over, or it has open disputes. Settle those whose clock has run out.",

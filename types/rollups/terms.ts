@@ -10,6 +10,8 @@ export const CALL_FUEL_MAX = 10_000_000;
 /** OR2: a rollup's bucket holds the fuel of so many ms. At the lowest rate that is one call with the most fuel. */
 export const FUEL_BURST_MS = 10_000;
 export const FUEL_PER_SECOND_MIN = 1_000_000;
+/** OR2: a batch draws at least the fuel of so many ms. */
+const BATCH_MS_MIN = 25;
 /** OR3: an inbox entry pays `gasFee` for each so much fuel, or part of it. */
 export const FUEL_PER_GAS = 500;
 
@@ -26,6 +28,10 @@ export const ROLLUP_LISTED_MAX = 256;
 
 /** OR1: what `rollup create` chooses unless it is told otherwise. */
 export const ROLLUP_DEFAULTS = { periodMs: 3_600_000, forceMs: 600_000, fuelPerSecond: 100_000_000 } as const;
+
+/** OR2: what a batch whose entries declare so much fuel draws from the bucket. */
+export const fuelDrawnBy = (declared: number, fuelPerSecond: number): number =>
+  Math.max(declared, Math.ceil((fuelPerSecond * BATCH_MS_MIN) / 1_000));
 
 /** OR7: what a challenger stakes against a claim. */
 export const stakeOf = (bond: bigint): bigint => bond / 16n;

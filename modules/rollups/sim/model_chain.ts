@@ -85,9 +85,11 @@ export class ModelChain {
     this.#taken += event.inbox;
     if (calls.length > 0 && isOverdue()) return "OR3: a batch has calls before an overdue inbox entry";
     if (event.timeMs < Math.max(this.#timeMs, timeMs - forceMs) || event.timeMs > timeMs) return "OR2: a batch has a wrong time";
+    if (event.isForced && event.timeMs !== timeMs) return "OR3: a forced batch has another time than its block";
     this.#timeMs = event.timeMs;
     const fuels = [...inbox.map(({ fuel }) => fuel), ...calls.map((call) => call.readUInt32LE(40))];
-    this.#drawn.unshift({ atMs: nowMs, fuel: fuels.reduce((sum, fuel) => sum + fuel, 0) });
+    const declared = fuels.reduce((sum, fuel) => sum + fuel, 0);
+    this.#drawn.unshift({ atMs: nowMs, fuel: Math.max(declared, fuelPerSecond / 40) });
     let fuel = 0;
     for (const drawn of this.#drawn) {
       fuel += drawn.fuel;

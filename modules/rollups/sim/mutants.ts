@@ -91,6 +91,15 @@ export const MUTANTS: readonly Mutant[] = [
     what: "Final batches are freed while an older claim still has to be defended with them.",
   },
   {
+    ...TESTED,
+    file: "types/rollups/terms.ts",
+    name: "small-batches-outrun-verifiers",
+    rule: "OR2",
+    find: "const BATCH_MS_MIN = 25;",
+    replace: "const BATCH_MS_MIN = 0;",
+    what: "A batch draws only what it declares, so a sequencer can post more batches than a verifier can prove.",
+  },
+  {
     ...OFFCHAIN,
     file: "modules/rollups/node/offchain/sequencer.ts",
     name: "receipt-leaves-before-log",

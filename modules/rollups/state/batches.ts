@@ -1,10 +1,19 @@
 /** OR1 creating a rollup, OR2 batches, and OR3 the inbox. */
 
 import { callsRootOf } from "../../../crypto/rollups/calls_root.ts";
+import { inboxHashAfter } from "../../../crypto/rollups/inbox_hash.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../../../types/rollups/entries.ts";
 import type { RollupRecord } from "../../../types/rollups/rollups.ts";
-import { BATCH_ENTRIES_MAX, CALL_BYTES, FUEL_BURST_MS, FUEL_PER_SECOND_MIN, inboxFeeOf, stakeOf } from "../../../types/rollups/terms.ts";
+import {
+  BATCH_ENTRIES_MAX,
+  CALL_BYTES,
+  FUEL_BURST_MS,
+  FUEL_PER_SECOND_MIN,
+  fuelDrawnBy,
+  inboxFeeOf,
+  stakeOf,
+} from "../../../types/rollups/terms.ts";
 import { type Context, type Input, nowOf, takeFee } from "./context.ts";
 
 const NOTHING_YET = {
@@ -13,8 +22,10 @@ const NOTHING_YET = {
   timeMs: 0,
   queued: 0,
   queuedFuel: 0n,
+  queuedHash: ZERO_HASH,
   taken: 0,
   takenFuel: 0n,
+  takenHash: ZERO_HASH,
   finalBatches: 0,
   finalSteps: 0,
   finalRoot: ZERO_HASH,
@@ -77,7 +88,7 @@ export function send(context: Context, { rollup, ...call }: Input<"send">) {
 
 export function post(context: Context, input: Input<"batch">) {
   const { tables, block } = context;
-  const { rollup, inbox, calls, timeMs } = input;
+  const { rollup, inbox, calls } = input;
   const record = tables.rollups.get({ rollup });
   if (record === undefined) return "rollupNotFound";
   if (input.batch !== record.batches) return "wrongBatch";
@@ -87,10 +98,11 @@ export function post(context: Context, input: Input<"batch">) {
   const isForced = context.sender.id !== record.sequencer;
   if (isForced && (count > 0 || !isOverdue(context, rollup, record.taken))) return "notSequencer";
   if (count > 0 && isOverdue(context, rollup, record.taken + inbox)) return "inboxOverdue";
+  const timeMs = isForced ? block.timeMs : input.timeMs;
   if (timeMs < record.timeMs || timeMs > block.timeMs || timeMs < block.timeMs - record.forceMs) return "badTime";
   const fuels = Array.from({ length: count }, (_, index) => declaredFuelOf(callAt(calls, index)));
   if (!fuels.every(isCallFuel)) return "badFuel";
-  return append(context, record, input, { fuel: fuels.reduce((sum, fuel) => sum + fuel, 0), isForced });
+  return append(context, record, { ...input, timeMs }, { fuel: fuels.reduce((sum, fuel) => sum + fuel, 0), isForced });
 }
 
 /** Returns the rollup's next record. */
@@ -100,9 +112,10 @@ function enqueue(context: Context, rollup: number, record: RollupRecord, call: I
   const fee = inboxFeeOf(call.fuel, parameters);
   takeFee(context, fee < 2n ** 128n ? fee : 2n ** 128n - 1n);
   const [entry, dueMs, queuedFuel] = [record.queued, nowOf(context) + record.forceMs, record.queuedFuel + BigInt(call.fuel)];
-  tables.inbox.put({ rollup, entry }, { ...call, dueMs, queuedFuel });
+  const queuedHash = inboxHashAfter(record.queuedHash, call);
+  tables.inbox.put({ rollup, entry }, { ...call, dueMs, queuedFuel, queuedHash });
   emit.queued({ ...call, rollup, entry, dueMs });
-  return { ...record, queued: entry + 1, queuedFuel };
+  return { ...record, queued: entry + 1, queuedFuel, queuedHash };
 }
 
 /** `fuel` is that of the signed calls. */
@@ -115,14 +128,16 @@ function append(
   const { tables, emit } = context;
   const { rollup, inbox, calls, timeMs } = input;
   const [taken, nowMs, count] = [record.taken + inbox, nowOf(context), calls.length / CALL_BYTES];
-  const takenFuel = tables.inbox.get({ rollup, entry: taken - 1 })?.queuedFuel ?? record.takenFuel;
-  const fuel = fuelAt(record, nowMs) - posted.fuel - Number(takenFuel - record.takenFuel);
+  const last = tables.inbox.get({ rollup, entry: taken - 1 });
+  const [takenFuel, takenHash] = [last?.queuedFuel ?? record.takenFuel, last?.queuedHash ?? record.takenHash];
+  const fuel = fuelAt(record, nowMs) - fuelDrawnBy(posted.fuel + Number(takenFuel - record.takenFuel), record.fuelPerSecond);
   if (fuel < 0) return "rateExceeded";
   takeFee(context, context.parameters.recordFee);
-  const batch = { firstStep: record.steps, firstInbox: record.taken, inbox, calls: count, timeMs, callsRoot: callsRootOf(calls) };
+  const hashes = { callsRoot: callsRootOf(calls), inboxHashBefore: record.takenHash, inboxHashAfter: takenHash };
+  const batch = { firstStep: record.steps, firstInbox: record.taken, inbox, calls: count, timeMs, ...hashes };
   tables.batches.put({ rollup, batch: record.batches }, batch);
   const counts = { batches: record.batches + 1, steps: record.steps + inbox + count, forced: record.forced + Number(posted.isForced) };
-  tables.rollups.put({ rollup }, { ...record, ...counts, timeMs, taken, takenFuel, fuel, fuelMs: nowMs });
+  tables.rollups.put({ rollup }, { ...record, ...counts, timeMs, taken, takenFuel, takenHash, fuel, fuelMs: nowMs });
   emit.batched({ ...batch, rollup, batch: record.batches, isForced: posted.isForced }, calls);
   return "ok";
 }

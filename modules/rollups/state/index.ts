@@ -47,6 +47,6 @@ export const state = implement(rollups, (context: Context) => ({
 const inputOf = <Name extends "dispute" | "bisect" | "choose" | "prove">(name: Name, words: Uint32Array, at: number): Input<Name> =>
   rollups.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<Name>;
 
-/** OR13: the key is the dispute, each of which costs a stake. */
+/** OR13: the key is the dispute, each of which locks a stake. */
 const urgencyOf = (found: string | { readonly key: DisputeKey }): Urgency | undefined =>
   typeof found === "string" ? undefined : { key: `${found.key.rollup} ${found.key.claim} ${found.key.challenger}` };

@@ -17,6 +17,16 @@ export function createQueries(context: Context): Handlers<typeof rollups>["queri
     entriesFrom(tables.claims, from, ROLLUP_LISTED_MAX).map(({ key, value }) => ({ claim: key.claim, ...value }));
   const disputesOf = (from: DisputeKey) =>
     entriesFrom(tables.disputes, from, ROLLUP_LISTED_MAX).map(({ key: { claim, challenger }, value }) => ({ claim, challenger, ...value }));
+  function inboxOf(rollup: number, from: number, count: number) {
+    const entries = [];
+    for (let entry = from; entry < from + count; entry++) {
+      const found = tables.inbox.get({ rollup, entry });
+      if (found === undefined) break;
+      const { queuedFuel: _fuel, queuedHash: _hash, ...queued } = found;
+      entries.push({ entry, ...queued });
+    }
+    return { entries };
+  }
   return {
     status: () => ({
       ...context.parameters,
@@ -54,15 +64,10 @@ export function createQueries(context: Context): Handlers<typeof rollups>["queri
     },
     claimsOf: (from) => ({ claims: claimsOf(from) }),
     disputesOf: (from) => ({ disputes: disputesOf(from) }),
-    inboxOf({ rollup, entry: from }) {
-      const entries = [];
-      for (let entry = from; entry < from + ROLLUP_LISTED_MAX; entry++) {
-        const found = tables.inbox.get({ rollup, entry });
-        if (found === undefined) break;
-        const { queuedFuel: _, ...queued } = found;
-        entries.push({ entry, ...queued });
-      }
-      return { entries };
+    inboxOf: ({ rollup, entry }) => inboxOf(rollup, entry, ROLLUP_LISTED_MAX),
+    inboxOfBatch(key) {
+      const batch = tables.batches.get(key);
+      return batch && inboxOf(key.rollup, batch.firstInbox, batch.inbox);
     },
     isPaid: ({ rollup, entry }) => (tables.rollups.has({ rollup }) ? { isPaid: isPaid(context, rollup, entry) } : undefined),
   };

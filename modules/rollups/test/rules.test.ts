@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { CALL_PROOF_BYTES } from "../../../crypto/rollups/calls_root.ts";
+import { isInboxOf } from "../../../crypto/rollups/inbox_hash.ts";
 import { cellKey, exitBytes, outboxKey, proveExit } from "../../../crypto/rollups/keys.ts";
 import { readTree, rootOfTree, writeTree } from "../../../crypto/rollups/tree.ts";
 import { encodeTree } from "../../../crypto/rollups/witness.ts";
@@ -68,6 +69,51 @@ t.test("OR2: a batch has its number, whole calls, a time within the window, and 
   t.equal(world.post(), "rateExceeded", "inbox entries draw on the bucket too");
   world.wait(500);
   t.equal(world.post(), "ok");
+});
+
+t.test("OR2: small batches cannot outrun a verifier, which needs a proof for each", async (t) => {
+  const world = new World();
+  const { chain } = world;
+  const sequencer = chain.account("sequencer");
+  chain.as("creator").create({ ...TERMS, sequencer, fuelPerSecond: 100_000_000, fuel: FUEL, input: NOTHING });
+  const calls = world.calls(USER, 1);
+  const batches = Array.from({ length: 500 }, (_, at) => ({ rollup: 2, batch: 1 + at, timeMs: chain.timeMs, inbox: 0, calls }));
+  for (let from = 0; from < batches.length; from += 100)
+    chain.send(
+      "sequencer",
+      batches.slice(from, from + 100).flatMap((input) => slotsOf(rollups, "batch", input)),
+    );
+  t.equal(chain.queries.stateOf({ rollup: 2 }).batches, 400);
+});
+
+t.test("OR3: the record of a batch vouches for its inbox entries, also after earlier ones are freed", async (t) => {
+  const world = busyWorld();
+  world.finalize();
+  for (const amount of [1n, 2n, 3n]) world.send("alice", "deposit", { amount });
+  world.post({ inbox: 0, calls: world.calls(USER, 1) });
+  world.post({ inbox: 2 });
+  const { tables, queries } = world.chain;
+  const [none, two] = [3, 4].map((batch) => tables.batches.get({ rollup: 1, batch }));
+  const { entries } = queries.inboxOfBatch({ rollup: 1, batch: 4 });
+  t.match(entries, [{ amount: 1n }, { amount: 2n }]);
+  t.same([isInboxOf(none, []), isInboxOf(two, entries)], [true, true]);
+  const forged = [[], entries.slice(1), entries.toReversed(), entries.with(0, { ...entries[0], amount: 9n })];
+  t.same(
+    forged.filter((each) => isInboxOf(two, each)),
+    [],
+  );
+  t.equal(queries.inboxOfBatch({ rollup: 1, batch: 2 }), undefined);
+});
+
+t.test("OR3: a forced batch has its block's time, so no forceMs is too short for an exit", async (t) => {
+  const world = new World();
+  const { chain } = world;
+  world.must("creator", "create", { ...TERMS, sequencer: chain.account("sequencer"), forceMs: 1, fuel: FUEL, input: NOTHING });
+  world.send("alice", "touch", { rollup: 2 });
+  const { timeMs } = chain;
+  world.wait(100);
+  t.equal(world.post({ rollup: 2, batch: 1, inbox: 1, timeMs }, "alice"), "ok");
+  t.match(chain.events, [{ name: "batched", fields: { timeMs: chain.timeMs, isForced: true } }]);
 });
 
 t.test("OR3: overdue inbox entries come before any call, and only then may anybody post them", async (t) => {
