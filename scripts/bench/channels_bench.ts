@@ -31,6 +31,7 @@ export interface ChannelsBenchReport {
   /** In 16 channels at once. */
   readonly parallelUpdatesPerSecond: number;
   /** CPU time of both sides together. */
+  readonly tradeUs: number;
   readonly updateUs: number;
 }
 
@@ -82,7 +83,9 @@ async function measure(clients: readonly ClientSide[], store: ChannelStore): Pro
   const trade = async (): Promise<unknown> => first.accept(await first.quote({ asset: 0, amount: -1n }));
   await timesOf(ROUNDS / 2, trade);
   const syncs = await timesOf(ROUNDS / 4, (round) => store.swap(`probe/${round}`, { previous: undefined, next: "" }));
+  const beforeTrades = process.cpuUsage();
   const trades = await timesOf(ROUNDS, trade);
+  const traded = process.cpuUsage(beforeTrades);
   const payments = await timesOf(ROUNDS, () => first.pay([0n, 1n]));
   const [fromMs, usage, each] = [performance.now(), process.cpuUsage(), ROUNDS / 4];
   await Promise.all(clients.map((client) => timesOf(each, () => client.pay([0n, 1n]))));
@@ -94,6 +97,7 @@ async function measure(clients: readonly ClientSide[], store: ChannelStore): Pro
     tradeMsP99: quantileOf(trades, 0.99),
     updatesPerSecond: (1_000 * ROUNDS) / payments.reduce((sum, ms) => sum + ms),
     parallelUpdatesPerSecond: (1_000 * each * clients.length) / parallelMs,
+    tradeUs: (traded.user + traded.system) / ROUNDS,
     updateUs: (user + system) / (each * clients.length),
   };
 }
