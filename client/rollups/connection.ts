@@ -3,12 +3,11 @@
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
-import { DESCRIBE_METHOD, type NamedAsset } from "../../types/programs/arguments.ts";
+import type { NamedAsset } from "../../types/programs/arguments.ts";
 import { callSigningBytes, encodeCall, findCallError, type RollupScope, withSignature } from "../../types/rollups/entries.ts";
 import { receiptSigningBytes } from "../../types/rollups/receipts.ts";
 import { rollups as api, type RollupRecord } from "../../types/rollups/rollups.ts";
 import * as routes from "../../types/rollups/routes.ts";
-import { decodeUtf8 } from "../../types/schema/utf8.ts";
 import { describeUnits } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../modules/errors.ts";
@@ -16,14 +15,14 @@ import { fail } from "../modules/failures.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../modules/interface.ts";
 import { createLimiter } from "../modules/limiter.ts";
 import { idOf, type Session } from "../modules/session.ts";
-import { amountOf, fuelOf, inputOf, type RollupArguments, resultOf } from "./input.ts";
+import { amountOf, describe, fuelOf, inputOf, type RollupArguments, resultOf } from "./input.ts";
 import { type AskSequencer, createSequencerCaller } from "./sequencer.ts";
 
 /** How `connect` reaches a rollup. */
 export interface RollupConnectOptions {
   /** The URL of its sequencer. Only `deposit` and `send` work without it. */
   readonly sequencer?: string | undefined;
-  /** The output of the program's method `describe`. Default: the sequencer's word. */
+  /** The output of the program's method `describe`. Default: a node's word. */
   readonly methods?: string | undefined;
 }
 
@@ -106,6 +105,7 @@ export class Connection implements Rollup {
   readonly #rollup: number;
   readonly #options: RollupConnectOptions;
   readonly #inTurn = createLimiter(1);
+  readonly #terms = kept(() => proveTerms(this.#client, this.#rollup));
   readonly #sequencer = kept(() => this.#meet());
   readonly #methods = kept(() => this.#describe());
   readonly #assets = kept(async (): Promise<readonly NamedAsset[]> => {
@@ -201,7 +201,7 @@ export class Connection implements Rollup {
   async #meet(): Promise<{ readonly ask: AskSequencer; readonly scope: RollupScope; readonly key: Uint8Array }> {
     const [{ sequencer: url }, rollup] = [this.#options, this.#rollup];
     if (typeof url !== "string") throw inputError('This needs the sequencer: connect(rollup, { sequencer: "https://…" }).');
-    const record = await proveTerms(this.#client, rollup);
+    const record = await this.#terms();
     const [ask, chainId] = [createSequencerCaller(url, this.#session), record.chainId as ChainId];
     const served = await ask(routes.sequencerRoute, {});
     if (served.chainId !== chainId || served.rollup !== rollup)
@@ -210,10 +210,7 @@ export class Connection implements Rollup {
   }
 
   async #describe(): Promise<string> {
-    const { methods, sequencer } = this.#options;
-    if (methods !== undefined || sequencer === undefined) return methods ?? "";
-    const { ask } = await this.#sequencer();
-    return decodeUtf8((await ask(routes.viewRoute, { method: DESCRIBE_METHOD })).output) ?? "";
+    return this.#options.methods ?? describe(this.#client, (await this.#terms()).code);
   }
 }
 

@@ -13,7 +13,7 @@ import { chainOf } from "../modules/reads.ts";
 import { idOf, type Session } from "../modules/session.ts";
 import { program } from "../programs/index.ts";
 import { Connection, INBOX_FUEL, READ_ROLLUP, type Rollup, type RollupConnectOptions } from "./connection.ts";
-import { amountOf, fuelOf, inputOf, numberOf, type RollupArguments } from "./input.ts";
+import { amountOf, describe, fuelOf, inputOf, numberOf, type RollupArguments } from "./input.ts";
 import { detailsOf, type RollupDetails, type RollupSummary, summaryOf } from "./views.ts";
 
 export type { RollupCallOptions, RollupOutput, RollupPayments, RollupReceipt, RollupSendOptions } from "./connection.ts";
@@ -34,9 +34,8 @@ export interface NewRollup {
   readonly forceMs?: number | undefined;
   /** Default: 100 million. */
   readonly fuelPerSecond?: number | undefined;
-  /** For the method `init`. Named arguments need `methods`, the output of the program's `describe`. */
+  /** For the method `init`. */
   readonly args?: RollupArguments | undefined;
-  readonly methods?: string | undefined;
   readonly fuel?: number | undefined;
 }
 
@@ -76,17 +75,7 @@ export const rollup: ClientExtension<"rollup", RollupClient> = {
   },
 };
 
-const TERMS = [
-  "code",
-  "sequencer",
-  "bond",
-  "periodMs",
-  "forceMs",
-  "fuelPerSecond",
-  "args",
-  "methods",
-  "fuel",
-] satisfies (keyof NewRollup)[];
+const TERMS = ["code", "sequencer", "bond", "periodMs", "forceMs", "fuelPerSecond", "args", "fuel"] satisfies (keyof NewRollup)[];
 
 async function create(
   { client, session }: { readonly client: Client; readonly session: Session },
@@ -105,8 +94,9 @@ async function create(
     const least = describeUnits(bondMin, await client.asset());
     throw inputError(`On this chain a bond is at least ${least}, and a period at least ${periodMsMin} ms.`);
   }
-  const [input, fuel] = [await inputOf(client, given.methods ?? "", "init", given.args), fuelOf(given.fuel ?? INBOX_FUEL)];
+  const fuel = fuelOf(given.fuel ?? INBOX_FUEL);
   const code = typeof given.code === "string" ? idOf(given.code, "code") : await client.use(program).program.upload(given.code, options);
+  const input = await inputOf(client, given.args === undefined ? "" : await describe(client, code), "init", given.args);
   const receipt = await client.send(
     [raw.operations.create({ code, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, input })],
     options,

@@ -1,11 +1,12 @@
 /** Checks of what callers give as a rollup, a call and an amount. They throw ClientError "badInput". */
 
 import { decodeResult, encodeArguments, type MethodDescription, parseMethods } from "../../types/programs/arguments.ts";
+import { programs } from "../../types/programs/programs.ts";
 import { isCallFuel } from "../../types/rollups/entries.ts";
 import { CALL_FUEL_MAX, CALL_FUEL_MIN, CALL_INPUT_BYTES_MAX } from "../../types/rollups/terms.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
-import { inputError, show } from "../modules/errors.ts";
+import { inputError, orThrow, show } from "../modules/errors.ts";
 import { InputError, parseUnits } from "../units.ts";
 
 /** By name, as the program's method `describe` lists them, such as `{ shares: "5" }`. Or the bytes of the input. */
@@ -28,6 +29,11 @@ export async function amountOf(client: Client, text: string): Promise<{ readonly
   const { asset, decimals, symbol } = await client.asset(name);
   if (decimals === undefined) throw inputError(`Nothing proves the decimals of ${symbol}, which has no symbol.`);
   return { asset, amount: asInput(() => parseUnits(decimal, decimals)) };
+}
+
+/** The output of the code's `describe`, as a node reports it. */
+export async function describe(client: Client, hash: string): Promise<string> {
+  return orThrow(await client.use(programs).programs.methods({ hash }), { what: "The program cannot be read" }).value?.description ?? "";
 }
 
 /** `methods` is the output of `describe`, and empty for a program without it. Such a program takes bytes, or nothing. */

@@ -98,7 +98,7 @@ export async function startSequencer(options: SequencerOptions): Promise<RollupS
     const chain = new NodeChain([parts.client], options.rollup, ending.signal);
     const sequencer = new Sequencer({ ...parts, chain, sign: parts.sign, batchMs: Math.min(batchMs, record.forceMs / 4) });
     parts.closers.push(() => sequencer.close());
-    const app = createSequencerApp({ sequencer, follower, onFailure: (error) => ending.abort({ error }) });
+    const app = createSequencerApp({ sequencer, follower, report: parts.report });
     const server = await startRpcServer({ app, host, port, origins: ["*"], connectionsMax: CONNECTIONS_MAX });
     parts.closers.push(() => server.stop());
     const verifier = new Verifier(parts);

@@ -361,7 +361,7 @@ t.test("OR25: a sequencer refuses what is forged, out of order or above a share,
   const heavy = await outcomes(crowd.flatMap((user) => [callOf(user, 0), callOf(user, 1, 10_000_000)]));
   t.equal(heavy.indexOf("busy"), 17, "10 s of the rate wait at most");
 
-  const app = createSequencerApp({ ...operator.process, onFailure: (error) => t.fail(error) });
+  const app = createSequencerApp(operator.process);
   const statusOf = async (path, body) => (await app.request(`/v1/sequencer${path}`, body && { method: "POST", body })).status;
   const requests = [
     ["/calls", new Uint8Array(255)],

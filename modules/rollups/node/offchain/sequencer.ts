@@ -40,7 +40,7 @@ const SENDERS_MAX = 65_536;
 const SENDER_SHARE = 1 / 8;
 /** No receipt is given once the chain has not been read for so long, or for half of `forceMs`. */
 const VIEW_AGE_MS_MAX = 30_000;
-const PAUSE_MS = 25;
+const [PAUSE_MS, IDLE_MS] = [25, 100];
 /** The chain will never take the batch as it is. */
 const VOIDING = ["badTime", "badBatch", "inboxOverdue"];
 
@@ -72,7 +72,7 @@ export class Sequencer {
 
   /** The state after all calls that have receipts. Undefined while it catches up, or lacks one of the first `after` inbox entries. */
   head(after = 0): Head | undefined {
-    const [{ head, open, orphans }, seen] = [this.#plans, this.#seen];
+    const [{ head, open, orphans }, seen] = [this.#plans, this.#failure === undefined ? this.#seen : undefined];
     if (seen === undefined || this.#parts.follower.final === undefined || orphans.length > 0 || head.taken < after) return undefined;
     const isFresh = this.#parts.clock.nowMs() - seen.atMs <= Math.min(VIEW_AGE_MS_MAX, Math.max(1_000, seen.view.forceMs / 2));
     return isFresh && (open?.batch ?? head.batches) >= seen.view.batches ? head : undefined;
@@ -97,12 +97,14 @@ export class Sequencer {
   /** Reads the chain, and posts the next batch if it is due. Returns how long to pause. Throws ChainError. */
   async round(): Promise<number> {
     const [{ chain, clock, follower, batchMs, report }, plans] = [this.#parts, this.#plans];
+    if (this.#failure !== undefined) throw this.#failure.error;
     const view = await chain.view();
     this.#seen = { view, atMs: clock.nowMs() };
     if (follower.final === undefined) return PAUSE_MS;
     await this.#readInbox(view);
     if (plans.head.batches >= view.batches) this.#saved(() => this.#planWaiting());
     const plan = plans.list.find(({ batch }) => batch === view.batches);
+    if (plans.list.length === 0) return IDLE_MS;
     if (plan === undefined || plan.fuel > view.fuel) return PAUSE_MS;
     if (!plan.isSealed && plan.calls.length < BATCH_ENTRIES_MAX && clock.nowMs() < this.#openedMs + batchMs) return PAUSE_MS;
     plan.isSealed = true;

@@ -19,6 +19,7 @@ import {
 } from "../../../../types/rollups/routes.ts";
 import { BATCH_ENTRIES_MAX, CALL_BYTES, CALL_FUEL_MAX } from "../../../../types/rollups/terms.ts";
 import { step } from "../../replica/step.ts";
+import type { Report } from "./chain.ts";
 import type { Follower } from "./follower.ts";
 import type { Head } from "./plans.ts";
 import type { CallRequest, CallResult, Sequencer } from "./sequencer.ts";
@@ -26,8 +27,8 @@ import type { CallRequest, CallResult, Sequencer } from "./sequencer.ts";
 interface Served {
   readonly sequencer: Sequencer;
   readonly follower: Follower;
-  /** The sequencer cannot go on. */
-  onFailure(error: unknown): void;
+  /** Hears of a request that has failed. If a write has, the sequencer's next round throws too. */
+  readonly report: Report;
 }
 
 /** In milliseconds of the one thread, for views and exits together. */
@@ -50,7 +51,7 @@ export function createSequencerApp(served: Served): Hono {
   mountRoutes(app, [serveCalls(served), ...serveReads(served)]);
   app.notFound(() => failureResponse(notFound("this is the sequencer of a rollup, and no node", `see ${sequencerRoute.path}`)));
   app.onError((error) => {
-    served.onFailure(error);
+    served.report({ type: "error", reason: "internal", message: `A request has failed: ${error.message}` });
     return failureResponse({
       status: 500,
       code: "internal",
