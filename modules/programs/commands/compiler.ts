@@ -49,7 +49,9 @@ export async function compileProgram(file: string, readSource = readSourceFile):
     listFiles: () => [],
   });
   if (error === null && code !== undefined) return mergeData(code);
-  throw usageFailure(`${file} does not compile:\n${stderr.toString().trim() || error?.message}`);
+  const errors = stderr.toString().trim() || String(error?.message);
+  if (errors.includes("'abortProgram' not found")) throw usageFailure(`${file} must import the library, as in: import "./sealstone";`);
+  throw usageFailure(`${file} does not compile:\n${errors}`);
 }
 
 /** The code must not depend on how an editor saved the source, even inside a string of several lines. */
