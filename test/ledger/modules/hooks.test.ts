@@ -186,8 +186,8 @@ t.test("UP8: a module that cannot start is an error of the genesis, with its rea
   t.throws(() => ModuleWorld.with(implement(first, () => ({}))), GenesisPlanError);
   t.throws(() => ModuleWorld.with(implement(first, () => ({}))), /first has no handler for mark/);
   t.throws(() => ModuleWorld.with(withHooks(first, () => ({ work: { endBlock: Infinity } }))), /work.endBlock must be a whole number/);
-  const plan = { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(first)] };
-  t.throws(() => new ModuleWorld({ genesis: { plan } }), /the genesis needs what this node lacks: module 20 in version 1/);
+  const plan = { name: "genesis", sequence: 0, height: 0, modules: [{ ...plannedModuleOf(first), id: 220 }] };
+  t.throws(() => new ModuleWorld({ genesis: { plan } }), /the genesis needs what this node lacks: module 220 in version 1/);
   t.end();
 });
 
