@@ -5,8 +5,8 @@ import { createClient } from "../../../client/modules/client.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { channels } from "../../../types/channels/channels.ts";
 import type { ProcessScenario } from "./scenario.ts";
+import { until } from "./until.ts";
 
-const [WAIT_MS_MAX, LOOK_MS] = [120_000, 200];
 /** More than a testnet's challenge period. */
 const HALT_MS = 12_000;
 const KILLED = [2, 3];
@@ -24,8 +24,7 @@ export const staleClose: ProcessScenario = {
         const page = await reader.channelsFrom({ from: 1 });
         return page.ok && page.value?.channels.some(({ phase }) => phase === "closing") === true;
       };
-      for (const untilMs = performance.now() + WAIT_MS_MAX; !(await isClosing()); await sleep(LOOK_MS))
-        if (performance.now() > untilMs) throw new CommandFailure("liveness", `no channel is closing after ${WAIT_MS_MAX / 1_000} s`);
+      await until("a channel is closing", isClosing);
       const commandsOf = (act: string) => KILLED.map((validator) => ({ type: "process", act, validator }));
       await stage.act("a channel is closing, and the chain stands for longer than its period", KILLED, ...commandsOf("kill"));
       await sleep(HALT_MS);
