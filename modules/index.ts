@@ -207,6 +207,8 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: hidden,
     state: () => import("./hidden/state/index.ts"),
+    testnet: () => import("./hidden/sim/testnet/index.ts"),
+    commands: () => import("./hidden/commands/index.ts"),
     node: () => import("./hidden/node/index.ts"),
   },
 ];

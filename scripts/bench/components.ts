@@ -113,6 +113,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./channels_bench.ts")).benchChannels(),
   },
   {
+    name: "hidden",
+    about: "proving and verifying the withdrawal, band and order of a hidden account",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./hidden_bench.ts")).benchHidden(),
+  },
+  {
     name: "reconcile",
     about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
     relativeTo: "hash64Us",

@@ -79,6 +79,14 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly channels?: number | undefined;
   /** A client closes its channel with an old state, and a watchtower overrules it. */
   readonly staleClose?: boolean | undefined;
+  /** Encrypted orders in each auction of a hidden pool. */
+  readonly hiddenOrders?: number | undefined;
+  /** Accounts that make hidden deals in a margin pool. */
+  readonly privateMargin?: number | undefined;
+  /** After some deals, half of them go offline and the price falls by so many percent. */
+  readonly priceDrop?: number | undefined;
+  /** How long that fall takes. Defaults to a second for each percent. */
+  readonly priceDropSeconds?: number | undefined;
   /** Futures and options on the first perpetual, with automatic traders and a vault. */
   readonly options?: number | undefined;
   /** Bots that lose money on a perpetual until the guards pause them. */

@@ -17,6 +17,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/margin/test/model_comparison.test.ts",
   "modules/margin/test/testnet.test.ts",
   "modules/lending/test/model.test.ts",
+  "modules/hidden/test/users.test.ts",
   "modules/options/test/cluster.test.ts",
   "modules/options/test/model_comparison.test.ts",
   "modules/oracles/test/rules.test.ts",

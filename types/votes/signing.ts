@@ -45,6 +45,7 @@ export const TAGS = {
   addresses: tag("sls/addresses/1"),
   batch: tag("sls/batch/1"),
   blob: tag("sls/blob/1"),
+  hiddenView: tag("sls/hidden-view"),
   hiddenOffer: tag("sls/offer/1"),
   channelState: tag("sls/channel/1"),
   channelAccess: tag("sls/ch-access/1"),

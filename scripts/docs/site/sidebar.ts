@@ -19,7 +19,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Build",
     pages: inFolder(
       "build",
-      "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers channels rollups gateway modules applications http dashboard",
+      "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers hidden channels rollups gateway modules applications http dashboard",
     ),
   },
   { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals settlement bridges shards fees genesis rent keys") },

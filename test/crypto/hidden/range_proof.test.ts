@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import t from "tap";
+import { createPortableArithmetic } from "../../../crypto/hidden/arithmetic.ts";
 import { bases } from "../../../crypto/hidden/bases.ts";
 import { addAmount, amountPoint, combineOpenings, combinePoints, commit, IDENTITY } from "../../../crypto/hidden/commitments.ts";
 import { findAmount } from "../../../crypto/hidden/discrete_log.ts";
@@ -65,6 +66,22 @@ t.test("points: hashing to the group, the bases and sums are noble's", async (t)
   }
   t.same(encodePoint(bases().first), noble.encodePoint(noble.multiplyBase(1n)));
   t.same(encodePoint(bases().second), noble.encodePoint(noble.pointFromHash(hashInputs(noble, SEALING_TAGS.generator, []))));
+});
+
+t.test("points: the portable arithmetic gives the same bytes, also for the identity", async (t) => {
+  const portable = createPortableArithmetic();
+  const [first, second] = [hash("first"), hash("second")];
+  const terms = [
+    { point: portable.fromHash(first), size: 2n ** 250n, sign: -1 },
+    { point: portable.fromHash(second), size: 3n, sign: 1 },
+  ];
+  const expected = sumOf([
+    [pointFromHash(first), -(2n ** 250n)],
+    [pointFromHash(second), 3n],
+  ]);
+  t.same(portable.encode(portable.plus(portable.sum(terms), portable.decode(IDENTITY))), encodePoint(expected));
+  t.same(portable.encode(portable.sum([])), IDENTITY);
+  t.equal(portable.decode(new Uint8Array(32).fill(255)), undefined);
 });
 
 t.test("commitments: a combination of openings opens the same combination of points", async (t) => {

@@ -1,0 +1,156 @@
+/** Renewals and takeovers in a margin pool, and the keeper that sends them (PM11, PM12). */
+
+import { changeOf, type TakenPosition } from "../../types/hidden/lists.ts";
+import { BAND_RATES, type Band, edgesOf, isNearEdge, PERCENT, TAKEOVER_POSITIONS_MAX, takeoverPriceOf } from "../../types/hidden/terms.ts";
+import { formatSize } from "../catalog.ts";
+import { ClientError, checkKeys, inputError } from "../modules/errors.ts";
+import type { Receipt } from "../modules/interface.ts";
+import { idOf } from "../modules/session.ts";
+import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, pause, refusal, SEND_KEYS } from "./context.ts";
+import { requireBand } from "./deals.ts";
+import { renewalOf, takeoverOf } from "./operations.ts";
+import { priceOfValue, type StoredMember } from "./views.ts";
+import { leastEquity, withChange } from "./wallet.ts";
+
+export interface HiddenRenewal extends HiddenOptions {
+  readonly pool: PoolName;
+  /** "10%", "20%" or "50%". Default: the account's rate; a renewal takes a lower one if the account does not cover that. */
+  readonly rate?: string | undefined;
+}
+
+export interface HiddenTakeover extends HiddenRenewal {
+  /** Takes these accounts' positions, even at a loss. Default: all that bring the discount and that the account covers. */
+  readonly owners?: readonly string[] | undefined;
+}
+
+/** `size` is negative if short. */
+export interface HiddenPosition {
+  readonly owner: string;
+  readonly size: string;
+  readonly price: string;
+}
+
+export type HiddenKeeperEvent =
+  | { readonly type: "renewed"; readonly height: number; readonly rate: string }
+  | { readonly type: "taken"; readonly height: number; readonly positions: readonly HiddenPosition[] }
+  /** The keeper goes on. An error that repeats is reported once. */
+  | { readonly type: "error"; readonly reason: string; readonly message: string };
+
+export interface HiddenKeeper {
+  readonly pool: PoolName;
+  /** Also takes over other accounts' opened positions. */
+  readonly take?: boolean | undefined;
+  readonly onEvent?: ((event: HiddenKeeperEvent) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const NO_CHANGE = { size: 0n, cash: 0n };
+/** A taker gives up this share of a lot's value, so that its price still holds after a small move. */
+const SLACK = 0.0025;
+const KEEPER_MS = { look: 200, afterError: 1_000 } as const;
+
+export async function renew(context: HiddenContext, request: HiddenRenewal): Promise<Receipt & { readonly rate: string }> {
+  checkKeys(request, ["pool", "rate", ...SEND_KEYS], 'renew({ pool: "BTC-PERP" })');
+  const { pool: name, rate, ...how } = request;
+  const pool = await context.numberOf(name);
+  return context.submit(how, async () => {
+    const state = await context.readFunded(pool, "margin");
+    if (state.member.band === null) throw refusal("noBand");
+    const band = rate === undefined ? coveredBand(state) : bandOf(state, rate);
+    requireBand(state, { change: NO_CHANGE, band });
+    return { operation: context.module.operations.renew(renewalOf(state.wallet, band)), rate: `${band.rate}%` };
+  });
+}
+
+export async function take(
+  context: HiddenContext,
+  request: HiddenTakeover,
+): Promise<Receipt & { readonly positions: readonly HiddenPosition[] }> {
+  checkKeys(request, ["pool", "rate", "owners", ...SEND_KEYS], 'take({ pool: "BTC-PERP" })');
+  const { pool: name, rate, owners: given, ...how } = request;
+  if (given !== undefined && !Array.isArray(given)) throw inputError("`owners` must be a list of accounts.");
+  const owners = given?.map((owner) => idOf(owner, "owners"));
+  const pool = await context.numberOf(name);
+  return context.submit(how, async () => {
+    const state = await context.readFunded(pool, "margin");
+    const { stored, market } = state;
+    if (state.member.status !== "free") throw refusal("lapsed");
+    const band = bandOf(state, rate);
+    const opened = openedPositions(state);
+    const taken = owners === undefined ? worthTaking(state, band) : opened.filter(({ owner }) => owners.includes(owner));
+    if (owners !== undefined && (taken.length !== owners.length || taken.length > TAKEOVER_POSITIONS_MAX)) throw refusal("notOpened");
+    if (taken.length === 0)
+      throw refusal("notOpened", opened.length === 0 ? "No position is opened." : "No opened position is covered and brings a discount.");
+    requireBand(state, { change: changeOf(taken), band });
+    const funding = stored.isHeld ? 0 : stored.lotValue - stored.value;
+    const positions = taken.map(({ owner, lots, price }) => ({
+      owner,
+      size: formatSize(market, lots),
+      price: priceOfValue(market, price + funding),
+    }));
+    return { operation: context.module.operations.take(takeoverOf(state.wallet, taken, band)), positions };
+  });
+}
+
+/** Resolves when the signal aborts or the pool is retired. Rejects only if its first reading of the account fails. */
+export async function keep(context: HiddenContext, request: HiddenKeeper): Promise<void> {
+  checkKeys(request, ["pool", "take", "onEvent", "signal"], 'keep({ pool: "BTC-PERP", signal })');
+  const { onEvent = () => undefined, signal } = request;
+  const pool = await context.numberOf(request.pool);
+  await context.readFunded(pool, "margin");
+  let lastReason: string | undefined;
+  while (signal?.aborted !== true) {
+    const event = await act(context, { ...request, pool }).catch((error: unknown): HiddenKeeperEvent | undefined => {
+      if (signal?.aborted === true) return undefined;
+      if (!(error instanceof ClientError)) throw error;
+      return { type: "error", reason: error.reason, message: error.message };
+    });
+    const reason = event?.type === "error" ? event.reason : undefined;
+    if (reason === "poolRetired") return;
+    if (event !== undefined && (reason === undefined || reason !== lastReason)) onEvent(event);
+    lastReason = reason;
+    // The pause rejects only for the signal, which ends the loop.
+    await pause(reason === undefined ? KEEPER_MS.look : KEEPER_MS.afterError, signal).catch(() => undefined);
+  }
+}
+
+async function act(
+  context: HiddenContext,
+  { pool, take: takes, signal }: HiddenKeeper & { readonly pool: number },
+): Promise<HiddenKeeperEvent | undefined> {
+  const state = await context.readFunded(pool, "margin");
+  const { band, status } = state.member;
+  if (band !== null && (status !== "free" || isNearEdge(band, state.stored, PERCENT.renewal))) {
+    const { height, rate } = await renew(context, { pool, prove: false, signal });
+    return { type: "renewed", height, rate };
+  }
+  if (takes !== true || worthTaking(state, bandOf(state)).length === 0) return undefined;
+  const { height, positions } = await take(context, { pool, prove: false, signal });
+  return { type: "taken", height, positions };
+}
+
+function coveredBand(state: OwnState): Band {
+  const band = bandOf(state);
+  const lower = BAND_RATES.filter((rate) => rate <= band.rate).map((rate) => ({ ...band, rate }));
+  return lower.findLast((each) => leastEquity(state.wallet.held, edgesOf(each)) >= 0n) ?? lower[0] ?? band;
+}
+
+function openedPositions({ stored: { members, value, lotValue }, wallet }: OwnState): TakenPosition[] {
+  return members.flatMap(({ owner, band, lots }: StoredMember) => {
+    if (band === null || lots === null || owner === wallet.owner) return [];
+    const moved = value + Math.sign(lots) * Math.floor(SLACK * lotValue);
+    const price = Math.min(Math.max(takeoverPriceOf(lots, band, { value: moved, lotValue }), band.low), band.high);
+    return [{ owner, lots, price }];
+  });
+}
+
+/** PM12: while the pool is held at an edge, its value is not the market's, and a takeover would lose the difference. */
+function worthTaking(state: OwnState, band: Band): TakenPosition[] {
+  const { stored, wallet } = state;
+  const taken: TakenPosition[] = [];
+  for (const position of stored.isHeld || !stored.hasIndex ? [] : openedPositions(state)) {
+    const isCovered = leastEquity(withChange(wallet.held, changeOf([...taken, position])), edgesOf(band)) >= 0n;
+    if (isCovered && position.lots * (stored.value - position.price) > 0 && taken.length < TAKEOVER_POSITIONS_MAX) taken.push(position);
+  }
+  return taken;
+}

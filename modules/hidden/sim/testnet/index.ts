@@ -1,0 +1,77 @@
+/** The part of hidden pools in a testnet: traders with encrypted orders, and margin accounts through a fall of the price. */
+
+import { usageFailure } from "../../../../node/command/failure.ts";
+import { integerOf } from "../../../../node/command/options.ts";
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { AUCTION_ORDERS_MAX, AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../../../types/hidden/terms.ts";
+import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+
+export interface HiddenSettings {
+  readonly orders: number;
+  readonly owners: number;
+  /** The price falls by so many percent, within so many seconds. */
+  readonly drop: { readonly percent: number; readonly seconds: number };
+}
+
+const OWNERS = { min: 4, max: 32 } as const;
+const [DROP_PERCENT_MAX, DROP_SECONDS_MAX] = [90, 3_600];
+/** A run is too short for the usual minute at an edge. */
+const WIND_UP_MS = 10_000;
+
+export const testnet: ModuleTestnet<HiddenSettings> = {
+  options: {
+    "hidden-orders": {
+      type: "string",
+      value: "N",
+      about: `encrypted orders in each auction of a hidden pool, ${AUCTION_ORDERS_MIN} to ${AUCTION_ORDERS_MAX} (0)`,
+    },
+    "private-margin": {
+      type: "string",
+      value: "N",
+      about: `accounts that make hidden deals in a margin pool, ${OWNERS.min} to ${OWNERS.max} (0)`,
+    },
+    "price-drop": {
+      type: "string",
+      value: "P",
+      about: "after some deals, half of --private-margin go offline and the price falls by P % (0)",
+    },
+    "price-drop-seconds": { type: "string", value: "N", about: "how long that fall takes; 0 for a jump (one for each percent)" },
+  },
+  help: { example: "sealstone testnet --hidden-orders 10 --private-margin 6 --price-drop 10 --duration 30  # hidden amounts" },
+  parameters: { accountFee: 1_000n, patienceMs: PATIENCE_MS, pools: "" },
+  plan(values, { application }) {
+    const countOf = (name: string, max: number, fallback = 0): number =>
+      integerOf(values[name] as string | undefined, { name: `--${name}`, min: 0, max, fallback });
+    const [orders, owners] = [countOf("hidden-orders", AUCTION_ORDERS_MAX), countOf("private-margin", OWNERS.max)];
+    const percent = countOf("price-drop", DROP_PERCENT_MAX);
+    const flag = orders > 0 ? "--hidden-orders" : "--private-margin";
+    const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
+      [orders > 0 && orders < AUCTION_ORDERS_MIN, `--hidden-orders must be at least ${AUCTION_ORDERS_MIN}: an auction with fewer is void`],
+      [owners > 0 && owners < OWNERS.min, `--private-margin must be at least ${OWNERS.min}`],
+      [percent > 0 && owners === 0, "--price-drop needs --private-margin"],
+      [percent === 0 && values["price-drop-seconds"] !== undefined, "--price-drop-seconds needs --price-drop"],
+      [orders + owners > 0 && application === "null", `${flag} needs --application ledger: the null application has no modules`],
+      [
+        orders + owners > 0 && values["no-receipts"] === true,
+        `--no-receipts goes without ${flag}: a chain with modules always certifies results`,
+      ],
+    ];
+    const [, mistake] = mistakes.find(([isMade]) => isMade) ?? [];
+    if (mistake !== undefined) throw usageFailure(mistake);
+    if (orders + owners === 0) return undefined;
+    return {
+      settings: { orders, owners, drop: { percent, seconds: countOf("price-drop-seconds", DROP_SECONDS_MAX, percent) } },
+      // A maker for the spot book; reporters and a taker for the margin pool.
+      accounts: (orders > 0 ? orders + 1 : 0) + (owners > 0 ? owners + REPORTERS_MIN + 1 : 0),
+      extraAssets: orders > 0 ? 1 : 0,
+      activates: true,
+      ...(percent > 0 && { parameters: { patienceMs: WIND_UP_MS } }),
+      offOption: `${flag} 0`,
+      traffic: [
+        ...(orders > 0 ? [`${orders} hidden orders an auction`] : []),
+        ...(owners > 0 ? [`${owners} private margin accounts`] : []),
+      ].join(", "),
+    };
+  },
+  start: async (settings, context) => (await import("./run.ts")).startHidden(settings, context),
+};

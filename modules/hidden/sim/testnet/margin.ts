@@ -1,0 +1,182 @@
+/** `--private-margin` and `--price-drop` (PM13): owners deal in pairs. When the price falls, half of them are offline, the others renew
+ *  their bands, and a taker takes over what lapses. */
+
+import { formatSize } from "../../../../client/catalog.ts";
+import type { HiddenKeeperEvent } from "../../../../client/hidden/bands.ts";
+import { priceOfValue } from "../../../../client/hidden/views.ts";
+import { admitAsset } from "../../../../client/market_operations.ts";
+import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { assert } from "../../../../types/assert.ts";
+import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
+import { encodeReporters, JUMP_PPM_DEFAULT, REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+import { margin } from "../../../margin/api.ts";
+import { CAP_UNITS, INITIAL_PPM, stepsAt } from "../../../margin/sim/testnet/parameters.ts";
+import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
+import { oracles } from "../../../oracles/api.ts";
+import { runReporters } from "../../../oracles/sim/testnet/run.ts";
+import { eventsSince, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import type { HiddenSettings } from "./index.ts";
+import { audit, type Delays, delaysOf, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+
+export interface PrivateMarginSummary {
+  readonly deals: number;
+  /** Until the price begins to fall. */
+  readonly dealsPerSecond: number;
+  readonly renewed: number;
+  readonly lapsed: number;
+  /** Positions that were taken over. */
+  readonly liquidated: number;
+  /** The pool was held at an edge for too long, and has closed all positions. */
+  readonly woundUp: boolean;
+  /** Sizes add up to zero and cash to the pool, every account is solvent across its band, and the module has the pools' money. */
+  readonly conserved: boolean;
+  /** From the block in which a band lapsed until the taker has its receipt. */
+  readonly takeoverMs: Delays;
+}
+
+interface Run {
+  readonly traffic: Traffic;
+  readonly pool: number;
+  /** Times of this machine's clock. */
+  readonly times: { beganMs: number; fallsAtMs: number; stoppedMs: number };
+  readonly takeovers: { readonly owner: string; readonly doneMs: number }[];
+}
+
+/** No other traffic reports this feed, so its price is ours to move. */
+const FEED = { symbol: "GOLD/USD", price: 2_000, decimals: 2 } as const;
+const DEPOSITS = { owner: "10000", taker: "1000000" } as const;
+/** A lot is worth 20 units. */
+const DEAL_LOTS_MAX = 20;
+const POSITION_LOTS_MAX = 400;
+const CALM_MS = 6_000;
+/** Of all pairs together. The chain's bucket allows 2.2 (HO9), and orders and renewals need some of it. */
+const DEALS_PER_SECOND = 1.5;
+const TAKEOVERS_KEPT_MAX = 1_000;
+
+export async function startMargin(traffic: Traffic, accounts: readonly FundedAccount[], drop: HiddenSettings["drop"]): Promise<Part> {
+  const { senders, how, context } = traffic;
+  const times = { beganMs: 0, fallsAtMs: Infinity, stoppedMs: Infinity };
+  const fallen = (): number =>
+    Date.now() < times.fallsAtMs ? 0 : Math.min(1, (Date.now() - times.fallsAtMs + 1) / (1_000 * drop.seconds));
+  const market = await openPerpetual(traffic, accounts.slice(0, REPORTERS_MIN), () => FEED.price * (1 - (fallen() * drop.percent) / 100));
+  const pool = await openPool(traffic, { market, lots: 1, feePpm: 0, collectMs: 0 });
+  const users = accounts.slice(REPORTERS_MIN).map(traffic.userOf);
+  const [taker, ...owners] = users;
+  assert(taker !== undefined, "the plan asks for a taker");
+  await Promise.all(
+    users.map((user) => user.hidden.move({ pool, direction: "in", amount: DEPOSITS[user === taker ? "taker" : "owner"], ...how })),
+  );
+  const run: Run = { traffic, pool, times, takeovers: [] };
+  senders.signal.addEventListener("abort", () => {
+    times.stoppedMs = Date.now();
+  });
+  context.say(
+    `${owners.length} owners deal in the private margin pool ${pool}${drop.percent > 0 ? `; the price will fall by ${drop.percent} %` : ""}`,
+  );
+  return {
+    begin() {
+      times.beganMs = Date.now();
+      if (drop.percent > 0) times.fallsAtMs = times.beganMs + CALM_MS;
+      const half = Math.floor(owners.length / 2);
+      for (const [index, offline] of owners.slice(0, half).entries())
+        startPair(run, { offline, online: owners[half + index] as User, index, pairs: half });
+      for (const user of [taker, ...owners.slice(half)]) startKeeper(run, user, user === taker);
+    },
+    conclude: () => conclude(run, users),
+  };
+}
+
+/** Lists a perpetual whose index follows `price`, as these accounts report it. Returns its market once it has a mark. */
+export async function openPerpetual(
+  { senders, venue, until }: Traffic,
+  accounts: readonly FundedAccount[],
+  price: () => number,
+): Promise<number> {
+  const modules = venue.use(oracles).use(margin);
+  const { symbol, decimals } = FEED;
+  const reporters = encodeReporters(accounts.map(({ account }) => account));
+  await senders.require(venue, [modules.oracles.operations.setFeed({ symbol, decimals, jumpPpm: JUMP_PPM_DEFAULT, reporters })]);
+  const readFeed = async () => readValue(await modules.oracles.feeds({}))?.feeds.find((each) => each.symbol === symbol);
+  const { feed } = await until("the feed opens", readFeed);
+  senders.own(runReporters(senders, accounts.map(senders.clientOf), { feeds: [{ feed, symbol, decimals, price }], lying: 0 }));
+  await until("the feed has a valid index", async () => (await readFeed())?.status === "valid" || undefined);
+  const terms = { feed, ...stepsAt(FEED), asset: FEE_ASSET, initialPpm: INITIAL_PPM, capUnits: CAP_UNITS, ...DEFAULT_CONTRACT_FEES };
+  const opening = [admitAsset({ asset: FEE_ASSET, grainDigits: 0, unit: UNIT }), modules.margin.operations.openContract(terms)];
+  await senders.require(venue, opening, ["assetAdmitted", "contractExists"]);
+  const isMarked = (each: { readonly feed: number; readonly status: string }): boolean => each.feed === feed && each.status !== "stale";
+  return until("the perpetual has a mark", async () => readValue(await modules.margin.contracts({}))?.contracts.find(isMarked)?.market);
+}
+
+/** The owner that will be offline has the narrowest band. In every third pair it is short. */
+function startPair(
+  { traffic, pool, times }: Run,
+  pair: Readonly<Record<"offline" | "online", User> & Record<"index" | "pairs", number>>,
+): void {
+  const { offline, online, index, pairs } = pair;
+  const everyMs = (1_000 * pairs) / DEALS_PER_SECOND;
+  let dueMs = Date.now() + (index * everyMs) / pairs;
+  async function deal(): Promise<void> {
+    dueMs = Math.max(dueMs, Date.now() - everyMs) + everyMs;
+    const { stored, market, wallet } = await offline.secrets.readOwn(pool);
+    const held = Number(wallet.held.size.amount);
+    const isBuy = Math.abs(held) > POSITION_LOTS_MAX ? held < 0 : index % 3 !== 2;
+    const terms = {
+      pool,
+      size: formatSize(market, 1 + Math.floor(Math.random() * DEAL_LOTS_MAX)),
+      price: priceOfValue(market, stored.lotValue),
+    };
+    const offer = await offline.hidden.offer({
+      ...terms,
+      side: isBuy ? "buy" : "sell",
+      rate: "10%",
+      to: online.account ?? "",
+      prove: false,
+    });
+    const { height } = await online.hidden.deal({ ...terms, side: isBuy ? "sell" : "buy", offer, ...traffic.how });
+    // The next offer names the new versions.
+    await offline.hidden.module.status({}, { minHeight: height });
+  }
+  traffic.senders.repeat(50, async () => Date.now() >= dueMs && Date.now() < times.fallsAtMs && traffic.attempt(deal()));
+}
+
+function startKeeper({ traffic, pool, takeovers }: Run, user: User, take: boolean): void {
+  const onEvent = (event: HiddenKeeperEvent): void => {
+    if (event.type !== "taken" || takeovers.length >= TAKEOVERS_KEPT_MAX) return;
+    takeovers.push(...event.positions.map(({ owner }) => ({ owner, doneMs: Date.now() })));
+  };
+  traffic.senders.own(traffic.attempt(user.hidden.keep({ pool, take, onEvent, signal: traffic.senders.signal })));
+}
+
+async function conclude({ traffic, pool, times, takeovers }: Run, users: readonly User[]): Promise<ModuleReport> {
+  const error = await audit(traffic, pool, users);
+  const { events } = traffic.venue.hidden.module;
+  const dealt = await eventsSince(events.dealt, times.beganMs);
+  const lapses = await eventsSince(events.lapsed, times.beganMs);
+  const calmMs = Math.min(times.fallsAtMs, times.stoppedMs) - times.beganMs;
+  const delays = takeovers.flatMap(({ owner, doneMs }) => {
+    const lapse = lapses.findLast(({ fields, timeMs }) => fields.owner === owner && timeMs <= doneMs);
+    return lapse === undefined ? [] : doneMs - lapse.timeMs;
+  });
+  const summary: PrivateMarginSummary = {
+    deals: dealt.length,
+    dealsPerSecond: Number(
+      ((1_000 * dealt.filter(({ timeMs }) => timeMs <= times.beganMs + calmMs).length) / Math.max(1, calmMs)).toFixed(2),
+    ),
+    renewed: (await eventsSince(events.renewed, times.beganMs)).length,
+    lapsed: lapses.length,
+    liquidated: (await eventsSince(events.takenOver, times.beganMs)).length,
+    woundUp: !(await traffic.venue.secrets.read(pool)).stored.isLive,
+    conserved: error === undefined,
+    takeoverMs: delaysOf(delays),
+  };
+  const words = [
+    `${summary.deals} deals (${summary.dealsPerSecond} a second), ${summary.renewed} renewals, ${summary.lapsed} lapsed`,
+    `${summary.liquidated} taken over${summary.takeoverMs.p50 === null ? "" : ` (median ${summary.takeoverMs.p50} ms after the lapse)`}`,
+    ...(summary.woundUp ? ["the pool was wound up"] : []),
+    error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`,
+    ...traffic.failures(),
+  ];
+  return { summary, text: words.join(", ") };
+}

@@ -1,0 +1,134 @@
+/** The wallets of a testnet's traffic, which use the SDK as a user's program does, and HO24 the audit that knows all their secrets. */
+
+import { HiddenContext } from "../../../../client/hidden/context.ts";
+import { type HiddenClient, hidden } from "../../../../client/hidden/index.ts";
+import { equityAt, leastEquity } from "../../../../client/hidden/wallet.ts";
+import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
+import { ClientError } from "../../../../client/modules/errors.ts";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { operatorOf } from "../../../../testnet/network_files.ts";
+import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import type { HiddenInput } from "../../../../types/hidden/hidden.ts";
+import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { entriesOf } from "../../../margin/sim/testnet/conserved.ts";
+import { createSenders, quantileOf, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { hidden as api } from "../../api.ts";
+
+/** `secrets` reads the wallet in grains and lots. */
+export type User = Client & { readonly hidden: HiddenClient; readonly secrets: HiddenContext };
+
+export interface Traffic {
+  readonly context: ModuleContext;
+  readonly senders: Senders;
+  readonly venue: User;
+  /** How the traffic sends: it waits for no proof of a result, and ends with the run. */
+  readonly how: { readonly prove: false; readonly signal: AbortSignal; readonly onSigned: () => void };
+  userOf(account: FundedAccount): User;
+  executed(): number;
+  /** Returns undefined if the call fails. */
+  attempt<Value>(call: Promise<Value>): Promise<Value | undefined>;
+  /** The failed calls so far, for the summary's text. */
+  failures(): readonly string[];
+  /** For the start. Throws CommandFailure "liveness" if `read` stays undefined. */
+  until<Value>(what: string, read: () => Promise<Value | undefined>): Promise<Value>;
+}
+
+export interface Part {
+  begin(): void;
+  conclude(): Promise<ModuleReport>;
+}
+
+export type Delays = Readonly<Record<"p50" | "max", number | null>>;
+
+const WAIT_MS_MAX = 60_000;
+const POLL_MS = 100;
+const AUDITS_MAX = 5;
+const secrets: ClientExtension<"secrets", HiddenContext> = {
+  name: "secrets",
+  extend: (client, session) => new HiddenContext(client, session),
+};
+
+export const delaysOf = (values: readonly number[]): Delays => ({ p50: quantileOf(values, 0.5), max: quantileOf(values, 1) });
+
+export async function createTraffic(context: ModuleContext): Promise<Traffic> {
+  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const userOf = (account: FundedAccount): User => senders.clientOf(account).use(hidden).use(secrets);
+  const failures = new Map<string, number>();
+  let signed = 0;
+  return {
+    context,
+    senders,
+    venue: userOf(operatorOf(context.files)),
+    how: { prove: false, signal: senders.signal, onSigned: () => void signed++ },
+    userOf,
+    executed: () => senders.executed + signed,
+    attempt: (call) =>
+      call.catch((error: unknown) => {
+        if (senders.signal.aborted) return undefined;
+        if (!(error instanceof ClientError)) throw error;
+        failures.set(error.reason, (failures.get(error.reason) ?? 0) + 1);
+        return undefined;
+      }),
+    failures: () => [...failures].map(([reason, count]) => `${count} calls failed (${reason})`),
+    async until(what, read) {
+      for (const untilMs = context.nowMs() + WAIT_MS_MAX; context.nowMs() < untilMs; await context.pause(POLL_MS)) {
+        const value = await read();
+        if (value !== undefined) return value;
+      }
+      throw new CommandFailure("liveness", `not within ${WAIT_MS_MAX / 1_000} s: ${what}`);
+    },
+  };
+}
+
+/** Returns the market's live pool, which a resumed network has already. */
+export async function openPool({ senders, venue, until }: Traffic, terms: HiddenInput<"openPool">): Promise<number> {
+  const { module } = venue.hidden;
+  const find = async () => (await venue.secrets.pools()).findLast(({ market, isLive }) => market === terms.market && isLive)?.pool;
+  await until("the validators make their sealing key", async () => (readValue(await module.status({}))?.sharing ?? 0) || undefined);
+  if ((await find()) === undefined) await senders.require(venue, [module.operations.openPool(terms)]);
+  return until("the pool opens", find);
+}
+
+/** Says what does not hold of the pool, whose accounts must all be those of `users`. */
+export async function audit({ venue }: Traffic, pool: number, users: readonly User[]): Promise<string | undefined> {
+  let error: string | undefined;
+  // An auction may settle, or a pool be wound up, between two readings.
+  for (let attempt = 0; attempt < AUDITS_MAX; attempt++) {
+    error = await findError(venue, pool, users).catch((failure: unknown) => {
+      if (failure instanceof ClientError) return failure.message;
+      throw failure;
+    });
+    if (error === undefined) break;
+  }
+  return error;
+}
+
+async function findError(venue: User, pool: number, users: readonly User[]): Promise<string | undefined> {
+  const states = await Promise.all(users.map((user) => user.secrets.readOwn(pool)));
+  const { stored } = await venue.secrets.read(pool);
+  for (const asset of ["size", "cash"] as const) {
+    const sum = states.reduce((total, { wallet }) => total + wallet.held[asset].amount, 0n);
+    if (sum !== BigInt(stored[`${asset}Held`])) return `the accounts have ${sum} of ${asset}, and the pool ${stored[`${asset}Held`]}`;
+  }
+  for (const { wallet, member } of states) {
+    const least = member?.band ? leastEquity(wallet.held, member.band) : equityAt(wallet.held, stored.value);
+    if (least < 0n || (stored.kind === "auction" && wallet.held.size.amount < 0n)) return `the account ${wallet.owner} is not solvent`;
+    if (member?.band && (stored.value < member.band.low || stored.value > member.band.high)) return "the pool's value has left a band";
+  }
+  const pools = (await entriesOf(venue.hidden.module.pools)).map(({ value }) => value);
+  for (const asset of new Set([stored.sizeAsset, stored.cashAsset])) {
+    const owed = pools.flatMap((each) =>
+      (["size", "cash"] as const).map((name) =>
+        each[`${name}Asset`] === asset ? BigInt(each[`${name}Held`] + each[`${name}Due`]) * 10n ** BigInt(each[`${name}Digits`]) : 0n,
+      ),
+    );
+    const [total, { units }] = [
+      owed.reduce((sum, each) => sum + each, 0n),
+      await venue.balance({ account: moduleAccountOf(api.id), asset }),
+    ];
+    if (units !== total) return `the module has ${units} of asset ${asset}, and its pools ${total}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,233 @@
+/** Hidden pools from outside, on real validators with real proofs: the SDK, the commands and the dashboard. The testnet's own traders are
+ *  the crowd in the auction. The test reports the perpetual's price itself, and so decides when it falls. */
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { promisify } from "node:util";
+import t from "tap";
+import { HiddenContext } from "../../../client/hidden/context.ts";
+import { createClient, hidden } from "../../../client/index.ts";
+import { openingsOf } from "../../../crypto/hidden/notes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { openBrowser } from "../../../scripts/bench/chromium.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
+import { testnetDirectoryOf } from "../../../testnet/control/directories.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import { openPerpetual } from "../sim/testnet/margin.ts";
+import { audit, createTraffic } from "../sim/testnet/wallets.ts";
+import { occursIn, readAnswers, readFiles } from "./leak_search.ts";
+
+t.setTimeout(300_000);
+
+const FAST = { prove: false };
+const [SPOT, PERPETUAL] = ["ETH/USD", "GOLD-PERP"];
+const PUBLIC_GRAINS = 76_543_210_987n;
+/** Funding moves amounts by some grains. */
+const wholeOf = (amount) => Math.round(Number.parseFloat(amount));
+
+async function openWorld(t) {
+  const net = await startTestnet({ hiddenOrders: 4 });
+  const funded = net.accounts.map(({ id, seed }) => ({ account: id, seed }));
+  const targets = () => net.urls.map((rpc) => ({ rpc }));
+  const traffic = await createTraffic({ targets, files: { devAccounts: funded }, nowMs: Date.now, pause });
+  const folder = mkdtempSync(join(tmpdir(), "sealstone-hidden-"));
+  t.teardown(async () => {
+    await traffic.senders.stop().finally(() => net.stop());
+    rmSync(folder, { recursive: true });
+  });
+  const secrets = { name: "secrets", extend: (client, session) => new HiddenContext(client, session) };
+  const connect = (index, options = {}) =>
+    createClient({ url: net.urls[0], account: funded[index].seed, ...options })
+      .use(hidden)
+      .use(secrets);
+  const run = (line) => {
+    const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [
+      "hidden",
+      ...line.split(" "),
+      "--node",
+      net.urls[0],
+    ]);
+    return promisify(execFile)(command, args, { cwd: PROJECT_ROOT, env: { ...process.env, ...env }, timeout: WAIT_MS_MAX });
+  };
+  return { net, traffic, funded, folder, connect, run, price: 2_000, receipts: [], hiddenNumbers: [] };
+}
+
+async function noteSecrets(world, user, pool) {
+  const { size, cash } = (await user.secrets.readOwn(pool)).wallet.held;
+  world.hiddenNumbers.push(cash.amount, cash.blinding, size.blinding);
+}
+
+async function checkAuction(t, world) {
+  const alice = world.connect(1);
+  const move = (direction, amount, asset) => alice.hidden.move({ pool: SPOT, direction, amount, asset, ...FAST });
+  const order = (...limits) => alice.hidden.order({ pool: SPOT, limits, ...FAST });
+  await t.rejects(order(), { type: "notSent", reason: "noAccount" });
+  world.receipts.push(await move("in", "76543.210987", "usd"));
+  await t.rejects(order({ side: "sell", size: "1", price: "10" }), { type: "notSent", message: /sells 1 ETH, and the account has 0 ETH/ });
+  await t.rejects(order({ side: "buy", size: "1", price: "9" }), { type: "notSent", message: /prices are 9\.983 to 10\.018/ });
+  await t.rejects(order({ side: "buy", size: "0.15", price: "10" }), { type: "notSent", message: /multiple of 0\.1/ });
+  await t.rejects(move("out", "76543.210988", "USD"), { type: "notSent", message: /At most 76543\.210987 USD/ });
+  await t.rejects(move("in", "1", "BTC"), { type: "notSent", message: /ETH or USD/ });
+  let account = await alice.hidden.account(SPOT);
+  // On a busy machine the crowd may miss an auction, which is then void.
+  while (account.size === "0") {
+    world.receipts.push(await order({ side: "buy", size: "7.7", price: "11" }));
+    account = await alice.hidden.settled(SPOT, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
+  }
+  t.has(account, { status: "free", change: { type: "filled", size: account.size } });
+  const paid = -Number(account.change.cash) / Number(account.size);
+  t.ok(paid > 9.983 && paid < 10.018 * 1.001, `paid ${paid}`);
+  t.same(await world.connect(1).hidden.account(1), account, "HO21: a new client has only the seed");
+  await noteSecrets(world, alice, 1);
+  t.equal((await move("out", "all", "ETH")).amount, `${account.size} ETH`);
+  await t.rejects(alice.hidden.close({ pool: SPOT }), { type: "notSent", reason: "notEmpty" });
+}
+
+async function checkLies(t, { connect }) {
+  const lying = (change) => async (url, init) => {
+    const response = await fetch(url, init);
+    if (!url.includes("queries/poolOf")) return response;
+    const json = await response.json();
+    change(json.output);
+    return Response.json(json);
+  };
+  const withKey = lying((pool) => Object.assign(pool, { key: pool.members[0].cash }));
+  await t.rejects(connect(1, { fetch: withKey }).hidden.order({ pool: 1, limits: [] }), { reason: "wrongPool" });
+  const user = connect(5);
+  const deposit = { pool: 1, direction: "in", amount: "1", asset: "USD", ...FAST };
+  const own = (pool) => pool.members.find(({ owner }) => owner === user.account);
+  await user.hidden.move(deposit);
+  const old = own((await user.secrets.read(1)).stored);
+  const { height } = await user.hidden.move(deposit);
+  const withOldNote = lying((pool) => Object.assign(own(pool), { cash: old.cash, note: Buffer.from(old.note).toString("hex") }));
+  const misled = connect(5, { fetch: withOldNote });
+  await misled.hidden.module.status({}, { minHeight: height });
+  t.has(await misled.hidden.account(1), { cash: "1" }, "the lie is consistent");
+  await misled.hidden.move(deposit);
+  t.has(await user.hidden.account(1), { cash: "3" });
+  const randomized = { id: user.account, sign: () => crypto.getRandomValues(new Uint8Array(64)) };
+  await t.rejects(connect(5, { account: randomized }).hidden.account(1), { reason: "badInput", message: /one signature/ });
+}
+
+async function checkDeal(t, world) {
+  const { traffic, funded, folder, connect, run } = world;
+  await openPerpetual(traffic, funded.slice(10, 14), () => world.price);
+  await traffic.venue.hidden.open({ market: PERPETUAL, lot: "0.01" });
+  const [buyer, seller, taker] = [2, 3, 4].map((index) => connect(index));
+  await Promise.all(
+    [buyer, seller, taker].map(({ hidden }) => hidden.move({ pool: PERPETUAL, direction: "in", amount: "20000", ...FAST })),
+  );
+  const tooLarge = { pool: PERPETUAL, to: seller.account, side: "buy", size: "101", price: "2000", rate: "10%", ...FAST };
+  await t.rejects(buyer.hidden.offer(tooLarge), { type: "notSent", message: /lacks 200(\.\d+)? USD|lacks 199\.9/ });
+  const file = join(folder, "offer.json");
+  const offered = await run(`deal ${PERPETUAL} buy 31.37 2001.7 --rate 10% --valid 5m --to ${seller.account} --out ${file} --from 2`);
+  t.match(offered.stdout, /The counterparty runs: sealstone hidden deal 2 sell 31\.37 2001\.7/);
+  t.equal(statSync(file).mode & 0o077, 0);
+  const offer = JSON.parse(readFileSync(file, "utf8"));
+  const accept = (changes) => seller.hidden.deal({ pool: 2, side: "sell", size: "31.37", price: "2001.7", offer, ...FAST, ...changes });
+  for (const changes of [{ side: "buy" }, { size: "31.36" }, { price: "2002" }])
+    await t.rejects(accept(changes), { type: "notSent", message: /you would sell 31\.37 GOLD at 2001\.7/ });
+  await t.rejects(accept({ offer: { ...offer, value: offer.value + 1 } }), { type: "notSent", reason: "badSignature" });
+  await t.rejects(accept({ offer: { ...offer, seed: 5 } }), { type: "notSent", message: /no offer \(seed/ });
+  world.receipts.push(await accept({ rate: "10%" }));
+  await buyer.hidden.module.status({}, { minHeight: world.receipts.at(-1).height });
+  await t.rejects(accept({}), { type: "notSent", reason: "staleVersion" });
+  const [long, short] = await Promise.all([buyer, seller].map(({ hidden }) => hidden.account(2)));
+  t.has(long, { size: "31.37", band: { low: "1800.0", high: "2200.0" } });
+  t.same([short.size, wholeOf(long.equity), wholeOf(short.equity)], ["-31.37", 19_947, 20_053]);
+  for (const user of [buyer, seller]) await noteSecrets(world, user, 2);
+  const [size, cash] = openingsOf([0, 0], fromHex(offer.seed));
+  world.hiddenNumbers.push(BigInt(offer.lots) * BigInt(offer.value), size.blinding, cash.blinding, BigInt(`0x${offer.seed}`));
+}
+
+async function checkFall(t, world) {
+  const { traffic, connect, run } = world;
+  const [buyer, seller, taker] = [2, 3, 4].map((index) => connect(index));
+  await t.rejects(taker.hidden.take({ pool: 2 }), { type: "notSent", reason: "notOpened" });
+  const [events, ending] = [[], new AbortController()];
+  const keeping = [seller, taker].map((user) =>
+    user.hidden.keep({ pool: 2, take: user === taker, signal: ending.signal, onEvent: (event) => events.push(event) }),
+  );
+  t.teardown(() => ending.abort());
+  for (const [price, type] of [
+    [1_930, "renewed"],
+    [1_870, "taken"],
+  ]) {
+    world.price = price;
+    await traffic.until(type, async () => events.find((event) => event.type === type));
+  }
+  ending.abort();
+  await Promise.all(keeping);
+  const { positions } = events.find(({ type }) => type === "taken");
+  t.same(positions, [{ owner: buyer.account, size: "31.37", price: "1837.3" }], "1.75 % below the mark");
+  const closed = await buyer.hidden.account(2);
+  t.has(closed, { size: "0.00", band: undefined, change: { type: "closed" } });
+  t.equal(wholeOf(closed.cash), 14_842);
+  t.equal(await audit(traffic, 2, [buyer, seller, taker]), undefined);
+  t.match(await audit(traffic, 2, [buyer, seller]), /the accounts have -3137 of size/, "HO24: the audit can fail");
+  t.match((await run("show 2 --from 3")).stdout, /Your position is -31\.37 GOLD, and your equity 24131\.\d+ USD/);
+  await traffic.venue.hidden.retire({ pool: 2 });
+  t.equal(wholeOf((await seller.hidden.move({ pool: 2, direction: "out", amount: "all", ...FAST })).amount), 24_131);
+  await seller.hidden.close({ pool: 2, ...FAST });
+  t.equal(await seller.hidden.account(2), undefined);
+}
+
+async function checkLeaks(t, { net, receipts, hiddenNumbers }) {
+  const { path } = testnetDirectoryOf(net.name);
+  const isLog = (file) => file.endsWith(".log");
+  const places = {
+    stores: readFiles(path, (file) => !isLog(file)),
+    answers: (await Promise.all(net.urls.map((url) => readAnswers(url, receipts)))).flat(),
+    logs: readFiles(path, isLog),
+  };
+  t.same([occursIn(places.stores, PUBLIC_GRAINS), occursIn(places.answers, PUBLIC_GRAINS)], [true, true], "a public deposit is found");
+  t.ok(places.logs.filter((log) => log.length > 0).length >= 4);
+  t.equal(hiddenNumbers.length, 13);
+  for (const [name, texts] of Object.entries(places))
+    t.same(
+      hiddenNumbers.filter((number) => occursIn(texts, number)),
+      [],
+      name,
+    );
+}
+
+async function checkPage(t, { net }) {
+  await using browser = await openBrowser(executable ?? "");
+  browser.setDefaultTimeout(WAIT_MS_MAX);
+  const errors = watchErrors(browser);
+  const page = await browser.newPage();
+  await page.setViewportSize(DESK);
+  await page.goto(await net.openDashboard());
+  await page.getByRole("link", { name: "Hidden" }).click();
+  await page.getByRole("button", { name: "Use a test account" }).click();
+  await page.getByLabel("Public amount (USD)").fill("50");
+  await page.getByRole("button", { name: "Move in" }).first().click();
+  await page.getByText("Moved 50 USD in.").waitFor();
+  await page.getByLabel("Public amount (USD)").fill("8");
+  await page.getByRole("button", { name: "Move out" }).first().click();
+  await page.getByRole("region", { name: "Your hidden account" }).getByText("42.00").waitFor();
+  await checkLayout(t, page);
+  t.same(errors, []);
+}
+
+t.test("hidden pools on four validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
+  const world = await openWorld(t);
+  t.jobs = 3;
+  await Promise.all([
+    t.test("HO21, HO23: an order fills, a seed restores the account, and what it does not cover is not sent", (t) =>
+      checkAuction(t, world),
+    ),
+    t.test("PM10: an offer is accepted once, and only on the stated terms", (t) => checkDeal(t, world)),
+  ]);
+  await t.test("HO25: no hidden amount is in a store, a log or an answer", (t) => checkLeaks(t, world));
+  await Promise.all([
+    t.test("HO22: a node cannot choose the key, or what a deposit's note holds", (t) => checkLies(t, world)),
+    t.test("PM11, PM12: when the price falls, a keeper renews and a taker takes over the offline owner", (t) => checkFall(t, world)),
+    t.test("a browser decrypts its account and proves a withdrawal", { skip: hasNoBrowser }, (t) => checkPage(t, world)),
+  ]);
+});
