@@ -210,5 +210,6 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./hidden/sim/testnet/index.ts"),
     commands: () => import("./hidden/commands/index.ts"),
     node: () => import("./hidden/node/index.ts"),
+    sim: () => import("./hidden/sim/index.ts"),
   },
 ];

@@ -19,6 +19,7 @@ import { type Fact, isOfBuilders, type Observer, type Phase } from "./trace/fact
 import { createTraceHash } from "./trace/hash.ts";
 import { createStream } from "./trace/streams.ts";
 import { createAuditor } from "./workload/auditor.ts";
+import { followsKeygen } from "./workload/auditor_options.ts";
 import { changeOf } from "./workload/key_change.ts";
 import { createSealedTruths } from "./workload/sealed_truths.ts";
 import { createSearchers, type Searchers } from "./workload/searchers.ts";
@@ -103,7 +104,7 @@ export class ClusterRun {
       nodes: simulatedNodesOf(world, () => this.#cluster),
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
-    const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);
+    const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
       ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }),

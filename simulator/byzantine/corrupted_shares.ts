@@ -1,17 +1,29 @@
 /** Sends invalid decryption shares (from other positions, with changed bytes, or different for each validator) and invalid proofs.
- *  Combining fails, a dispute identifies the bad share, and the others decrypt without it. */
+ *  Combining fails, a dispute identifies the bad share, and the others decrypt without it. It falsifies its shares and
+ *  amounts of hidden sums too (HO4). */
 
+import { toHex } from "../../types/bytes.ts";
+import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import type { PositionedShare, ProofBatch } from "../../types/sealing/opening_message.ts";
+import { buildTransaction, signedTransactionCodec, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { readRun } from "../modules/model_runs.ts";
 import type { Stream } from "../trace/streams.ts";
 import { unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
-import type { Strategy } from "./strategy.ts";
+import type { ByzantineContext, Strategy } from "./strategy.ts";
+
+const FALSE_BYTE = 14;
 
 export function createCorruptedShares(): Strategy {
   const seen = createSample<Uint8Array>({ earlyMax: 8, lateMax: 32 });
   return {
     onSend(message, { to }, context) {
       const { view } = context.status;
+      if (message.type === "transactions" && message.transactions.some((bytes) => freeOf(bytes, context)) && context.acts(view)) {
+        context.note(view, `sends ${to} false shares of hidden sums`);
+        return unchanged({ ...message, transactions: message.transactions.map((bytes) => falsified(bytes, context)) });
+      }
       if (message.type !== "shares" && message.type !== "proofs") return unchanged(message);
       if (!context.acts(view)) return unchanged(message);
       const { stream } = context;
@@ -35,6 +47,22 @@ export function createCorruptedShares(): Strategy {
       return [message];
     },
   };
+}
+
+/** MK41: the payload of one of its own free transactions. */
+function freeOf(bytes: Uint8Array, { sealing }: ByzantineContext): TransactionPayload | undefined {
+  const decoded = signedTransactionCodec.decode(bytes);
+  const payload = decoded.ok && decoded.value.payload.nonce >= FREE_NONCE_MIN ? decoded.value.payload : undefined;
+  return sealing !== undefined && payload?.sender === toHex(sealing.account) ? payload : undefined;
+}
+
+/** Changes a byte behind the numbers with which the operation begins, and signs again. */
+function falsified(bytes: Uint8Array, context: ByzantineContext): Uint8Array {
+  const payload = freeOf(bytes, context);
+  const run = payload && readRun(payload.operations);
+  if (payload === undefined || run === undefined || context.sealing === undefined) return bytes;
+  const operations = encodeLongOperation({ ...run, payload: run.payload.with(FALSE_BYTE, (run.payload[FALSE_BYTE] as number) ^ 1) });
+  return buildTransaction({ payload: { ...payload, operations }, sign: context.sealing.sign });
 }
 
 function corrupted(share: Uint8Array, other: Uint8Array | undefined, stream: Stream): Uint8Array {

@@ -25,7 +25,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Validator, ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
-import { type DeclaredHooks, statesOf } from "../modules/declared.ts";
+import { type DeclaredHooks, statesOf, usesSealingKey } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
@@ -107,7 +107,8 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
   const blsSecretKeys = keySeedsOf(scenario, "bls").map((seed) => bls.deriveSecretKey(seed));
   const ed25519SecretKeys = validatorKeysOf(scenario);
   const builderSecretKeys = builderKeysOf(scenario);
-  const suite = tier === "fast" ? createFastSealing() : REAL_SEALING;
+  const isSealingFast = tier === "fast" && !usesSealingKey(scenario, modules);
+  const suite = isSealingFast ? createFastSealing() : REAL_SEALING;
   const sealingSecretKeys = keySeedsOf(scenario, "sealing").map((seed) => suite.deriveSecretKey(seed));
   const nodes: Validator[] = scenario.weights.map((weight, index) => ({
     blsPublicKey: bls.publicKeyOf(blsSecretKeys[index] as Uint8Array),
@@ -163,7 +164,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
       expect: scenario.expect,
     },
     suite,
-    liar: tier === "fast" ? createLyingSealer(fastGroup) : createLyingSealer(nobleGroup),
+    liar: isSealingFast ? createLyingSealer(fastGroup) : createLyingSealer(nobleGroup),
     sealingSecretKeys,
     sealing: scenario.sealing === undefined ? undefined : sealingConfigOf(scenario.sealing),
     createKeygen: (self, cheat) =>

@@ -66,6 +66,11 @@ export function readsValidators({ modules: plan }: Scenario, modules: readonly D
   return choicesOf(plan).some((choice) => findChosen(modules, choice)?.readsValidators === true);
 }
 
+/** MK42: whether the scenario names a module that computes with the sealing key, which must then be a real one. */
+export function usesSealingKey({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
+  return choicesOf(plan).some((choice) => findChosen(modules, choice)?.state.usesSealingKey === true);
+}
+
 /** MK25, MK27, MK38: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */
 export function hasPrivileged({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
   const states = choicesOf(plan).map((choice) => findChosen(modules, choice)?.state);

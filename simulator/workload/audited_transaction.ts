@@ -1,10 +1,12 @@
 /** Converts a submitted transaction into what the model validates and executes, and classifies transactions that no client submitted. */
 
 import { type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
+import { toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { keygenSigningBytes, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
-import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import { signedTransactionCodec, signingMessageOf, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { Submitted } from "./answers.ts";
 import type { ReadEnvelope } from "./envelope_bytes.ts";
@@ -28,8 +30,12 @@ export function isWrongRefusal({ code, canRetry }: Refusal, verdict: string): bo
   return TRANSACTION_CODE_NAMES.has(code) && code !== verdict && !isPromised;
 }
 
+/** True for what validators send by themselves, and no client submits. */
+export const isProtocolMessage = (cluster: CheckedCluster, bytes: Uint8Array, { hasChangingSets }: { hasChangingSets: boolean }): boolean =>
+  (hasChangingSets ? isOfChangingSets(bytes) : isKeygenMessage(cluster, bytes)) || isFreeOfValidator(cluster, bytes);
+
 /** The checkers validate the DKG. Here a DKG message only needs a validator's signature, so that nobody else can fill blocks with them. */
-export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: CheckedCluster, bytes: Uint8Array): boolean {
+function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: CheckedCluster, bytes: Uint8Array): boolean {
   if (bytes[0] !== TRANSACTION_KINDS.keygen) return false;
   const decoded = signedKeygenMessageCodec.decode(bytes);
   if (!decoded.ok) return false;
@@ -38,8 +44,17 @@ export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: Ch
   return publicKey !== undefined && verifyEd25519(publicKey, keygenSigningBytes(domain, message), signature);
 }
 
+/** MK41: true for an open transaction that a validator has signed with a free nonce. Whether it is free is the ledger's to say. */
+function isFreeOfValidator({ ed25519PublicKeys, verifyEd25519 }: CheckedCluster, bytes: Uint8Array): boolean {
+  const decoded = signedTransactionCodec.decode(bytes);
+  if (!decoded.ok || decoded.value.payload.nonce < FREE_NONCE_MIN) return false;
+  const { payload, signature } = decoded.value;
+  const publicKey = ed25519PublicKeys.find((key) => toHex(key) === payload.sender);
+  return publicKey !== undefined && verifyEd25519(publicKey, signingMessageOf(payload), signature);
+}
+
 /** True for the fee-less messages of a chain with changing validator sets: readiness proofs (E2), reports (E21) and key handovers (E17). */
-export function isOfChangingSets([kind]: Uint8Array): boolean {
+function isOfChangingSets([kind]: Uint8Array): boolean {
   const { readinessProof, report, keygen, handover } = TRANSACTION_KINDS;
   return [readinessProof, report, keygen, handover].some((free) => free === kind);
 }

@@ -31,7 +31,7 @@ import {
   predictedReceipts,
   type Report,
 } from "./audited_height.ts";
-import { checkedOf, findFinalError, isKeygenMessage, isOfChangingSets, isWrongRefusal, sealedOf } from "./audited_transaction.ts";
+import { checkedOf, findFinalError, isProtocolMessage, isWrongRefusal, sealedOf } from "./audited_transaction.ts";
 import { AUDITED, type Audited, type AuditorOptions, INTERESTS } from "./auditor_options.ts";
 import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
@@ -256,7 +256,7 @@ class Audit {
     const { header, blockHash } = block;
     const transactions: AuditedBlock["transactions"][number][] = [];
     for (const { hash, bytes } of block.transactions) {
-      if (!this.#answers.submitted.has(hash) && (this.#hasChangingSets ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
+      if (!this.#answers.submitted.has(hash) && isProtocolMessage(this.#cluster, bytes, { hasChangingSets: this.#hasChangingSets })) {
         transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }

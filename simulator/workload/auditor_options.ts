@@ -4,6 +4,7 @@ import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster, Invariant } from "../checks/checker.ts";
+import { usesSealingKey } from "../modules/declared.ts";
 import type { Tally } from "../modules/tally.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { ModelHooks } from "./module_model.ts";
@@ -52,3 +53,7 @@ export const AUDITED = [
   "everyTransactionAnswered",
 ] as const satisfies readonly Invariant[];
 export type Audited = (typeof AUDITED)[number];
+
+/** Whether the state root depends on the key generation, so that the auditor needs `keygen`. */
+export const followsKeygen = (scenario: Scenario, modules: AuditorOptions["modules"]): boolean =>
+  scenario.sealing !== undefined && (scenario.members !== undefined || usesSealingKey(scenario, modules));

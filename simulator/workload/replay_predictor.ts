@@ -2,7 +2,7 @@
  *  ledger executes each block once and never restarts. The modules' followers check it with their invariants and models. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import { applyToEpochs } from "../../engine/replica/blocks/apply_block.ts";
+import { applyToEpochs, keySharingOf } from "../../engine/replica/blocks/apply_block.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
@@ -19,6 +19,7 @@ import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/seal
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { statesOf } from "../modules/declared.ts";
 import { readRun, splitRuns } from "../modules/model_runs.ts";
 import { switchesOf } from "./genesis.ts";
@@ -32,6 +33,7 @@ export class ReplayPredictor implements Predictor {
   readonly #run: AuditedRun;
   readonly #ledger: Ledger;
   readonly #epochs: EpochMachine | undefined;
+  readonly #firstSet: ValidatorSet;
   readonly #followers: readonly Follower[];
 
   constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {
@@ -48,6 +50,7 @@ export class ReplayPredictor implements Predictor {
     this.#run = run;
     this.#ledger = openLedger();
     const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
+    this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
     const used = modules.filter(({ state }) => state !== undefined && states.includes(state));
@@ -106,7 +109,8 @@ export class ReplayPredictor implements Predictor {
     );
     const transactions = inLedger.map(({ bytes, hash }) => this.#parse(bytes, hash));
     const opened = inLedger.flatMap(({ sealed }) => (sealed === undefined ? [] : [openingOf(sealed)]));
-    return { height, timeMs, rules, transactions, opened, built, bundle: groups, epoch };
+    const sharing = keySharingOf({ keygen: this.#run.keygen, epochs: this.#epochs, validators: this.#firstSet });
+    return { height, timeMs, rules, transactions, opened, built, bundle: groups, epoch, ...sharing };
   }
 
   #parse(bytes: Uint8Array, hash: TransactionHash): ParsedTransaction {

@@ -14,6 +14,7 @@ import { describeFact } from "../../simulator/report/describe_fact.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createAuditor } from "../../simulator/workload/auditor.ts";
+import { followsKeygen } from "../../simulator/workload/auditor_options.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Finding } from "../control/conclusion.ts";
@@ -79,7 +80,7 @@ export async function createAudit(options: {
 }): Promise<Audit> {
   const { genesis, scenario, modules, truths, tally } = options;
   const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
-  const keygen = scenario.members && scenario.sealing && (await observerKeygenOf(genesis, cluster));
+  const keygen = followsKeygen(scenario, modules) ? await observerKeygenOf(genesis, cluster) : undefined;
   const auditor = createAuditor({
     cluster,
     scenario,

@@ -137,13 +137,14 @@ export const hidden = defineModule({
     },
     /** `request` is 0 unless the account has lapsed. `lots` and `isShort` are its opened size. */
     bands: { key: id, value: { ...band, isShort: t.bool, lots: t.u32, request: t.u64 }, depth: 12, ordered: true },
-    /** The running auction of a pool, with the sums of its orders' C and U. */
+    /** The running auction of a pool. */
     auctions: {
       key: { pool: t.u32 },
-      value: { ...auctionFields, request: t.u64, commitments: points, points },
+      value: { ...auctionFields, request: t.u64 },
       depth: 9,
     },
-    orders: { key: id, value: { commitments: points }, depth: 13, ordered: true },
+    /** The C and the U of each level. */
+    orders: { key: id, value: { commitments: points, points }, depth: 13, ordered: true },
     /** `sums` are the opened lots of each level, and empty for a void auction. */
     results: {
       key: { pool: t.u32, number: t.u64 },

@@ -123,7 +123,11 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
 }
 
 /** MK40: after a closing block the holders are the next set. */
-function keySharingOf({ keygen, epochs, validators }: ExecutionParts): Pick<ExecutableBlock, "keySharing"> {
+export function keySharingOf({
+  keygen,
+  epochs,
+  validators,
+}: Pick<ExecutionParts, "keygen" | "epochs" | "validators">): Pick<ExecutableBlock, "keySharing"> {
   const key = keygen?.live?.key;
   if (key === undefined) return {};
   const holders = (epochs?.validators.set ?? validators).validators.map(({ ed25519PublicKey }) => ed25519PublicKey);

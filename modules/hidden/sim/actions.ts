@@ -26,7 +26,7 @@ export type Action = { [K in Name]: readonly [name: K, input: HiddenInput<K>] }[
 
 /** The first is rich and takes positions over. */
 export const OWNERS = 6;
-const CHEAT_CHANCE = 0.15;
+const CHEAT_CHANCE = 0.12;
 const NO_CHANGE: Factors = { size: 0n, cash: 0n };
 
 export function slotsOfAction([name, input]: Action): readonly Operation[] {
@@ -112,7 +112,9 @@ export class Crowd {
       const price = takeoverPriceOf(lots, its, pool) + (stream.chance(0.5) ? Math.sign(lots) * Math.floor(pool.lotValue / 200) : 0);
       return [{ owner: id, lots, price }];
     });
-    if (positions.length > 0 && covers(owner, changeOf(positions), 20)) return ["take", owner.take(positions, 20)];
+    // Nobody buys at an edge that the mark has left far behind.
+    const isWorth = Math.abs(pool.value - pool.lotValue) < pool.lotValue / 8;
+    if (positions.length > 0 && isWorth && covers(owner, changeOf(positions), 20)) return ["take", owner.take(positions, 20)];
     const grains = stream.between(1, pool.lotValue);
     if (stream.chance(0.15) && covers(owner, { size: 0n, cash: -BigInt(grains) }, 10)) return ["withdraw", owner.withdraw("cash", grains)];
     const first = this.#ownerAt((index + stream.between(1, OWNERS - 1)) % OWNERS, pool);
@@ -128,6 +130,11 @@ export class Crowd {
     const rich = this.#ownerAt(0, pool);
     const sign = this.#stream.pick([1, -1]);
     const lots = [1, 8, 32, 64, 128, 256].map((each) => sign * each).find((each) => !covers(owner, bought(pool, -each), 10));
+    const opened = pool.members.find((member) => member.lots !== null);
+    if (index === 0 && opened?.band && opened.lots !== null) {
+      const price = takeoverPriceOf(opened.lots, opened.band, pool) - Math.sign(opened.lots) * Math.floor(pool.lotValue / 100);
+      return ["take", owner.take([{ owner: opened.owner, lots: opened.lots, price }], 20)];
+    }
     if (index === 0 || lots === undefined) return undefined;
     const cheats = [
       (): Action => ["deal", owner.deal(rich, { lots, rate: 10 })],

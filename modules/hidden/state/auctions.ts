@@ -1,6 +1,6 @@
 /** The repeated call auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
 
-import { addPoints, type CiphertextParts, combinePoints, isPoint, splitCiphertext } from "../../../crypto/hidden/commitments.ts";
+import { type CiphertextParts, combinePoints, splitCiphertext } from "../../../crypto/hidden/commitments.ts";
 import type { OrderStatement } from "../../../crypto/hidden/statements.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
@@ -36,8 +36,6 @@ import { commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
 type Ending = Omit<Parameters<HiddenContext["emit"]["auctionEnded"]>[0], "pool" | "auction" | "orders" | "closedAtMs" | "settledAtMs">;
 
-const NO_SUMS = new Uint8Array(AUCTION_LEVELS * POINT_BYTES);
-
 export function order(
   context: HiddenContext,
   { pool: number, version, note, ciphertexts, proof, ...input }: HiddenInput<"order">,
@@ -62,13 +60,9 @@ export function order(
   const verdict = verify(context, { statement, proof });
   if (verdict !== "ok") return verdict;
   const levels = Array.from({ length: AUCTION_LEVELS }, (_, level) => splitCiphertext(ciphertexts, level));
-  // MK44: a dry run takes a proof for true, also one whose points are none.
-  if (!levels.every(({ commitment, point }) => isPoint(commitment) && isPoint(point))) return "badProof";
-  const added = (sums: Uint8Array, part: keyof CiphertextParts): Uint8Array =>
-    concatBytes(partsOf(sums, POINT_BYTES).map((sum, level) => addPoints(sum, (levels[level] as CiphertextParts)[part])));
-  const sums = { commitments: added(auction.commitments, "commitment"), points: added(auction.points, "point") };
-  tables.auctions.put({ pool: number }, { ...auction, ...sums, orders: auction.orders + 1 });
-  tables.orders.put(key, { commitments: concatBytes(levels.map(({ commitment }) => commitment)) });
+  const column = (part: keyof CiphertextParts): Uint8Array => concatBytes(levels.map((level) => level[part]));
+  tables.auctions.put({ pool: number }, { ...auction, orders: auction.orders + 1 });
+  tables.orders.put(key, { commitments: column("commitment"), points: column("point") });
   changeOwn(context, member, { note, status: "locked" });
   context.emit.ordered({ ...key, auction: auction.number });
   return "ok";
@@ -84,11 +78,21 @@ export function advanceAuction(context: HiddenContext, pool: number): void {
   } else if (auction !== undefined && block.timeMs >= auction.closesAtMs) {
     if (auction.orders < AUCTION_ORDERS_MIN) voidAuction(context, pool, "tooFewOrders");
     else {
-      const request = requestOpening(context, { pool, owner: NOBODY }, auction);
+      const request = requestOpening(context, { pool, owner: NOBODY }, sumsOf(context, pool));
       tables.auctions.put({ pool }, { ...auction, isClosed: true, request });
     }
   }
   if (!tables.auctions.has({ pool })) beginAuction(context, pool);
+}
+
+function sumsOf({ tables }: HiddenContext, pool: number): { readonly commitments: Uint8Array; readonly points: Uint8Array } {
+  const orders = entriesIn(tables.orders, pool);
+  const added = (part: "commitments" | "points"): Uint8Array => {
+    const rows = orders.map(({ value }) => partsOf(value[part], POINT_BYTES));
+    const sumAt = (level: number): Uint8Array => combinePoints(rows.map((row) => ({ point: row[level] as Uint8Array, factor: 1n })));
+    return concatBytes(Array.from({ length: AUCTION_LEVELS }, (_, level) => sumAt(level)));
+  };
+  return { commitments: added("commitments"), points: added("points") };
 }
 
 /** The mid of an open spot market; undefined unless it has a bid and an ask. */
@@ -161,6 +165,6 @@ function beginAuction(context: HiddenContext, number: number): void {
   const mid = midOf(context, pool.market);
   if (mid === undefined || !isLotInRange(mid * pool.tickValue)) return;
   tables.pools.put({ pool: number }, { ...pool, auctions: pool.auctions + 1 });
-  const empty = { orders: 0, isClosed: false, request: 0, commitments: NO_SUMS, points: NO_SUMS };
+  const empty = { orders: 0, isClosed: false, request: 0 };
   tables.auctions.put({ pool: number }, { number: pool.auctions + 1, mid, closesAtMs: block.timeMs + pool.collectMs, ...empty });
 }

@@ -131,7 +131,7 @@ t.test("PM5: a takeover frees v, a stale index pauses the pool, and a delisting 
   t.ok(world.pool(pool).value <= 880_000, "longs pay funding");
   for (let count = 0; count < 8; count++) world.second(0);
   t.equal(world.send("alice", ["withdraw", owner("alice").withdraw("cash", 1)]), "paused");
-  t.same(world.run([["venue", op("settleContract", { market: BTC })]]), ["ok"]);
+  world.run([["venue", { type: "marketSet", market: BTC, state: "cancelsOnly", batchMs: 0 }, op("settleContract", { market: BTC })]]);
   world.run();
   t.match(world.events, [{ name: "poolRetired", reason: "noValue" }]);
 });

@@ -1,10 +1,13 @@
-/** The hidden module against its model, on one ledger. */
+/** The hidden module against its model, on one ledger. Two arguments name another seed and its seconds. */
 
+import process from "node:process";
 import t from "tap";
 import { compareHidden } from "../sim/comparison.ts";
 
+const [seed = 1, seconds = 22] = process.argv.slice(2).map(Number);
+
 t.test("HO12, HO13: a seeded run keeps the invariants, and reaches every step of auctions and margin", async (t) => {
-  const { difference, reached } = compareHidden({ seed: 1, seconds: 22 });
+  const { difference, reached } = compareHidden({ seed, seconds });
   t.equal(difference, undefined);
   const steps = ["auctionEnded settled", "dealt", "renewed", "lapsed", "sizeOpened", "takenOver", "withdrawn", "accountClosed"];
   for (const step of [...steps, "falseMessage", "badProof", "poolRetired keyReplaced"]) t.ok(reached.has(step), step);

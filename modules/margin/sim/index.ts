@@ -19,6 +19,8 @@ export const sim: ModuleSim = {
     if (used.includes("options")) return undefined;
     // Nor can the guards or lending, whose followers check margin's invariants.
     if (used.includes("guards") || used.includes("lending")) return undefined;
+    // Hidden pools read the marks from that store.
+    if (used.includes("hidden")) return undefined;
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },

@@ -1,0 +1,23 @@
+# The validators change while hidden auctions are opened, and one sends false shares: fills equal those of a plain auction.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: auction_epoch
+seed: 2335
+validators: 5
+protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
+topology: { type: uniform, delayMs: 35ms..45ms }
+markets: { perSecond: 0 }
+sealing: { perSecond: 1 }
+members:
+  seats: 4
+  changes:
+    - { type: rotate, validator: 1, to: 4, at: 6s }
+byzantine:
+  - { validator: 3, strategy: corruptedShares }
+modules:
+  perSecond: 0
+  genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: hidden }]
+  prices: [100]
+workload: { clients: 1, perSecond: 1 }
+phases: { faultsMs: 16s, settleMsMax: 1m }
+expect: pass

@@ -1,0 +1,48 @@
+/** The hidden module's part of the simulator: owners with tokens in place of proofs, the model, scenarios and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
+import { hidden } from "../api.ts";
+import { compareHidden } from "./comparison.ts";
+import { HiddenFollower } from "./follower.ts";
+import { MUTANTS } from "./mutants.ts";
+import { stateWithTokens } from "./tokens.ts";
+import { HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
+
+const SECONDS_PER_CASE = 30;
+
+export const sim: ModuleSim = {
+  parameters: PARAMETERS,
+  verifyProof: stateWithTokens.verifyProof,
+  genesis: hiddenGenesis,
+  startTraffic: (context) => (namesModule(context.scenario, hidden.name) ? new HiddenTraffic(context) : undefined),
+  createFollower: ({ ledger }) => new HiddenFollower(ledger),
+  extendSeed: withSealing,
+  directory: import.meta.dirname,
+  mutants: MUTANTS,
+  mutationCase,
+};
+
+/** Pools need a sealing key, which a chain with equal weights can have. */
+function withSealing(scenario: Scenario): Scenario {
+  const { sealing, weights, protocol } = scenario;
+  if (sealing !== undefined || protocol.prunes === true || weights.some((weight) => weight !== weights[0])) return scenario;
+  const timing = { keygenWindowMs: 1_000, fewSealed: 2, openMs: 2 * protocol.resendMs, listIntervalMs: 5 };
+  return {
+    ...scenario,
+    sealing: { ...timing, poolTransactionsMax: 1_024, perSecond: 0, mix: { valid: 1, failing: 0, refused: 0, copied: 0 } },
+  };
+}
+
+function mutationCase(index: number): MutationCase {
+  const seed = index + 1;
+  return {
+    name: { index, name: `hidden seed ${seed}`, replay: ["modules/hidden/test/model.test.ts", String(seed), String(SECONDS_PER_CASE)] },
+    run() {
+      const { difference } = compareHidden({ seed, seconds: SECONDS_PER_CASE });
+      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
+    },
+  };
+}

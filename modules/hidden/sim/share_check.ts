@@ -1,0 +1,67 @@
+/** HO13: watches the shares that honest simulated validators send. */
+
+import { verifyShares } from "../../../crypto/hidden/shares.ts";
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { SimulatedNodes } from "../../../simulator/workload/module_traffic.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import type { HiddenInput, RequestRecord } from "../../../types/hidden/hidden.ts";
+import { POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { readOperation } from "./follower.ts";
+import { tablesOf } from "./views.ts";
+
+export class ShareCheck {
+  violation: string | undefined;
+  readonly #nodes: SimulatedNodes;
+  readonly #byzantine: ReadonlySet<number>;
+  /** By node, the last height whose CC it has on its disk. */
+  readonly #storedHeights = new Map<number, number>();
+  /** The model has checked that these are sums of HO6 and PM3. */
+  readonly #requests = new Map<number, RequestRecord>();
+  /** By sharing and validator. */
+  readonly #shareKeys = new Map<string, string>();
+  readonly #seen = new WeakSet<Uint8Array>();
+
+  constructor({ byzantine }: Scenario, nodes: SimulatedNodes) {
+    this.#nodes = nodes;
+    this.#byzantine = new Set(byzantine.map(({ validator }) => validator));
+  }
+
+  observe(fact: Fact): void {
+    if (fact.type === "started") this.#storedHeights.set(fact.validator, fact.finalHeight);
+    if (fact.type === "saved") for (const { height } of fact.durable.finality) this.#storedHeights.set(fact.validator, height);
+    if (fact.type === "started" || fact.type === "saved" || fact.type === "ordered") this.#read(fact.validator);
+    if (fact.type !== "sent" || fact.message.type !== "transactions" || this.#byzantine.has(fact.from)) return;
+    for (const bytes of fact.message.transactions) {
+      if (!this.#seen.has(bytes)) this.violation ??= this.#findError(fact.from, bytes);
+      this.#seen.add(bytes);
+    }
+  }
+
+  #read(node: number): void {
+    const ledger = this.#nodes.applicationOf(node) as Ledger | undefined;
+    const tables = ledger && tablesOf(ledger);
+    if (tables === undefined || tables.requests.count === 0) return;
+    for (const { key, value } of tables.requests.list({ limit: 1_000 }).entries) this.#requests.set(key.request, value);
+    const sharing = tables.keys.get({ id: 0 })?.sharing;
+    for (const { key, value } of tables.holders.list({ limit: 1_000 }).entries)
+      this.#shareKeys.set(`${sharing} ${key.validator}`, value.shareKey);
+  }
+
+  #findError(node: number, bytes: Uint8Array): string | undefined {
+    const operation = readOperation(bytes);
+    if (operation?.name !== "share" || operation.sender !== (this.#nodes.keys[node]?.ed25519PublicKey as AccountId)) return undefined;
+    const { request, sharing, shares, proof } = operation.input as HiddenInput<"share">;
+    this.#read(node);
+    const [record, shareKey] = [this.#requests.get(request), this.#shareKeys.get(`${sharing} ${operation.sender}`)];
+    if (record === undefined || shareKey === undefined)
+      return `HO4: validator ${node} has sent shares for request ${request}, which no block made`;
+    if (record.height > (this.#storedHeights.get(node) ?? 0))
+      return `MK42: validator ${node} has sent shares before height ${record.height} was final on its disk`;
+    const points = partsOf(record.points, POINT_BYTES).filter((point) => point.some((byte) => byte !== 0));
+    const isTrue = verifyShares({ shareKey: fromHex(shareKey), points, shares: partsOf(shares, POINT_BYTES), proof });
+    return isTrue ? undefined : `HO4: validator ${node} has sent shares of other points than those of request ${request}`;
+  }
+}

@@ -1,0 +1,159 @@
+/** Owners of hidden accounts on a simulated chain, with tokens, and on real processes, with real proofs. The spot market is lending's, and
+ *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's traffic. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import type { Fact } from "../../../simulator/trace/facts.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import { compose } from "../../../simulator/workload/traffic.ts";
+import { formatPoolList } from "../../../types/hidden/pool_list.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
+import { queryRouteOf } from "../../../types/rpc/module_routes.ts";
+import { urlOf } from "../../../types/rpc/route.ts";
+import { t } from "../../../types/schema/index.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { FIRST_MARK, UNIT } from "../../margin/sim/traffic.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
+import { hidden } from "../api.ts";
+import { Crowd, OWNERS, slotsOfAction } from "./actions.ts";
+import { ShareCheck } from "./share_check.ts";
+import { proveToken } from "./tokens.ts";
+import { type Output, query } from "./views.ts";
+
+const [SPOT, PERPETUAL] = [1, 2];
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 23_000;
+/** A real proof takes up to half a second of the one process that runs all clients. */
+const PAUSE_US = { simulated: 250_000, real: 1_200_000, maker: 1_000_000 };
+
+/** Short enough for auctions to end and pools to wind up within a run. */
+export const PARAMETERS = {
+  accountFee: 3n,
+  patienceMs: 5_000,
+  pools: formatPoolList([
+    { market: SPOT, lots: 100, feePpm: 333, collectMs: 2_000 },
+    { market: PERPETUAL, lots: 10, feePpm: 0, collectMs: 0 },
+  ]),
+};
+
+export function hiddenGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
+  if (!namesModule(keys.scenario, hidden.name)) return undefined;
+  const assets = [FEE_ASSET, SECOND_ASSET].map((asset) => ({ asset, grainDigits: 0, unit: UNIT }));
+  const markets = [{ base: FEE_ASSET, quote: SECOND_ASSET, lot: 100, tickValue: 1 }];
+  return { spenders: actorsOf(keys), sections: { listings: { assets, markets } } };
+}
+
+/** The owners, and then the maker. */
+function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "hidden keys");
+  return Array.from({ length: OWNERS + 1 }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+export class HiddenTraffic implements ModuleTraffic {
+  readonly #context: TrafficContext;
+  readonly #stream: Stream;
+  readonly #actors: readonly Actor[];
+  readonly #crowd: Crowd;
+  readonly #shares: ShareCheck | undefined;
+  /** By owner and pool: an operation is under way. */
+  readonly #busy = new Set<string>();
+  #nowUs = 0;
+
+  constructor(context: TrafficContext) {
+    const { scenario, traffic, nodes } = context;
+    const stream = createStream(scenario.seed, "hidden workload");
+    this.#context = context;
+    this.#stream = stream;
+    this.#actors = actorsOf(context);
+    const tools = { chainId: traffic.chainId, random: (length: number) => stream.bytes(length), rangeProver: nodes && proveToken };
+    this.#crowd = new Crowd(tools, stream, this.#actors);
+    this.#shares = nodes && new ShareCheck(scenario, nodes);
+    for (let index = 0; index < OWNERS; index++)
+      this.#repeat(nodes === undefined ? PAUSE_US.real : PAUSE_US.simulated, () => this.#act(index));
+    this.#repeat(PAUSE_US.maker, () => this.#quote());
+    this.#context.traffic.simulatedClient.later(1, () => this.#quote());
+  }
+
+  observe(fact: Fact): void {
+    this.#nowUs = Math.max(this.#nowUs, fact.atUs);
+    this.#shares?.observe(fact);
+  }
+
+  outstanding(): readonly string[] {
+    const ledger = this.#newestLedger();
+    const waiting = (ledger && query(ledger, "status", {})?.waiting) ?? 0;
+    const violation = this.#shares?.violation;
+    return [
+      ...(waiting === 0 ? [] : [`opening of ${waiting} hidden requests`]),
+      ...(violation === undefined ? [] : [`check of shares (${violation})`]),
+    ];
+  }
+
+  #repeat(meanUs: number, act: () => void): void {
+    const atUs = this.#nowUs + this.#stream.between(1, 2 * meanUs);
+    if (atUs >= this.#context.endsAtUs()) return;
+    this.#context.traffic.simulatedClient.later(atUs, () => {
+      this.#nowUs = Math.max(this.#nowUs, atUs);
+      this.#repeat(meanUs, act);
+      act();
+    });
+  }
+
+  #act(index: number): void {
+    this.#read("poolsFrom", { from: 1 }, ({ pools }) => {
+      for (const { pool, isLive, accounts } of pools) {
+        const name = `${index} ${pool}`;
+        if (this.#busy.has(name) || (!isLive && accounts === 0)) continue;
+        this.#read("poolOf", { pool }, (view) => {
+          const action = this.#busy.has(name) ? undefined : this.#crowd.actionOf(index, view);
+          if (action !== undefined) this.#send(index, slotsOfAction(action), name);
+        });
+      }
+    });
+  }
+
+  /** Until its first operations have run, the others fail. */
+  #quote(): void {
+    const mid = FIRST_MARK + this.#stream.between(-20, 20);
+    const sides = { bid: mid - 50, bidSize: 10, ask: mid + 50, askSize: 10 };
+    const operations = [
+      encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }),
+      ...[FEE_ASSET, SECOND_ASSET].map((asset) => encodeMarketOperation({ type: "deposit", subaccount: 0, asset, grains: 2_000 * UNIT })),
+      encodeMarketOperation({ type: "quote", subaccount: 0, market: SPOT, layer: 0, ...sides, tillMs: 0, number: 0 }),
+    ];
+    if (!this.#busy.has("maker")) this.#send(OWNERS, operations, "maker");
+  }
+
+  #send(index: number, slots: readonly Operation[], name: string): void {
+    const { traffic, scenario, endsAtUs } = this.#context;
+    if (this.#nowUs >= endsAtUs()) return;
+    // With congestion fees, the fixed fee is soon too low.
+    const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(slots.length));
+    const composed = compose(traffic, this.#actors[index] as Actor, slots, { feeMax });
+    this.#busy.add(name);
+    traffic.simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone: () => this.#busy.delete(name) }, this.#nowUs);
+  }
+
+  /** Does not call `use` while the module is not active. */
+  #read<Name extends "poolsFrom" | "poolOf">(name: Name, input: Values<Record<never, never>>, use: (output: Output<Name>) => void): void {
+    const { askValidator, traffic } = this.#context;
+    const useIfAny = (output: unknown): void => (output === undefined ? undefined : use(output as Output<Name>));
+    if (askValidator === undefined) {
+      const ledger = this.#newestLedger();
+      return useIfAny(ledger && query(ledger, name, input));
+    }
+    const declared = hidden.queries[name];
+    const path = urlOf(queryRouteOf(hidden, declared), input as never);
+    const response = t.object({ output: t.object(declared.output) });
+    void askValidator(traffic.simulatedClient.pickValidator(this.#nowUs), path).then((json) => useIfAny(response.read(json)?.output));
+  }
+
+  #newestLedger(): Ledger | undefined {
+    const { nodes } = this.#context;
+    const ledgers = (nodes?.keys ?? []).flatMap((_, node) => (nodes?.applicationOf(node) as Ledger | undefined) ?? []);
+    return ledgers.sort((left, right) => right.height - left.height)[0];
+  }
+}
