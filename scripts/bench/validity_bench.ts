@@ -22,11 +22,10 @@ async function measure<T>(name: string, run: () => T | Promise<T>): Promise<T> {
 }
 
 const example = exampleOf(shape);
-const verify = await createVerifier();
-// Compiling changes how the backend makes generators, to the same size that this shape's verifier asks for.
+const verify = await measure("verifierStartMs", createVerifier);
 const { prove } = await measure("compileMs", () => compile(requireLibrary(), SHAPES[shape]));
 const proof = await measure("proveMs", () => prove(example));
 const job = encodeJob({ shape, inputs: example.inputs, proof });
-for (const name of ["firstVerifyMs", "verifyMs"]) assert(await measure(name, () => verify(job)), "the proof holds");
+assert(await measure("verifyMs", () => verify(job)), "the proof holds");
 const memoryMb = Math.round(process.resourceUsage().maxRSS / 1_024);
 process.stdout.write(`${JSON.stringify({ ...figures, proofBytes: proof.length, memoryMb }, undefined, 2)}\n`);

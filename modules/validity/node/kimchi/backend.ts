@@ -107,7 +107,7 @@ export function encodeKey(backend: Backend, shape: Shape, { evals, srs, domain }
   return encodeProof({ points: [...circuit, ...basis].flatMap(({ unshifted }) => unshifted), scalars: [domain.group_gen] });
 }
 
-/** It hashes the generators to the curve, which takes seconds for the full shape. */
+/** It hashes the generators to the curve, which takes a second for the full shape. */
 export function verifierIndexOf(backend: Backend, shape: Shape, key: Uint8Array): VerifierIndex {
   const [size, count] = [2 ** shape.rowsLog2, KEY_COMMITMENTS + inputCountOf(shape)];
   const commitments = pointsIn(key, count).map((point) => new backend.WasmFpPolyComm([nativePointOf(point)]));

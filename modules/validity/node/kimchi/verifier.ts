@@ -22,12 +22,13 @@ export const pinnedOf = (shape: ShapeName): { readonly key: Uint8Array; readonly
 /** Throws if o1js is missing, or does not work on this machine. The verifier throws only for a failure of the backend. */
 export function createVerifier(): Promise<(job: Uint8Array) => boolean> {
   const backend = loadBackend(requireLibrary());
-  const indices: Partial<Record<ShapeName, VerifierIndex>> = {};
+  // Now, because a verdict that takes longer than execution may lag holds up new blocks.
+  const indexOf = (shape: ShapeName): VerifierIndex => verifierIndexOf(backend, SHAPES[shape], pinnedOf(shape).key);
+  const indices = { full: indexOf("full"), small: indexOf("small") };
 
   function verify({ shape, inputs, proof }: Job): boolean {
     const parts = decodeProof(SHAPES[shape], proof);
     if (parts === undefined || inputs.some((input) => input >= MODULUS)) return false;
-    indices[shape] ??= verifierIndexOf(backend, SHAPES[shape], pinnedOf(shape).key);
     return backend.caml_pasta_fp_plonk_proof_verify(indices[shape], nativeProofOf(backend, SHAPES[shape], parts, inputs));
   }
 
