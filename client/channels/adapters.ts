@@ -44,7 +44,7 @@ export async function chainOf(client: Client): Promise<ChannelChain> {
       const proven = orThrow(await raw.records.prove({ channel }, { minHeight: Math.max(minHeight, writtenHeight) }), READ);
       return { record: proven.value, height: proven.height, timeMs: proven.header.timeMs };
     },
-    disputeMs: async () => orThrow(await raw.status({}), READ).value?.disputeMs ?? 0,
+    disputeMs: async () => orThrow(await raw.clock.prove({}), READ).value?.disputeMs ?? 0,
     async send(moves, { opens = [], debits } = {}) {
       const openings = (await Promise.all([...new Set(opens)].map((asset) => ownOpening(client, { asset })))).flat();
       const operations = [...openings, ...moves.map((move) => ({ api, ...move }))];

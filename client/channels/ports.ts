@@ -52,7 +52,7 @@ export interface ChannelChain {
   readonly account: AccountId;
   /** Includes the block `minHeight` and the last transaction. */
   prove(channel: number, minHeight: number): Promise<ProvenChannel>;
-  /** A node's word, which is good only for choosing when to try a move. */
+  /** Proven, so it may be behind but never ahead: nobody sends a move for which it is too late. */
   disputeMs(): Promise<number>;
   /** Runs each move alone, in one transaction, and returns "ok" or an error's name for each. It first opens the sender's accounts in `opens`. */
   send(

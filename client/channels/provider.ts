@@ -33,7 +33,8 @@ import type { ChainView } from "./view.ts";
 
 export type ProviderEvent =
   | { readonly type: "joined" | "closed"; readonly channel: number }
-  /** `amounts` are what the client has paid with this state, or received where they are below 0. */
+  /** `amounts` are what the client has paid with this state, or received where they are below 0. A trade with an odd version is on the
+   *  chain, and is reported again after a restart. */
   | {
       readonly type: "payment" | "trade";
       readonly channel: number;
@@ -67,6 +68,10 @@ type RequestOf<Type> = Extract<ProviderRequest, { readonly type: Type }>;
 
 /** Half of the time for which a client waits for the countersignature. */
 const TOWER_MS = QUOTE_MS.countersign / 2;
+/** CH8: requests in one channel's queue. */
+const WAITING_MAX = 4;
+/** CH4: how old a proof may be once a quote has expired unaccepted. */
+const LAPSED_PROOF_MS_MAX = 1_000;
 
 export async function createProvider(options: ProviderOptions): Promise<ChannelService> {
   const { store, chain } = options;
@@ -89,6 +94,11 @@ class Provider implements ChannelService {
   readonly #unjoinable = new WeakSet<ChainView>();
   /** The version that all towers have. */
   readonly #watched = new WeakMap<ChainView, number>();
+  /** The expiry of the first quote after the newest firm state. */
+  readonly #firstExpiryMs = new WeakMap<ChainView, number>();
+  /** The trade that the client has sent to the chain is reported. */
+  readonly #reported = new WeakSet<ChainView>();
+  readonly #waiting = new WeakMap<ChainView, number>();
 
   constructor(options: ProviderOptions, seed: Uint8Array) {
     this.#options = options;
@@ -108,17 +118,35 @@ class Provider implements ChannelService {
   }
 
   tick(): Promise<void> {
-    return this.channels.tick(async ({ view }) => {
+    return this.channels.tick(async ({ view, enqueue }) => {
       const { chain, onEvent } = this.#options;
       const own = async () => (await this.#records.read(view.channel)).value ?? { firm: null };
       const before = await own();
       if (before.firm !== null) await this.#notifyTowers(view, before.firm);
       const isDone = (await advance(this.#options, view, own)) === "done";
+      if ((view.record?.version ?? 0) % 2 === 1) await enqueue(async () => this.#reportQuote(view, (await own()).firm));
       if (isDone) onEvent?.({ type: "closed", channel: view.channel });
       // A client that never sends the final state would keep the provider's money locked.
       else if (before.firm?.isFinal && view.record?.phase === "open") await chain.send(closingMovesOf(view.channel, before.firm));
       return isDone;
     });
+  }
+
+  /** CH4: a quote that wins on the chain is a trade that the provider has not countersigned. */
+  #reportQuote(view: ChainView, last: FirmState | null): void {
+    const { record, channel } = view;
+    if (record === undefined || record.version <= (last?.version ?? 0) || this.#reported.has(view)) return;
+    this.#reported.add(view);
+    const amounts = amountsAfter(last, record.net);
+    this.#options.onEvent?.({ type: "trade", channel, version: record.version, amounts, isWatched: false });
+  }
+
+  /** CH8: a round waits in the same queue, so a long one would hold up the answers in all other channels. */
+  async #enqueue({ view, enqueue }: ServedChannel, task: () => Promise<ChannelResponse>): Promise<ChannelResponse> {
+    const count = (): number => this.#waiting.get(view) ?? 0;
+    if (count() >= WAITING_MAX) return refuse("busy");
+    this.#waiting.set(view, count() + 1);
+    return await enqueue(task).finally(() => this.#waiting.set(view, count() - 1));
   }
 
   async #respond(request: Exclude<ProviderRequest, { readonly type: "terms" }>): Promise<ChannelResponse> {
@@ -139,7 +167,7 @@ class Provider implements ChannelService {
     if (typeof served === "string") return refuse(served);
     const { view } = served;
     if (view.record?.phase === "open") return { type: "joined" };
-    return served.enqueue(async () => {
+    return this.#enqueue(served, async () => {
       const record = await view.look();
       if (record?.phase !== "offered") return record?.phase === "open" ? { type: "joined" } : refuse("closing");
       const [amount0, amount1] = join(record) ?? [];
@@ -173,6 +201,7 @@ class Provider implements ChannelService {
     const refusal = await this.#findRefusal(view, firm, net);
     if (refusal !== undefined) return refuse(refusal);
     const expiryMs = Math.floor(clock.nowMs()) + QUOTE_MS.valid;
+    if (!this.#firstExpiryMs.has(view)) this.#firstExpiryMs.set(view, expiryMs);
     return { type: "quote", other, expiryMs, signature: this.#sign(this.#quoteBytes({ channel, version, net: encodeNet(net), expiryMs })) };
   }
 
@@ -181,7 +210,7 @@ class Provider implements ChannelService {
     const { channel, version, net, salt, isFinal, signature: clientSignature } = request;
     const message = stateSigningBytes(chain.chainId, { channel, version, hash: stateHashOf(request), expiryMs: 0, isFinal });
     if (!isSignedBy(suite.verify, record.clientKey, message, clientSignature)) return refuse("badSignature");
-    return served.enqueue(async () => {
+    return this.#enqueue(served, async () => {
       const entry = await this.#records.read(channel);
       if (entry.value === undefined) return refuse("notSeen");
       const last = entry.value.firm;
@@ -191,11 +220,11 @@ class Provider implements ChannelService {
         return { type: "signed", signature: last.providerSignature };
       }
       if (version !== (last?.version ?? 0) + 2) return refuse("wrongVersion");
-      const [before, after] = [decodeNet(last?.net ?? ZEROS), decodeNet(net)];
-      const amounts = [after[0] - before[0], after[1] - before[1]] as const;
-      const refusal = this.#findTermsRefusal(request, amounts) ?? (await this.#findRefusal(served.view, last, after));
+      const amounts = amountsAfter(last, net);
+      const refusal = this.#findTermsRefusal(request, amounts) ?? (await this.#findRefusal(served.view, last, decodeNet(net)));
       if (refusal !== undefined) return refuse(refusal);
       const firm = { version, net, salt, isFinal, clientSignature, providerSignature: this.#sign(message) };
+      this.#firstExpiryMs.delete(served.view);
       await entry.replace({ ...entry.value, firm });
       const isWatched = await this.#notifyTowers(served.view, firm);
       if (net !== (last?.net ?? ZEROS)) onEvent?.({ type: request.quote ? "trade" : "payment", channel, version, amounts, isWatched });
@@ -213,7 +242,9 @@ class Provider implements ChannelService {
 
   /** CH3, CH9: why the provider must not sign these net payments. */
   async #findRefusal(view: ChainView, last: FirmState | null, net: ChannelAmounts): Promise<Refusal | undefined> {
-    if (view.record?.phase !== "open" || !view.isRecent || !isCovered(view.record, net)) await view.refresh();
+    const hasLapsed = this.#options.clock.nowMs() >= (this.#firstExpiryMs.get(view) ?? Number.POSITIVE_INFINITY);
+    const isOld = !view.isRecent || (hasLapsed && view.ageMs > LAPSED_PROOF_MS_MAX);
+    if (view.record?.phase !== "open" || isOld || !isCovered(view.record, net)) await view.refresh();
     const { record } = view;
     if (record?.phase !== "open" || last?.isFinal === true) return "closing";
     if (!view.isRecent) return "busy";
@@ -232,6 +263,12 @@ class Provider implements ChannelService {
   #quoteBytes({ net, ...fields }: Readonly<Record<"channel" | "version" | "expiryMs", number>> & { readonly net: string }): Uint8Array {
     return stateSigningBytes(this.#options.chain.chainId, { ...fields, hash: stateHashOf({ net, salt: ZEROS }), isFinal: false });
   }
+}
+
+/** What the client pays between the last firm state and these net payments. */
+function amountsAfter(last: FirmState | null, net: string): ChannelAmounts {
+  const [before, after] = [decodeNet(last?.net ?? ZEROS), decodeNet(net)];
+  return [after[0] - before[0], after[1] - before[1]];
 }
 
 /** Compares in a time that does not tell where the bytes differ. */

@@ -6,7 +6,7 @@ import { expectClientError } from "./errors.ts";
 import type { ChannelPorts } from "./ports.ts";
 import type { Records } from "./records.ts";
 import { createQueue } from "./requests.ts";
-import { ChainView } from "./view.ts";
+import { ChainView, lookEveryMs } from "./view.ts";
 
 /** A provider or a tower without its listener. Both methods reject only if the store or a callback fails, and the process should end then. */
 export interface ChannelService {
@@ -41,6 +41,8 @@ export class ServedChannels {
   readonly #onError: (event: ServiceErrorEvent) => void;
   readonly #channelsMax: number;
   readonly #served = new Map<number, ServedChannel>();
+  /** CH9: apart from the view's last look, which a peer can cause and so would put off the answer to its own close. */
+  readonly #advancedAtMs = new WeakMap<ChainView, number>();
   #unknownLooks = 0;
 
   constructor(
@@ -92,10 +94,14 @@ export class ServedChannels {
 
   /** `advance` returns true for a channel that needs nothing more, which is then forgotten. */
   async tick(advance: (served: ServedChannel) => Promise<boolean>): Promise<void> {
-    const due = [...this.#served.values()].filter(({ view }) => view.isDue).values();
+    const { clock } = this.#ports;
+    const isDue = ({ view }: ServedChannel): boolean =>
+      clock.nowMs() - (this.#advancedAtMs.get(view) ?? Number.NEGATIVE_INFINITY) >= lookEveryMs(view.record);
+    const due = [...this.#served.values()].filter(isDue).values();
     const work = async (): Promise<void> => {
       for (const served of due) {
         const { channel } = served.view;
+        this.#advancedAtMs.set(served.view, clock.nowMs());
         try {
           if (!(await advance(served))) continue;
           await served.enqueue(async () => (await this.#records.read(channel)).replace(undefined));

@@ -38,8 +38,12 @@ export class ChainView {
 
   /** Whether a close that this view lacks would leave time to answer. */
   get isRecent(): boolean {
-    const last = this.#last;
-    return last?.record !== undefined && this.#ports.clock.nowMs() - last.timeMs <= last.record.periodMs / 2;
+    return this.record !== undefined && this.ageMs <= this.record.periodMs / 2;
+  }
+
+  /** Of the header of the last proof. */
+  get ageMs(): number {
+    return this.#ports.clock.nowMs() - (this.#last?.timeMs ?? Number.NEGATIVE_INFINITY);
   }
 
   /** `look` for requests of a peer. Those that come together share one proof. */

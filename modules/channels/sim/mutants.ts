@@ -144,4 +144,13 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "A provider that is cut off from the chain goes on countersigning.",
   },
+  {
+    ...PROTOCOL,
+    name: "requests-put-off-answer",
+    rule: "CH9",
+    file: "client/channels/served.ts",
+    find: ".filter(isDue)",
+    replace: ".filter(({ view }) => view.isDue)",
+    what: "A client that keeps asking keeps its provider from overruling an old state.",
+  },
 ];

@@ -1,8 +1,9 @@
 /** What each side of a channel does when the other one cheats, is silent, or is cut off from the chain. */
 
 import t from "tap";
+import { chainOf } from "../../../client/channels/adapters.ts";
 import { ClientSide } from "../../../client/channels/client_side.ts";
-import { encodeNet, stateHashOf } from "../../../crypto/channel_state.ts";
+import { encodeNet, stateHashOf, ZEROS } from "../../../crypto/channel_state.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { otherAmountOf } from "../commands/prices.ts";
 import { move, TERMS } from "../sim/ledger_chain.ts";
@@ -147,6 +148,58 @@ t.test("CH7: a tower keeps only the newest valid hash, sees no amounts, and catc
   t.equal(world.submit("client", world.proposals[0]), "ok");
   await world.run(["tower"], 2_000);
   t.same(world.events.at(-1), { type: "overruled", channel: 1, version: 6, replaced: 2 });
+});
+
+t.test("CH9: a client's requests do not put off the round that overrules its old state", async (t) => {
+  const world = await World.opened();
+  await world.up.client.pay([0n, 5n]);
+  close(world, "client");
+  for (let round = 0; round < 3; round++) {
+    await world.pass(2_000);
+    await propose(world, { amounts: [0n, 1_001n], version: 4 });
+    await world.up.provider.tick();
+  }
+  t.equal(world.record.version, 2);
+});
+
+t.test("CH9: dispute time is proven, so no node can say that the period is over", async (t) => {
+  const clock = { prove: async () => ({ ok: true, value: { disputeMs: 5 } }) };
+  const status = async () => ({ ok: true, value: { disputeMs: 2 ** 50 } });
+  const chain = await chainOf({ account: "a", use: () => ({ channels: { clock, status } }), chain: async () => ({}) });
+  t.equal(await chain.disputeMs(), 5);
+});
+
+t.test("CH8: few requests of one channel wait at a provider, since its rounds wait behind them", async (t) => {
+  const world = await World.opened();
+  const responses = await Promise.all(Array.from({ length: 10 }, () => propose(world, { amounts: [0n, 5n] })));
+  t.same(responses, [...Array(4).fill("signed"), ...Array(6).fill("busy")]);
+  t.equal(await propose(world, { amounts: [0n, 5n] }), "signed");
+});
+
+t.test("CH4: a client cannot take back a quote that it has sent to the chain, and the provider reports that trade", async (t) => {
+  const world = await World.opened({ periodMs: 60_000 });
+  const { version, net, expiryMs, signature: providerSignature } = await world.up.client.quote(BUY);
+  const clientSignature = world.sign("client", { version, hash: stateHashOf({ net, salt: ZEROS }), expiryMs, isFinal: false });
+  const input = { channel: 1, version, net, expiryMs, clientSignature, providerSignature };
+  t.equal(move(world.ledger, "client", { name: "channelSubmitQuote", input }), "ok");
+  await world.pass(5_000);
+  t.equal(await propose(world, { amounts: [0n, 0n] }), "closing");
+  await world.run(["provider"], 14_000);
+  t.same(
+    world.events.filter(({ type }) => type === "trade"),
+    [{ type: "trade", channel: 1, version: 1, amounts: [-3n, 30n], isWatched: false }],
+  );
+});
+
+t.test("CH7: a stranger cannot fill a provider's tower with channels that the provider has not joined", async (t) => {
+  const world = new World();
+  await world.offer();
+  const fields = { channel: 1, version: 2, hash: ZEROS, isFinal: false };
+  const [clientSignature, providerSignature] = ["client", "provider"].map((role) => toHex(world.sign(role, fields)));
+  const watch = () => world.up.tower.handle({ type: "watch", ...fields, clientSignature, providerSignature });
+  t.has(await watch(), { reason: "notSeen" });
+  close(world, "client");
+  t.same([(await watch()).reason, world.disks.tower.size], ["notSeen", 0]);
 });
 
 t.test("otherAmountOf: a quote follows from bid and ask across decimals, rounded for the provider", async (t) => {

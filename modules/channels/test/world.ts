@@ -108,20 +108,20 @@ export class World {
   }
 
   /** Opens channel 1 and stores the client's record. The provider has not joined yet. */
-  async offer() {
+  async offer(terms) {
     await this.start("tower");
     const { key, account } = await ((await this.start("provider")) ?? (await this.start("provider"))).handle({ type: "terms" });
     const [amount0, amount1] = DEPOSITS.client;
     const keys = { clientKey: toHex(suite.publicKeyOf(CLIENT_SEED)), providerKey: key };
-    move(this.ledger, "client", { name: "channelOpen", input: { provider: account, ...keys, ...TERMS, amount0, amount1 } });
+    move(this.ledger, "client", { name: "channelOpen", input: { provider: account, ...keys, ...TERMS, ...terms, amount0, amount1 } });
     const held = { format: 1, height: this.ledger.height, seed: toHex(CLIENT_SEED), provider: "", towers: [], firm: null, pending: null };
     await survive((await recordsOf(this.portsOf("client"), "client").read(1)).replace(held));
     return this.start("client");
   }
 
-  static async opened() {
+  static async opened(terms) {
     const world = new World();
-    await (await world.offer()).join();
+    await (await world.offer(terms)).join();
     return world;
   }
 
