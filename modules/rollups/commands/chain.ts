@@ -9,7 +9,7 @@ import { isCallFuel } from "../../../types/rollups/entries.ts";
 import { batchesRoute } from "../../../types/rollups/routes.ts";
 import { ROLLUP_LISTED_MAX } from "../../../types/rollups/terms.ts";
 import { rollups } from "../api.ts";
-import { ChainError, type ChainView, type RollupChain, type RollupOperation } from "../node/offchain/chain.ts";
+import { ChainError, type ChainView, isUrgent, type RollupChain, type RollupOperation } from "../node/offchain/chain.ts";
 
 const READ = { what: "The rollup cannot be read" } as const;
 const READ_MS_MAX = 5_000;
@@ -18,8 +18,6 @@ const SEND_MS_MAX = 15_000;
 const RESTING_MS = 5_000;
 /** Pages of claims or disputes in one view. Each entry has cost a bond or a stake. */
 const PAGES_MAX = 256;
-/** The chain gives these moves the lane of urgent transactions (OR13). */
-const URGENT: readonly string[] = ["dispute", "bisect", "choose"];
 
 const nodeOf = (client: Client) => ({ client, raw: client.use(rollups).rollups, restsUntilMs: 0, provenHeight: 0 });
 type Node = ReturnType<typeof nodeOf>;
@@ -94,15 +92,14 @@ export class NodeChain implements RollupChain {
     return this.#ask(async ({ raw, provenHeight: minHeight }, { signal }) => {
       const [rollup, options] = [this.#rollup, { signal, minHeight }];
       const record = found(await raw.batches.prove({ rollup, batch }, options));
-      const entryAt = async (at: number) => found(await raw.inbox.prove({ rollup, entry: record.firstInbox + at }, options));
-      return { record, inbox: await Promise.all(Array.from({ length: record.inbox }, (_, at) => entryAt(at))) };
+      return { record, inbox: record.inbox === 0 ? [] : found(await raw.inboxOfBatch({ rollup, batch }, options)).entries };
     }, SEND_MS_MAX);
   }
 
   send(operations: readonly RollupOperation[]) {
     return this.#ask(async ({ client }, { signal }) => {
       const sent = operations.map(({ operation: name, input }): ModuleOperation => ({ api: rollups, name, input }));
-      const urgent = operations.every(({ operation }) => URGENT.includes(operation));
+      const urgent = operations.every(isUrgent);
       try {
         return (await client.send(sent, { sealed: false, prove: false, atomic: false, urgent, signal })).results;
       } catch (error) {

@@ -122,6 +122,7 @@ async function show(number: number, choice: Choice): Promise<void> {
     ["code", shown.code],
     ["sequencer", shown.sequencer],
     ["terms", `bond ${shown.bond}, period ${formatDuration(shown.periodMs)}, forced after ${formatDuration(shown.forceMs)}`],
+    ["fuel rate", `${shown.fuelPerSecond} a second, which a verifier must keep up with`],
     ["posted", `${shown.steps} steps in ${shown.batches} batches`],
     ["final", `${shown.finalSteps} steps, root ${shown.finalRoot}`],
     ["inbox", `${shown.waiting} waiting, ${shown.overdue} overdue`],

@@ -298,6 +298,10 @@ t.test("OR22, OR23: a node that forges calls, hides a false claim and slanders a
     },
     batches: async (from) => (await port.batches(from)).map((data) => (isLying ? { ...data, calls: data.calls.with(40, 0) } : data)),
   });
+  const enlarged = ({ record, inbox }) => ({ record, inbox: [{ ...inbox[0], amount: 9n }] });
+  const misled = new Party(venue, "misled", { wrap: (port) => ({ provenBatch: (batch) => port.provenBatch(batch).then(enlarged) }) });
+  await misled.round();
+  t.match(misled.events, [{ reason: "wrongBatch" }]);
   const watcher = new Party(venue, "watcher", { wrap });
   await until(
     venue,

@@ -14,6 +14,10 @@ export type RollupOperation = {
   readonly [Name in keyof Operations]: { readonly operation: Name; readonly input: Values<Operations[Name]["fields"]> };
 }[keyof Operations];
 
+/** OR13: a transaction of such moves alone passes an overload. A longer proof exceeds the 128 slots of that lane. */
+export const isUrgent = ({ operation, input }: RollupOperation): boolean =>
+  operation === "prove" ? input.proof.length <= 6_400 : operation === "dispute" || operation === "bisect" || operation === "choose";
+
 /** A request has failed, or a node has sent what cannot be right. A later request may succeed. */
 export class ChainError extends Error {
   override readonly name = "ChainError";
@@ -38,7 +42,7 @@ export interface RollupChain {
   balance(): Promise<bigint>;
   /** Under a certified root, which may be a few blocks behind the view. */
   provenRecord(): Promise<RollupRecord>;
-  /** A batch that this record counts and has not freed, with its inbox entries. */
+  /** A batch that this record counts and has not freed. Its inbox entries are not proven, but its record has their hash. */
   provenBatch(batch: number): Promise<{ readonly record: BatchRecord; readonly inbox: readonly InboxEntry[] }>;
   /** Sends unlinked operations in one open transaction, and returns "ok" or an error's name for each. If it throws, they may still run. */
   send(operations: readonly RollupOperation[]): Promise<readonly string[]>;

@@ -6,6 +6,7 @@ import { CommandFailure } from "../../../../node/command/failure.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { encodeInboxEntry, type InboxEntry, type RollupExit } from "../../../../types/rollups/entries.ts";
 import type { Checkpoint } from "../../replica/checkpoint.ts";
+import type { StepResult } from "../../replica/step.ts";
 import { ChainError, type ChainView } from "./chain.ts";
 import { type DueOperation, Verifier, type VerifierParts } from "./verifier.ts";
 
@@ -28,7 +29,6 @@ export class Exit {
   readonly #parts: VerifierParts;
   readonly #verifier: Verifier;
   readonly #call: InboxEntry | undefined;
-  #isSent = false;
   #goal: Goal | undefined;
   /** Set when the goal is reached: the account's unpaid entries, which all lie in so many batches. */
   #owed: { readonly batches: number; readonly exits: Map<number, RollupExit> } | undefined;
@@ -36,7 +36,8 @@ export class Exit {
   /** The claim that it waits for. Only the first of another account gets that chance, since its claimant could lose it on purpose. */
   #awaited: number | undefined;
   readonly #paid: ExitResult["paid"][number][] = [];
-  #failure: string | undefined;
+  /** Of the call, once the replica has run it. */
+  #outcome: StepResult | undefined;
 
   /** Without a call, it has the account's entries run that wait in the inbox, and collects. */
   constructor(parts: VerifierParts, call: ExitCall | undefined) {
@@ -46,7 +47,7 @@ export class Exit {
   }
 
   get result(): ExitResult {
-    return { paid: this.#paid, failure: this.#failure };
+    return { paid: this.#paid, failure: this.#outcome?.outcome === "failed" ? this.#outcome.message : undefined };
   }
 
   /** Returns how long to pause, or undefined when all is paid and the account has no claim or dispute left. */
@@ -54,7 +55,10 @@ export class Exit {
     const { follower } = this.#parts;
     this.#goal ??= await this.#begin();
     const { inbox, batches } = this.#goal;
-    const hasRun = (): boolean => follower.replica.last.taken >= inbox && follower.replica.last.batches >= batches;
+    const hasRun = (): boolean =>
+      follower.replica.last.taken >= inbox &&
+      follower.replica.last.batches >= batches &&
+      (this.#call === undefined || this.#outcome !== undefined);
     const { view, pauseMs } = await this.#verifier.round({ claimsMax: Number(this.#needsClaim), forces: !hasRun() });
     const { final } = follower;
     if (final === undefined || !hasRun()) return pauseMs;
@@ -71,23 +75,27 @@ export class Exit {
     const [{ chain, follower }, call] = [this.#parts, this.#call];
     const isCall = (entry: InboxEntry): boolean => call !== undefined && bytesEqual(encodeInboxEntry(entry), encodeInboxEntry(call));
     const view = await chain.view();
-    let inbox = view.taken;
+    if (view.batches < follower.replica.last.batches) throw new ChainError("behind", "A node has fewer batches than the replica.");
+    let [inbox, isQueued] = [view.taken, false];
     for (let from = view.taken; from < view.queued; ) {
       const page = await chain.inbox(from);
       const own = page.findLastIndex(({ sender }) => sender === chain.account);
       if (own >= 0) inbox = from + own + 1;
-      this.#isSent ||= page.some(isCall);
+      isQueued ||= page.some(isCall);
       from = page.length === 0 ? view.queued : from + page.length;
     }
-    follower.listener ??= {
-      onApplied: ({ taken }, data, results) => {
+    if (call === undefined) return { inbox, batches: view.batches };
+    // Several exits may share a follower.
+    const other = follower.listener;
+    follower.listener = {
+      onApplied: (before, data, results) => {
+        other?.onApplied(before, data, results);
         const at = data.inbox.findLastIndex(isCall);
-        if (at >= 0 && taken + at >= view.taken) this.#failure = results[at]?.outcome === "ok" ? undefined : results[at]?.message;
+        if (at >= 0 && before.taken + at >= view.taken) this.#outcome = results[at];
       },
     };
-    if (call === undefined || this.#isSent) return { inbox, batches: view.batches };
-    await this.#queue(call, view);
-    return this.#begin();
+    if (!isQueued) await this.#queue(call, view);
+    return { inbox, batches: view.batches };
   }
 
   async #queue(call: InboxEntry, { rollup, queued }: ChainView): Promise<void> {
@@ -99,7 +107,6 @@ export class Exit {
       throw new CommandFailure("liveness", `the call has no result: ${cause.message} ${next}`, { cause });
     });
     if (result !== "ok") throw new CommandFailure("usage", `the call was not queued (${result})`);
-    this.#isSent = true;
     report({ type: "sent", operation: "send", number: queued });
   }
 

@@ -2,6 +2,7 @@
  *  has no record any more must lead to the proven final root. */
 
 import { callsRootOf } from "../../../../crypto/rollups/calls_root.ts";
+import { isInboxOf } from "../../../../crypto/rollups/inbox_hash.ts";
 import { rootOfTree } from "../../../../crypto/rollups/tree.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -134,6 +135,8 @@ export class Follower {
   async #applyProven({ record, inbox }: Awaited<ReturnType<RollupChain["provenBatch"]>>): Promise<void> {
     const { batches: batch, steps, taken } = this.replica.last;
     if (record.firstStep !== steps || record.firstInbox !== taken) throw this.#diverged(`batch ${batch} begins at another step`);
+    if (inbox.length !== record.inbox || !isInboxOf(record, inbox))
+      throw new ChainError("wrongBatch", `The inbox entries that were sent for batch ${batch} do not have its proven hash.`);
     const isProven = ({ calls }: BatchData): boolean => callsRootOf(calls) === record.callsRoot;
     const planned = this.listener?.expected?.(batch)?.data;
     const isPlanned = planned !== undefined && isProven(planned);

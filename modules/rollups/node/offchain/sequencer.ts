@@ -9,7 +9,7 @@ import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type RollupCall } from "../../../../types/rollups/entries.ts";
 import { receiptSigningBytes } from "../../../../types/rollups/receipts.ts";
 import type { CallRefusal, SequencerReceipt } from "../../../../types/rollups/routes.ts";
-import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS } from "../../../../types/rollups/terms.ts";
+import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS, fuelDrawnBy } from "../../../../types/rollups/terms.ts";
 import type { StepResult } from "../../replica/step.ts";
 import { ChainError, type ChainView } from "./chain.ts";
 import { dataOf, type Head, type Plan, Plans } from "./plans.ts";
@@ -105,7 +105,7 @@ export class Sequencer {
     if (plans.head.batches >= view.batches) this.#saved(() => this.#planWaiting());
     const plan = plans.list.find(({ batch }) => batch === view.batches);
     if (plans.list.length === 0) return IDLE_MS;
-    if (plan === undefined || plan.fuel > view.fuel) return PAUSE_MS;
+    if (plan === undefined || fuelDrawnBy(plan.fuel, view.fuelPerSecond) > view.fuel) return PAUSE_MS;
     if (!plan.isSealed && plan.calls.length < BATCH_ENTRIES_MAX && clock.nowMs() < this.#openedMs + batchMs) return PAUSE_MS;
     plan.isSealed = true;
     const { batch, timeMs, inbox } = plan;
@@ -153,7 +153,7 @@ export class Sequencer {
   /** OR25: what is not posted fits one full bucket of the rollup, so it waits for fuel 10 s at most. */
   #isFull(fuel: number): boolean {
     const [{ list }, { batches, fuelPerSecond }] = [this.#plans, this.#view];
-    const unposted = list.reduce((sum, plan) => sum + (plan.batch >= batches ? plan.fuel : 0), 0);
+    const unposted = list.reduce((sum, plan) => sum + (plan.batch >= batches ? fuelDrawnBy(plan.fuel, fuelPerSecond) : 0), 0);
     return list.length >= PLANS_MAX || unposted + fuel > (fuelPerSecond * FUEL_BURST_MS) / 1_000;
   }
 

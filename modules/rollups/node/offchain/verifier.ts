@@ -2,9 +2,9 @@
  *  process goes on where a killed one has stopped. */
 
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
-import { BATCH_ENTRIES_MAX, stakeOf } from "../../../../types/rollups/terms.ts";
+import { BATCH_ENTRIES_MAX, fuelDrawnBy, stakeOf } from "../../../../types/rollups/terms.ts";
 import { type Move, nextClaim, nextMoves, type OpenClaim } from "../../replica/moves.ts";
-import { ChainError, type ChainView, type Clock, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
+import { ChainError, type ChainView, type Clock, isUrgent, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
 import type { Follower } from "./follower.ts";
 
 export interface VerifierParts {
@@ -25,6 +25,7 @@ export interface Duties {
 /** `key` is the same whenever the same operation is due. */
 export type DueOperation = RollupOperation & { readonly key: string };
 
+/** A move has up to two slots, and an urgent transaction 128. */
 const MOVES_AT_ONCE = 64;
 const PAUSE_MS = { inDispute: 20, min: 100, max: 1_000 } as const;
 /** A move that has failed, or that a node shows as due again, costs its fee. So it waits twice as long each time. */
@@ -73,7 +74,9 @@ export class Verifier {
     const isAlone = ({ operation }: DueOperation): boolean => operation === "prove" || operation === "exit";
     const [first] = ready;
     if (first === undefined) return false;
-    const sent = isAlone(first) ? [first] : ready.filter((each) => !isAlone(each)).slice(0, MOVES_AT_ONCE);
+    const sent = isAlone(first)
+      ? [first]
+      : ready.filter((each) => !isAlone(each) && isUrgent(each) === isUrgent(first)).slice(0, MOVES_AT_ONCE);
     const results = await chain.send(sent).finally(() => {
       for (const { key } of sent) {
         const count = this.#tries.get(key)?.count ?? 0;
@@ -116,7 +119,15 @@ export class Verifier {
   }
 
   /** OR3: as many waiting entries as the rollup's bucket has fuel for. */
-  async #forcedBatch({ rollup, batches: batch, taken, fuel, timeMs, blockTimeMs }: ChainView): Promise<readonly DueOperation[]> {
+  async #forcedBatch({
+    rollup,
+    batches: batch,
+    taken,
+    fuel,
+    fuelPerSecond,
+    timeMs,
+    blockTimeMs,
+  }: ChainView): Promise<readonly DueOperation[]> {
     let left = fuel;
     const waiting = (await this.#parts.chain.inbox(taken)).slice(0, BATCH_ENTRIES_MAX);
     const { length: inbox } = waiting.filter((entry) => {
@@ -124,7 +135,7 @@ export class Verifier {
       return left >= 0;
     });
     const input = { rollup, batch, timeMs: Math.max(timeMs, blockTimeMs), inbox, calls: new Uint8Array() };
-    return inbox === 0 ? [] : [{ operation: "batch", input, key: `batch ${batch}` }];
+    return inbox === 0 || fuelDrawnBy(0, fuelPerSecond) > fuel ? [] : [{ operation: "batch", input, key: `batch ${batch}` }];
   }
 
   #noteRefuted({ claims, disputes, refuted }: ChainView): void {
