@@ -145,7 +145,9 @@ t.test("OR26: a batch that has become too old is planned again, and a killed seq
   const [first] = await operator.accept([callOf(0)]);
   operator.kill();
   await operator.do(({ verifier }) => verifier.round({ claimsMax: 0 }));
-  await operator.do(({ sequencer, chain }) => Object.assign(chain, { send: async () => ["wrongBatch"] }) && sequencer.round());
+  await operator.do(
+    ({ sequencer, chain }) => Object.assign(chain, { view: async () => ({ ...venue.view, fuel: 0 }) }) && sequencer.round(),
+  );
   t.match(await operator.accept([callOf(0), callOf(1)]), [first, { batch: first.batch + 1, index: 0 }]);
   operator.kill();
   venue.chain.advance(60_000);

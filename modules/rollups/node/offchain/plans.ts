@@ -39,7 +39,7 @@ export const dataOf = ({ timeMs, inbox, calls }: Plan): BatchData => ({ timeMs, 
 export class Plans {
   /** Consecutive, from the base's next batch on. */
   list: Plan[] = [];
-  /** Calls with receipts whose plans are void, in their order. While there are any, there is no plan. */
+  /** Calls with receipts whose plans are void, in their order. They come behind all plans. */
   orphans: Uint8Array[] = [];
   readonly #machine: Machine;
   readonly #log: RecordFile;
@@ -107,7 +107,7 @@ export class Plans {
 
   void(): void {
     this.#isLogStale ||= this.list.length > 0;
-    this.orphans = [...this.orphans, ...this.list.splice(0).flatMap(({ calls }) => calls)];
+    this.orphans = [...this.list.splice(0).flatMap(({ calls }) => calls), ...this.orphans];
   }
 
   close(): void {

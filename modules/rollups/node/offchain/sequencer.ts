@@ -53,7 +53,7 @@ export class Sequencer {
   /** Inbox entries that no plan has, from the number `from` on. */
   #waiting: { readonly from: number; readonly entries: InboxEntry[] } = { from: 0, entries: [] };
   #openedMs = 0;
-  #promised = createBoundedMap<string, Promised>(RECEIPTS_MAX);
+  readonly #promised = createBoundedMap<string, Promised>(RECEIPTS_MAX);
   readonly #limiters = createBoundedMap<string, RateLimiter>(SENDERS_MAX);
   /** After a failed write, memory has calls that the log may lack. */
   #failure: { readonly error: unknown } | undefined;
@@ -150,11 +150,16 @@ export class Sequencer {
     return (this.#seen as { readonly view: ChainView }).view;
   }
 
-  /** OR25: what is not posted fits one full bucket of the rollup, so it waits for fuel 10 s at most. */
+  get #unposted(): readonly Plan[] {
+    return this.#plans.list.filter(({ batch }) => batch >= this.#view.batches);
+  }
+
+  /** OR25: what is not posted fits one full bucket of the rollup, and is far from being too old for the chain. */
   #isFull(fuel: number): boolean {
-    const [{ list }, { batches, fuelPerSecond }] = [this.#plans, this.#view];
-    const unposted = list.reduce((sum, plan) => sum + (plan.batch >= batches ? fuelDrawnBy(plan.fuel, fuelPerSecond) : 0), 0);
-    return list.length >= PLANS_MAX || unposted + fuel > (fuelPerSecond * FUEL_BURST_MS) / 1_000;
+    const [unposted, { fuelPerSecond, blockTimeMs, forceMs }] = [this.#unposted, this.#view];
+    const drawn = unposted.reduce((sum, plan) => sum + fuelDrawnBy(plan.fuel, fuelPerSecond), fuel);
+    const isLate = unposted.length > 2 && blockTimeMs - (unposted[0] as Plan).timeMs > forceMs / 4;
+    return this.#plans.list.length >= PLANS_MAX || drawn > (fuelPerSecond * FUEL_BURST_MS) / 1_000 || isLate;
   }
 
   #takeShare({ sender, nonce, fuel }: RollupCall): boolean {
@@ -212,19 +217,19 @@ export class Sequencer {
     this.#waiting = { from, entries: [...(await this.#parts.chain.inbox(from))] };
   }
 
-  /** OR26: inbox entries come first. Then the calls whose plans were void get new ones in their old order, unless they have run. */
+  /** OR26: inbox entries come first. Then the calls whose plans were void get new ones in their old order, unless they have run. They get
+   *  them one batch at a time, or a long backlog would be too old again before it is posted. */
   #planWaiting(): void {
     const plans = this.#plans;
     if (plans.open === undefined) this.#planInbox();
-    const orphans = plans.orphans.splice(0);
-    if (orphans.length === 0) return;
-    this.#promised = createBoundedMap(RECEIPTS_MAX);
+    if (this.#unposted.some(({ isSealed }) => isSealed)) return;
     let calls = 0;
-    for (const bytes of orphans) {
+    for (const bytes of plans.orphans.splice(0, BATCH_ENTRIES_MAX - (plans.open?.calls.length ?? 0))) {
       const { sender, nonce } = decodeCall(bytes) as RollupCall;
-      if (nonce !== nonceOf(plans.head.tree, sender)) continue;
-      this.#plan(bytes);
-      calls++;
+      if (nonce === nonceOf(plans.head.tree, sender)) {
+        this.#plan(bytes);
+        calls++;
+      } else this.#promised.delete(toHex(sha256(bytes)));
     }
     if (calls > 0) this.#parts.report({ type: "resequenced", calls });
   }

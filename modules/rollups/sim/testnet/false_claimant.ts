@@ -44,6 +44,8 @@ export class FalseClaimant {
       this.refutations.push({ steps: this.#open.steps, ms: Math.round(performance.now() - this.#open.atMs) });
       this.#open = undefined;
     }
+    // A claim may arrive although its transaction gave no result.
+    if (own !== undefined) this.#open ??= { steps: own.steps - own.fromSteps, atMs: performance.now(), hasDisputed: false };
     if (!this.isInvolved) return this.#claim(view);
     if (own !== undefined && this.#open?.hasDisputed === false) {
       this.#open.hasDisputed = true;

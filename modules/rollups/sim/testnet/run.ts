@@ -101,7 +101,8 @@ class RollupRun implements ModuleRun {
     const users = funded.map((account) => new User(account, sequenced));
     this.#users = users;
     const liar = context.accounts[2] as FundedAccount;
-    if (settings.hasFalseClaims) this.#liar = new FalseClaimant(this.#chainOf(liar), replica.follower, settings.falseSteps);
+    if (settings.hasFalseClaims)
+      this.#liar = new FalseClaimant(this.#chainOf(senders.clientOf(liar)), replica.follower, settings.falseSteps);
     for (const user of users) {
       const others = users.filter((other) => other !== user);
       senders.own(user.move(others, settings.calls / users.length, AbortSignal.any([senders.signal])));
@@ -123,22 +124,29 @@ class RollupRun implements ModuleRun {
   async conclude(): Promise<ModuleReport> {
     const { senders, replica, funded, asset } = this.#parts;
     const clients = funded.map((account) => senders.clientOf(account));
-    const before = await Promise.all(clients.map((client) => balanceOf(client, asset, 0)));
+    const before = await Promise.all(clients.map((client) => balanceOf(client, asset)));
     const exits = this.#users.map((user, at) => {
-      const chain = this.#chainOf(funded[at] as FundedAccount);
+      const chain = this.#chainOf(clients[at] as Client);
       return new Exit({ ...replica, chain, report: this.#report }, this.#hasWithdrawn ? undefined : user.withdrawal);
     });
     const players = this.#play(exits);
     const isDone = await until(() => players.isDone() && this.#liar?.isInvolved !== true, EXITS_MS_MAX);
     await players.stop().finally(() => replica.close());
     if (!isDone) throw new CommandFailure("liveness", `the rollup's users have not got out; the last error: ${this.#lastError}`);
-    const [{ rollup }, minHeight] = [replica.follower.replica.machine, this.#parts.context.finalHeight()];
-    const state = readValue(await (clients[0] as Client).use(rollups).rollups.stateOf({ rollup }, { minHeight }));
-    const after = await Promise.all(clients.map((client) => balanceOf(client, asset, minHeight)));
+    // Each client has sent its own exit, and reads no earlier state.
+    const ends = clients.map((client) => client.use(rollups).rollups.stateOf({ rollup: replica.follower.replica.machine.rollup }));
+    const states = (await Promise.all(ends)).map((read) => readValue(read));
+    const state = states.toSorted((left, right) => (right?.exits ?? 0) - (left?.exits ?? 0))[0];
+    const after = await Promise.all(clients.map((client) => balanceOf(client, asset)));
     const { refutations = [] } = this.#liar ?? {};
     const { tree } = replica.follower.replica.last;
-    const isPaid = ({ account, units, nonce, failed }: User, at: number): boolean =>
-      failed === 0 && nonceOf(tree, account) === nonce && after[at] === (before[at] ?? 0n) + units;
+    const checks = {
+      "a call has not run once": this.#users.every(({ account, nonce, failed }) => failed === 0 && nonceOf(tree, account) === nonce),
+      "a user was paid another amount": this.#users.every(({ units }, at) => after[at] === (before[at] ?? 0n) + units),
+      "the escrow is not empty": state?.escrows[0]?.held === 0n,
+      [`${refutations.length} claims were false`]: state?.refuted === refutations.length,
+    };
+    const errors = Object.keys(checks).filter((error) => checks[error] !== true);
     const summary: RollupRunSummary = {
       ...this.#rate,
       final: state?.finalSteps ?? 0,
@@ -147,18 +155,18 @@ class RollupRun implements ModuleRun {
       refutedStepsMax: Math.max(0, ...refutations.map(({ steps }) => steps)),
       restarts: this.#restarts,
       forcedExits: this.#hasWithdrawn ? 0 : exits.filter(({ result }) => result.paid.length > 0).length,
-      conserved: this.#users.every(isPaid) && state?.escrows[0]?.held === 0n && state.refuted === refutations.length,
+      conserved: errors.length === 0,
     };
-    return { field: "rollup", summary, text: textOf(summary) };
+    return { field: "rollup", summary, text: [textOf(summary), ...errors].join("; ") };
   }
 
   readonly #report = (event: RollupEvent): void => {
     if (event.type === "error") this.#lastError = event.message;
   };
 
-  #chainOf(account: FundedAccount): NodeChain {
-    const { senders, replica } = this.#parts;
-    return new NodeChain([senders.clientOf(account)], replica.follower.replica.machine.rollup, replica.ending.signal);
+  #chainOf(client: Client): NodeChain {
+    const { replica } = this.#parts;
+    return new NodeChain([client], replica.follower.replica.machine.rollup, replica.ending.signal);
   }
 
   /** One loop has all that advances the follower, and one the false claimant. */
@@ -222,8 +230,8 @@ class RollupRun implements ModuleRun {
   }
 }
 
-const balanceOf = async (client: Client, asset: number, minHeight: number): Promise<bigint | undefined> =>
-  (await client.read((rpc) => rpc.account({ account: client.account as User["account"], asset }, { nonces: 0 }), { minHeight })).available;
+const balanceOf = async (client: Client, asset: number): Promise<bigint | undefined> =>
+  (await client.read((rpc) => rpc.account({ account: client.account as User["account"], asset }, { nonces: 0 }))).available;
 
 async function until(isSo: () => boolean, limitMs: number): Promise<boolean> {
   for (const endMs = runningMs() + limitMs; !isSo(); await pause(25, undefined)) if (runningMs() > endMs) return false;
