@@ -12,7 +12,7 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { ROLLUP_DEFAULTS } from "../../../../types/rollups/terms.ts";
-import { createSenders, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { exampleCode } from "../../../programs/examples/index.ts";
 import { rollups } from "../../api.ts";
 import { NodeChain } from "../../commands/chain.ts";
@@ -140,11 +140,15 @@ class RollupRun implements ModuleRun {
     const after = await Promise.all(clients.map((client) => balanceOf(client, asset)));
     const { refutations = [] } = this.#liar ?? {};
     const { tree } = replica.follower.replica.last;
+    // The claimant misses a claim whose transaction gave no result, so the chain's events count them.
+    const claimed = await eventsSince((clients[0] as Client).use(rollups).rollups.events.claimed, 0);
+    const liar = this.#parts.context.accounts[2]?.account;
+    const { length: lies } = claimed.filter(({ fields }) => fields.rollup === state?.rollup && fields.claimant === liar);
     const checks = {
       "a call has not run once": this.#users.every(({ account, nonce, failed }) => failed === 0 && nonceOf(tree, account) === nonce),
       "a user was paid another amount": this.#users.every(({ units }, at) => after[at] === (before[at] ?? 0n) + units),
       "the escrow is not empty": state?.escrows[0]?.held === 0n,
-      [`${refutations.length} claims were false`]: state?.refuted === refutations.length,
+      [`${lies} claims were false`]: state?.refuted === lies,
     };
     const errors = Object.keys(checks).filter((error) => checks[error] !== true);
     const summary: RollupRunSummary = {
