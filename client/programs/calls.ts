@@ -33,7 +33,8 @@ const TERM_KEYS = [...ARGUMENT_KEYS, "fuel", "depositMax"];
 const NOBODY = "0".repeat(64);
 /** Gas may cost so many times its present price when the operation runs. */
 const PRICE_FACTOR = 4;
-const UNTRIED = { cells: 8n, timerFuel: 1_000_000 };
+/** VM12: the most that a call agrees to if its user names no limit. A trial is no limit, since the program decides what that takes. */
+const DEPOSITS_MAX = { untried: { cells: 8n, timerFuel: 1_000_000 }, tried: { cells: 64n, timerFuel: limits.FUEL_MAX } };
 
 const senderOf = ({ client }: Parts): string =>
   client.account ?? orThrow<never>(fail("noAccount"), { what: "Nothing was sent", type: "notSent" });
@@ -163,11 +164,15 @@ async function priced(
     statusOf(parts),
     terms.fuel === undefined ? tryOut(subject, { ...given, caller }, trial) : undefined,
   ]);
-  if (tried !== undefined && limit !== undefined && tried.deposit > limit.units)
-    throw refusal(subject, "depositAbove", `It would take ${describeUnits(tried.deposit, feeAsset)} for cells and a timer`);
   const gasPriceMax = PRICE_FACTOR * gasPrice;
-  const untried = UNTRIED.cells * cellDeposit + BigInt(limits.gasOfFuel(UNTRIED.timerFuel)) * BigInt(gasPriceMax);
-  const depositMax = limit?.units ?? (tried === undefined ? untried : 2n * (tried.deposit + cellDeposit));
+  const { cells, timerFuel } = DEPOSITS_MAX[tried === undefined ? "untried" : "tried"];
+  const most = limit?.units ?? cells * cellDeposit + BigInt(limits.gasOfFuel(timerFuel)) * BigInt(gasPriceMax);
+  if (tried !== undefined && tried.deposit > most) {
+    const taken = describeUnits(tried.deposit, feeAsset);
+    throw refusal(subject, "depositAbove", `It would take ${taken} for cells and timers. To agree, give depositMax or --deposit-max`);
+  }
+  const expected = tried === undefined || limit !== undefined ? most : 2n * (tried.deposit + cellDeposit);
+  const depositMax = expected < most ? expected : most;
   const fuel = terms.fuel ?? Math.min(limits.FUEL_MAX, Math.ceil(1.2 * (tried?.fuelUsed ?? 0)));
   return { ...given, gasPriceMax, fuel, depositMax };
 }

@@ -19,7 +19,7 @@ export interface ProgramTerms extends ProgramArguments {
   /** All of it is paid. Default: a fifth more than the trial has used. */
   readonly fuel?: number | undefined;
   /** The most that the program may take for new cells and its timer, as a decimal of the fee asset. Default: twice what the trial has
-   *  taken and two cells more, or without a trial eight cells and a timer of a million fuel. */
+   *  taken and two cells more, up to 64 cells and the largest timer; without a trial, eight cells and a timer of a million fuel. */
   readonly depositMax?: string | undefined;
 }
 

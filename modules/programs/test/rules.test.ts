@@ -2,6 +2,7 @@
  *  follows most tests, and must reach the same roots. */
 
 import t from "tap";
+import { prepareCall } from "../../../client/programs/calls.ts";
 import { codeHashOf, programIdOf } from "../../../crypto/program_ids.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
@@ -154,6 +155,20 @@ t.test("VM8, VM12: cells cost their writer a deposit within its limit, which com
   t.equal(world.programs.tables.instances.get({ program: ID }).cells, 1);
   const events = (count) => world.send("bob", scripted(new Array(count).fill(steps.emit(new Uint8Array(0)))));
   t.same([events(16), events(17)], ["ok", "trapped"]);
+});
+
+t.test("VM12: without a limit from its user, the SDK does not agree to whatever a trial takes", async (t) => {
+  const world = new ProgramsWorld();
+  const answer = (name) => async (input) => ({ ok: true, value: world.programs.query(name, input).output });
+  const raw = { status: answer("status"), view: answer("view"), operations: { call: (fields) => fields } };
+  const reader = { raw, methods: async () => new Map([["run", undefined]]), encode: async (_, { input }) => input };
+  const client = { account: idOf("bob"), asset: async () => ({ asset: USD, symbol: "USD", decimals: 6 }) };
+  const withTimers = (count) =>
+    prepareCall({ client, reader }, "script", "run", { input: concatBytes(new Array(count).fill(steps.setTimer(1, 10_000_000))) });
+  const timer = 20_000n * GAS_PRICE;
+  t.equal((await withTimers(1)).operation.depositMax, 2n * (timer + 70n));
+  t.equal((await withTimers(3)).operation.depositMax, 4n * timer + 64n * 70n);
+  await t.rejects(withTimers(5), { reason: "depositAbove", type: "notSent" });
 });
 
 t.test("VM8: a payment in a new asset opens the program's account, and it pays only its own money", async (t) => {
