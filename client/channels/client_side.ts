@@ -9,6 +9,7 @@ import {
   encodeNet,
   isCovered,
   isSignedBy,
+  type SignedFields,
   stateHashOf,
   stateSigningBytes,
   ZEROS,
@@ -196,9 +197,9 @@ export class ClientSide {
 
   /** Sends a synced proposal until it is countersigned. */
   async #confirm(stored: Stored, pending: Proposal): Promise<ChannelUpdate> {
-    const { chain, channel, clock, provider } = this.#options;
+    const { channel, clock, provider } = this.#options;
     const { quote, ...state } = pending;
-    const message = stateSigningBytes(chain.chainId, { channel, ...state, hash: stateHashOf(state), expiryMs: 0 });
+    const message = this.#signingBytes({ ...state, hash: stateHashOf(state), expiryMs: 0 });
     const signature = this.#sign(message);
     const untilMs = clock.nowMs() + (quote === null && !state.isFinal ? RESPONSE_MS : QUOTE_MS.countersign);
     let got: ChannelResponse | undefined;
@@ -236,8 +237,12 @@ export class ClientSide {
   }
 
   #quoteBytes({ version, net, expiryMs }: Pick<RawQuote, "version" | "net" | "expiryMs">): Uint8Array {
+    return this.#signingBytes({ version, hash: stateHashOf({ net, salt: ZEROS }), expiryMs, isFinal: false });
+  }
+
+  #signingBytes(fields: Omit<SignedFields, "channel">): Uint8Array {
     const { chain, channel } = this.#options;
-    return stateSigningBytes(chain.chainId, { channel, version, hash: stateHashOf({ net, salt: ZEROS }), expiryMs, isFinal: false });
+    return stateSigningBytes(this.view.record?.chainId ?? chain.chainId, { channel, ...fields });
   }
 
   #isByProvider(message: Uint8Array, signature: Uint8Array): boolean {

@@ -75,7 +75,7 @@ const LAPSED_PROOF_MS_MAX = 1_000;
 
 export async function createProvider(options: ProviderOptions): Promise<ChannelService> {
   const { store, chain } = options;
-  const name = `session/${chain.chainId}/${chain.account}`;
+  const name = `session/${chain.account}`;
   if ((await store.get(name)) === undefined) await store.swap(name, { previous: undefined, next: toHex(generateSeed()) });
   const provider = new Provider(options, fromHex((await store.get(name)) ?? ""));
   await provider.channels.load();
@@ -202,13 +202,18 @@ class Provider implements ChannelService {
     if (refusal !== undefined) return refuse(refusal);
     const expiryMs = Math.floor(clock.nowMs()) + QUOTE_MS.valid;
     if (!this.#firstExpiryMs.has(view)) this.#firstExpiryMs.set(view, expiryMs);
-    return { type: "quote", other, expiryMs, signature: this.#sign(this.#quoteBytes({ channel, version, net: encodeNet(net), expiryMs })) };
+    return {
+      type: "quote",
+      other,
+      expiryMs,
+      signature: this.#sign(quoteBytesOf(record, { channel, version, net: encodeNet(net), expiryMs })),
+    };
   }
 
   async #countersign(served: ServedChannel, record: ChannelRecord, request: RequestOf<"propose">): Promise<ChannelResponse> {
-    const { chain, suite, onEvent } = this.#options;
+    const { suite, onEvent } = this.#options;
     const { channel, version, net, salt, isFinal, signature: clientSignature } = request;
-    const message = stateSigningBytes(chain.chainId, { channel, version, hash: stateHashOf(request), expiryMs: 0, isFinal });
+    const message = stateSigningBytes(record.chainId, { channel, version, hash: stateHashOf(request), expiryMs: 0, isFinal });
     if (!isSignedBy(suite.verify, record.clientKey, message, clientSignature)) return refuse("badSignature");
     return this.#enqueue(served, async () => {
       const entry = await this.#records.read(channel);
@@ -221,7 +226,7 @@ class Provider implements ChannelService {
       }
       if (version !== (last?.version ?? 0) + 2) return refuse("wrongVersion");
       const amounts = amountsAfter(last, net);
-      const refusal = this.#findTermsRefusal(request, amounts) ?? (await this.#findRefusal(served.view, last, decodeNet(net)));
+      const refusal = this.#findTermsRefusal(record, request, amounts) ?? (await this.#findRefusal(served.view, last, decodeNet(net)));
       if (refusal !== undefined) return refuse(refusal);
       const firm = { version, net, salt, isFinal, clientSignature, providerSignature: this.#sign(message) };
       this.#firstExpiryMs.delete(served.view);
@@ -233,9 +238,13 @@ class Provider implements ChannelService {
   }
 
   /** Without a quote, money moves only to the provider. */
-  #findTermsRefusal({ channel, version, net, quote }: RequestOf<"propose">, amounts: ChannelAmounts): Refusal | undefined {
+  #findTermsRefusal(
+    record: ChannelRecord,
+    { channel, version, net, quote }: RequestOf<"propose">,
+    amounts: ChannelAmounts,
+  ): Refusal | undefined {
     if (quote === null) return amounts.some((amount) => amount < 0n) ? "declined" : undefined;
-    const message = this.#quoteBytes({ channel, version: version - 1, net, expiryMs: quote.expiryMs });
+    const message = quoteBytesOf(record, { channel, version: version - 1, net, expiryMs: quote.expiryMs });
     if (!isSignedBy(this.#options.suite.verify, this.#key, message, quote.signature)) return "badSignature";
     return this.#options.clock.nowMs() < quote.expiryMs ? undefined : "quoteExpired";
   }
@@ -259,10 +268,13 @@ class Provider implements ChannelService {
     if (isWatched) this.#watched.set(view, firm.version);
     return isWatched;
   }
+}
 
-  #quoteBytes({ net, ...fields }: Readonly<Record<"channel" | "version" | "expiryMs", number>> & { readonly net: string }): Uint8Array {
-    return stateSigningBytes(this.#options.chain.chainId, { ...fields, hash: stateHashOf({ net, salt: ZEROS }), isFinal: false });
-  }
+function quoteBytesOf(
+  { chainId }: ChannelRecord,
+  { net, ...fields }: Readonly<Record<"channel" | "version" | "expiryMs", number>> & { readonly net: string },
+): Uint8Array {
+  return stateSigningBytes(chainId, { ...fields, hash: stateHashOf({ net, salt: ZEROS }), isFinal: false });
 }
 
 /** What the client pays between the last firm state and these net payments. */

@@ -39,6 +39,7 @@ export interface Entry<Value> {
 
 export interface Records<Value> {
   read(channel: number): Promise<Entry<Value>>;
+  /** Of all chains. */
   channels(): Promise<readonly number[]>;
 }
 
@@ -48,7 +49,10 @@ export function recordsOf<Role extends StoreRole>(
 ): Records<Held<Role>> {
   const schema = SCHEMAS[role] as unknown as Schema<Held<Role>>;
   // A tower may change the account that pays its fees.
-  const prefix = `${role}/${chain.chainId}/${role === "tower" ? "" : `${chain.account}/`}`;
+  const owner = role === "tower" ? "" : `${chain.account}/`;
+  const keyOf = (chainId: string, channel: number): string => `${role}/${owner}${chainId}/${channel}`;
+  /** CH2: of inherited channels, the chain of their opening. */
+  const origins = new Map<number, string>();
   const entryOf = (key: string, previous: string | undefined, value: Held<Role> | undefined): Entry<Held<Role>> => ({
     value,
     async replace(changed) {
@@ -59,12 +63,19 @@ export function recordsOf<Role extends StoreRole>(
   });
   return {
     async read(channel) {
-      const text = await store.get(prefix + channel);
+      let text = await store.get(keyOf(origins.get(channel) ?? chain.chainId, channel));
+      if (text === undefined && !origins.has(channel)) {
+        const { record } = await chain.prove(channel, 0);
+        if (record !== undefined && record.chainId !== chain.chainId) origins.set(channel, record.chainId);
+      }
+      const key = keyOf(origins.get(channel) ?? chain.chainId, channel);
+      text ??= await store.get(key);
       const value = text === undefined ? undefined : schema.read(parseJson(text));
       if (text !== undefined && value === undefined) throw channelError("storeDamaged", `Channel ${channel} cannot be used`);
-      return entryOf(prefix + channel, text, value);
+      // Heights begin anew on a successor chain, all of whose blocks come after an inherited channel's opening.
+      return entryOf(key, text, value && origins.has(channel) ? { ...value, height: 0 } : value);
     },
-    channels: async () => (await store.keys(prefix)).map((key) => Number(key.slice(prefix.length))),
+    channels: async () => [...new Set((await store.keys(`${role}/${owner}`)).map((key) => Number(key.slice(key.lastIndexOf("/") + 1))))],
   };
 }
 

@@ -61,7 +61,9 @@ export class ServedChannels {
   /** After a restart every stored channel is due. */
   async load(): Promise<void> {
     for (const channel of await this.#records.channels()) {
-      const height = (await this.#records.read(channel)).value?.height ?? 0;
+      const height = (await this.#records.read(channel)).value?.height;
+      // The store has this number from an unrelated chain.
+      if (height === undefined) continue;
       this.#served.set(channel, { view: new ChainView(this.#ports, { channel, height }), enqueue: createQueue() });
     }
   }

@@ -30,7 +30,7 @@ export async function createTower(options: ChannelPorts & TowerSettings): Promis
     // Anybody can offer a channel in a provider's name, with both keys its own.
     if (record.phase === "offered" || record.phase === "settled") return "notSeen";
     if (accounts?.some((account) => account === record.client || account === record.provider) === false) return "declined";
-    const message = stateSigningBytes(chain.chainId, { ...signed, expiryMs: 0 });
+    const message = stateSigningBytes(record.chainId, { ...signed, expiryMs: 0 });
     const isByClient = signed.version % 2 === 0 && isSignedBy(suite.verify, record.clientKey, message, signed.clientSignature);
     return isByClient && isSignedBy(suite.verify, record.providerKey, message, signed.providerSignature) ? undefined : "badSignature";
   }

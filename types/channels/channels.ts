@@ -15,8 +15,9 @@ const signatures = { clientSignature: t.bytes(64), providerSignature: t.bytes(64
 const shares = { client0: t.u128, client1: t.u128, provider0: t.u128, provider1: t.u128 };
 const terms = { provider: t.account, clientKey: t.hash, providerKey: t.hash, asset0: t.u32, asset1: t.u32, periodMs: t.u64 };
 /** `shares` are the deposits, and once the channel is settled, what is left to collect. `version`, `hash` and `isFinal` describe the
- *  winning state, and `net` its content if that is a quote. `endsAtMs` is in dispute time. */
+ *  winning state, and `net` its content if that is a quote. `endsAtMs` is in dispute time. `chainId` is what its states are signed for. */
 const record = {
+  chainId: t.hash,
   client: t.account,
   ...terms,
   ...shares,

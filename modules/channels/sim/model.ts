@@ -72,7 +72,14 @@ function open(context: Context, input: ChannelInput<"channelOpen">) {
   tables.parties.put({ account: input.provider, channel }, {});
   context.emit.opened({ channel, client: sender.id, provider: input.provider });
   const empty = { client0: 0n, client1: 0n, provider0: 0n, provider1: 0n, endsAtMs: 0, version: 0, isFinal: false, net: ZERO };
-  const record = { ...terms, ...empty, client: sender.id, deposit: parameters.deposit, hash: hashOf(ZERO + ZERO) };
+  const record = {
+    ...terms,
+    ...empty,
+    chainId: context.chainId,
+    client: sender.id,
+    deposit: parameters.deposit,
+    hash: hashOf(ZERO + ZERO),
+  };
   return deposit(context, { ...record, phase: "offered" }, { channel, amount0, amount1 });
 }
 
@@ -117,7 +124,7 @@ function send(context: Context, record: ChannelRecord, sent: Sent) {
   if (record.version >= version) return "staleVersion";
   const numbers = Buffer.alloc(25, Number(isFinal));
   for (const [at, value] of [channel, version, sent.expiryMs].entries()) numbers.writeBigUInt64LE(BigInt(value), 8 * at);
-  const message = Buffer.concat([Buffer.from("sls/channel/1".padEnd(16, "\0")), Buffer.from(context.chainId + hash, "hex"), numbers]);
+  const message = Buffer.concat([Buffer.from("sls/channel/1".padEnd(16, "\0")), Buffer.from(record.chainId + hash, "hex"), numbers]);
   for (const role of ["client", "provider"] as const) {
     const [key, signature] = [Buffer.from(record[`${role}Key`], "hex"), sent[`${role}Signature`]];
     if (signature.length !== 64 || !context.verifyEd25519(key, message, signature)) return "badStateSignature";

@@ -57,7 +57,7 @@ function challenge(context: Context, submitted: Submitted) {
   return "ok";
 }
 
-function isSignedByBoth({ chainId, verifyEd25519 }: Context, { clientKey, providerKey }: ChannelRecord, submitted: Submitted): boolean {
+function isSignedByBoth({ verifyEd25519 }: Context, { chainId, clientKey, providerKey }: ChannelRecord, submitted: Submitted): boolean {
   const message = stateSigningBytes(chainId, submitted);
   if (!isSignedBy(verifyEd25519, clientKey, message, submitted.clientSignature)) return false;
   return isSignedBy(verifyEd25519, providerKey, message, submitted.providerSignature);

@@ -5,7 +5,7 @@ import { type ChannelInput, type ChannelRecord, PERIOD_MS_MAX } from "../../../t
 import { type Context, isParty, totalsOf } from "./context.ts";
 
 export function open(context: Context, { amount0, amount1, ...terms }: ChannelInput<"channelOpen">) {
-  const { tables, bank, sender, parameters } = context;
+  const { tables, bank, sender, parameters, chainId } = context;
   const [client, { provider, periodMs }] = [sender.id, terms];
   if (provider === client || terms.clientKey === terms.providerKey) return "badParties";
   if (periodMs < Math.max(1, parameters.periodMsMin) || periodMs > PERIOD_MS_MAX) return "badPeriod";
@@ -19,7 +19,7 @@ export function open(context: Context, { amount0, amount1, ...terms }: ChannelIn
   context.emit.opened({ channel, client, provider });
   const shares = { client0: 0n, client1: 0n, provider0: 0n, provider1: 0n };
   const winner = { version: 0, hash: stateHashOf({ net: ZEROS, salt: ZEROS }), isFinal: false, net: ZEROS };
-  const record = { client, ...terms, ...shares, deposit: parameters.deposit, phase: "offered", endsAtMs: 0, ...winner } as const;
+  const record = { chainId, client, ...terms, ...shares, deposit: parameters.deposit, phase: "offered", endsAtMs: 0, ...winner } as const;
   return add(context, record, { channel, amount0, amount1 });
 }
 

@@ -202,6 +202,20 @@ t.test("CH7: a stranger cannot fill a provider's tower with channels that the pr
   t.same([(await watch()).reason, world.disks.tower.size], ["notSeen", 0]);
 });
 
+t.test("CH2, E16: on a successor chain all three find their states, go on, and overrule version 0", async (t) => {
+  const world = await World.opened();
+  await world.up.client.pay([0n, 5n]);
+  world.succeed();
+  for (const role of ["tower", "provider", "client"]) await world.start(role);
+  t.has(await world.up.client.accept(await world.up.client.quote(BUY)), { version: 4, isOnChain: false, isWatched: true });
+  world.up = {};
+  close(world, "client");
+  await world.run(["tower"], 2_000);
+  t.equal(world.record.version, 4);
+  await world.run(["provider"], 14_000);
+  t.same([world.gainOf("provider"), world.disks.provider.size], [[-3n, 35n], 1]);
+});
+
 t.test("otherAmountOf: a quote follows from bid and ask across decimals, rounded for the provider", async (t) => {
   const quote = (asset, amount, prices = { bid: "64990.5", ask: "65010.5" }) => otherAmountOf({ asset, amount }, prices, [8, 2]);
   t.same([quote(0, -1_000_000n), quote(0, 1_000_000n)], [65_011n, -64_990n]);

@@ -67,7 +67,15 @@ export class World {
       get: async (key) => disk.get(key),
       keys: async (prefix) => [...disk.keys()].filter((key) => key.startsWith(prefix)),
     };
-    return { store, suite, clock: this.clock, chain: chainAs(this.ledger, role, () => this.frozenAtMs[role] ?? this.ledger.timeMs) };
+    const chain = chainAs(this.ledger, role, () => this.frozenAtMs[role] ?? this.ledger.timeMs);
+    return { store, suite, clock: this.clock, chain: { ...chain, ...this.successor } };
+  }
+
+  /** Ends all processes. Later ones see the same state under another chain id, whose heights begin anew. */
+  succeed() {
+    const [{ prove }, last] = [chainAs(this.ledger, "client"), this.ledger.height];
+    const proveAnew = async (channel) => ({ ...(await prove(channel)), height: this.ledger.height - last });
+    [this.up, this.successor] = [{}, { chainId: "5".repeat(64), prove: proveAnew }];
   }
 
   held(role) {
