@@ -8,6 +8,7 @@ import { expectClientError } from "../../../../client/channels/errors.ts";
 import { type Channel, type ChannelsClient, channels } from "../../../../client/channels/index.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { addAmounts, type ChannelAmounts } from "../../../../crypto/channel_state.ts";
+import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
@@ -55,7 +56,9 @@ const DEPOSIT = ASSETS.map((asset) => ({ asset, units: 100_000_000n }));
 const [PRICES, SAMPLES_MAX, CLOSE_MS_MAX, RETRY_MS] = [{ bid: "1.99", ask: "2.01" }, 100_000, 120_000, 200];
 
 export async function startChannels({ updates, staleClose }: ChannelSettings, context: ModuleContext): Promise<ModuleRun> {
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const { suite } = await loadBlsSuite();
+  // All clients run in this thread, and would each verify the same certificates.
+  const senders = createSenders(context, { ...suite, ...createCachedVerifier(suite) });
   const [makerAccount, cheater, victim, tower, ...takers] = context.accounts as [
     FundedAccount,
     FundedAccount,
