@@ -21,7 +21,7 @@ import { generateSeed } from "../keys.ts";
 import { advanceToEnd, closingMovesOf, type FollowOptions, signedHashOf } from "./dispute.ts";
 import { channelError, expectClientError, providerError } from "./errors.ts";
 import type { ChannelLink, ChannelPorts } from "./ports.ts";
-import { type Entry, type Held, type Proposal, type Records, recordsOf } from "./records.ts";
+import { type Entry, type FirmState, type Held, type Proposal, type Records, recordsOf } from "./records.ts";
 import { askProvider, createQueue, notifyTowers } from "./requests.ts";
 import { ChainView } from "./view.ts";
 
@@ -207,12 +207,23 @@ export class ClientSide {
       got = await askProvider(provider, { type: "propose", channel, ...pending, signature }, leftMs);
       if (got?.type === "signed" && this.#isByProvider(message, got.signature)) {
         const firm = { ...state, clientSignature: signature, providerSignature: got.signature };
-        return this.#notifyTowers((await stored.replace({ ...stored.value, firm, pending: null })) as Stored);
+        return this.#notifyTowers(await this.#keep(stored, firm));
       }
       await clock.sleep(Math.max(0, Math.min(RETRY_MS, untilMs - clock.nowMs())));
     }
     if (await this.#enforce(pending)) return { version: this.view.record?.version ?? state.version, isOnChain: true, isWatched: false };
     throw providerError("unconfirmed", got);
+  }
+
+  /** CH3: the signature has left, so another process's write must not pass as a failure, after which the caller would pay again. */
+  async #keep(stored: Stored, firm: FirmState): Promise<Stored> {
+    if (versionOf(stored) >= firm.version) return stored;
+    try {
+      return (await stored.replace({ ...stored.value, firm, pending: null })) as Stored;
+    } catch (error) {
+      if (expectClientError(error).reason !== "storeChanged") throw error;
+      return this.#keep(await this.read(), firm);
+    }
   }
 
   /** Returns whether the chain has the trade, as the quote or as the proposal. */

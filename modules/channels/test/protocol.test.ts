@@ -68,6 +68,18 @@ t.test("CH3: two processes on one store never sign two states of one version", a
   t.has(await second.pay([0n, 2n]), { version: 4, isWatched: false });
 });
 
+t.test("CH3: a payment that another process has confirmed meanwhile is not reported as unsent", async (t) => {
+  const world = await World.opened();
+  const links = { provider: world.linkTo("provider"), towers: [] };
+  const second = new ClientSide({ ...world.portsOf("client"), ...links, channel: 1, held: world.held("client") });
+  world.intercept = async (_, respond) => {
+    world.intercept = (_again, next) => next();
+    await second.resume();
+    return respond();
+  };
+  t.has(await world.up.client.pay([0n, 5n]), { version: 2, isWatched: true });
+});
+
 t.test("CH3: a payment whose response is lost is resumed, and not made twice", async (t) => {
   const world = await World.opened();
   const { client } = world.up;
