@@ -52,7 +52,7 @@ export interface ChannelUpdate {
 
 type Stored = Entry<Held<"client">> & { readonly value: Held<"client"> };
 
-const [RESPONSE_MS, JOIN_MS, TOWER_MS, RETRY_MS] = [5_000, 30_000, 3_000, 200];
+const [RESPONSE_MS, JOIN_MS, ENFORCE_MS, TOWER_MS, RETRY_MS] = [5_000, 30_000, 30_000, 3_000, 200];
 /** A quote with less time left might not reach the chain. The rest allows for clocks that differ. */
 const QUOTE_LEFT_MS_MIN = 3_000;
 
@@ -199,6 +199,9 @@ export class ClientSide {
   async #confirm(stored: Stored, pending: Proposal): Promise<ChannelUpdate> {
     const { channel, clock, provider } = this.#options;
     const { quote, ...state } = pending;
+    const { record } = this.view;
+    // CH3: a countersignature that comes after the payout moves no money.
+    if (record?.phase === "settled" && record.version < state.version - 1) throw channelError("channelClosing");
     const message = this.#signingBytes({ ...state, hash: stateHashOf(state), expiryMs: 0 });
     const signature = this.#sign(message);
     const untilMs = clock.nowMs() + (quote === null && !state.isFinal ? RESPONSE_MS : QUOTE_MS.countersign);
@@ -232,7 +235,8 @@ export class ClientSide {
     const { chain, channel, clock } = this.#options;
     const fields = { channel, version: proposed - 1, net, expiryMs: quote.expiryMs };
     const input = { ...fields, clientSignature: this.#sign(this.#quoteBytes(fields)), providerSignature: quote.signature };
-    while (clock.nowMs() < quote.expiryMs) {
+    // The provider has chosen the expiry.
+    for (const untilMs = Math.min(quote.expiryMs, clock.nowMs() + ENFORCE_MS); clock.nowMs() < untilMs; ) {
       const results = await chain.send([{ name: "channelSubmitQuote", input }]).catch(expectClientError);
       if (Array.isArray(results)) break;
       await clock.sleep(RETRY_MS);

@@ -235,3 +235,19 @@ t.test("otherAmountOf: a quote follows from bid and ask across decimals, rounded
   t.same([quote(0, 1n), quote(0, -1n, { bid: "1" })], [undefined, undefined]);
   for (const bad of [{ bid: "2", ask: "1" }, { ask: "0" }, { ask: "1,5x" }]) t.throws(() => quote(0, -1n, bad), { reason: "badInput" });
 });
+
+t.test("CH3: a countersignature that comes after the channel was settled without it is not reported as a payment", async (t) => {
+  const world = await World.opened();
+  const { client } = world.up;
+  let withheld: unknown;
+  world.intercept = async (_, respond) => {
+    withheld ??= await respond();
+  };
+  await t.rejects(client.pay([0n, 5n]), { reason: "unconfirmed" });
+  close(world, "provider");
+  await world.pass(TERMS.periodMs + 2_000);
+  t.equal(move(world.ledger, "provider", { name: "channelSettle", input: { channel: 1, net: ZEROS, salt: ZEROS } }), "ok");
+  world.intercept = async () => withheld;
+  await t.rejects(client.resume(), { reason: "channelClosing" });
+  t.same([await client.follow({}), world.gainOf("client")], [true, [0n, 0n]]);
+});
