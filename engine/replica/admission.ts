@@ -4,7 +4,7 @@
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { Height } from "../../types/ids.ts";
-import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
+import { claimsToBeFree } from "../../types/sealing/key_holder.ts";
 import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
@@ -76,9 +76,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Ur
   if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
-  if (transaction.nonce >= FREE_NONCE_MIN && transaction.sender !== "" && transaction.sealed === undefined) {
-    context.sealing?.freeWaiting.add(transaction.hash);
-  }
+  if (claimsToBeFree(transaction)) context.sealing?.freeWaiting.add(transaction.hash);
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
     context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });

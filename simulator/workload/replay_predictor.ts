@@ -18,7 +18,7 @@ import { encodeContent } from "../../types/sealing/envelope.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
-import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import { signedTransactionCodec, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { statesOf } from "../modules/declared.ts";
 import { readRun, splitRuns } from "../modules/model_runs.ts";
@@ -128,8 +128,8 @@ export class ReplayPredictor implements Predictor {
     for (const { module, handler, message } of result.moduleFailures ?? []) {
       tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
     }
-    for (const { hash, payload, sealed } of transactions) {
-      const slots = payload?.operations ?? sealed?.content ?? [];
+    for (const { hash, bytes, payload, sealed } of transactions) {
+      const slots = (payload ?? decodeAs(bytes, signedTransactionCodec)?.payload)?.operations ?? sealed?.content ?? [];
       const codes = [...(receipts.get(hash)?.operationCodes ?? [])];
       for (const run of typeof slots === "string" ? [] : splitRuns(slots)) {
         const [[code], long] = [codes.splice(0, run.length), readRun(run)];

@@ -33,3 +33,14 @@ export interface DueTransaction {
 
 /** MK41: free transactions have nonces from here on, which no account reaches (L3). */
 export const FREE_NONCE_MIN = 2 ** 52;
+
+/** Such a transaction passes the application's check only while it is free. */
+export const claimsToBeFree = ({
+  sender,
+  nonce,
+  sealed,
+}: {
+  readonly sender: string;
+  readonly nonce: number;
+  readonly sealed?: unknown;
+}): boolean => nonce >= FREE_NONCE_MIN && sender !== "" && sealed === undefined;

@@ -4,6 +4,7 @@
 
 import type { Application, CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
+import { claimsToBeFree } from "../../../types/sealing/key_holder.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
@@ -15,7 +16,7 @@ import { keepDropped } from "../sealing/list_flow.ts";
 const OK: CheckResult = { ok: true };
 /** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
-/** FE6: no offer evicts an urgent transaction. */
+/** FE6, MK41: no offer evicts an urgent or a free transaction. */
 const URGENT_CLASS = KEYGEN_CLASS - 1;
 /** More than any balance, and well below the ledger's 128-bit limit. */
 const PROMISED_MAX = 1n << 127n;
@@ -31,7 +32,7 @@ export function openPoolFees(
     offerOf: (transaction) => application.query("fees", transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
-      if (urgent.isProtected(transaction)) return URGENT_CLASS;
+      if (urgent.isProtected(transaction) || claimsToBeFree(transaction)) return URGENT_CLASS;
       const fees = application.query("fees", transaction);
       const fee = fees.atFloors ?? fees.fee;
       const multiple = fee > 1n ? promised / fee : promised;

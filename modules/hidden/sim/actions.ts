@@ -48,7 +48,7 @@ export class Crowd {
   /** The next operation of the person with this index, if it has one. */
   actionOf(index: number, pool: PoolView): Action | undefined {
     const owner = this.#ownerAt(index, pool);
-    const isCheating = this.#stream.chance(CHEAT_CHANCE);
+    const isCheating = this.#stream.chance(index === 0 && pool.kind === "margin" ? 3 * CHEAT_CHANCE : CHEAT_CHANCE);
     if (!pool.isLive) return this.#leave(owner);
     if (pool.kind === "auction") return this.#inAuction(owner, isCheating);
     const isPoor = owner.held.cash.amount + owner.held.size.amount * BigInt(pool.value) < pool.lotValue;

@@ -19,7 +19,7 @@ export function compareHidden({ seed, seconds }: { readonly seed: number; readon
     for (let second = 0; second < seconds; second++) {
       if (second === Math.floor(seconds / 2)) world.chain.addTwin();
       if (second === seconds - 3) world.share({ isFresh: true });
-      runSecond(world, crowd);
+      runSecond(world, crowd, second % 12 >= 8 ? NAMES.slice(0, 3) : NAMES);
     }
     return { difference: undefined, reached: world.follower.reached };
   } catch (error) {
@@ -27,14 +27,15 @@ export function compareHidden({ seed, seconds }: { readonly seed: number; readon
   }
 }
 
-function runSecond(world: HiddenWorld, crowd: Crowd): void {
+/** `names` are the first owners, who act in this second. */
+function runSecond(world: HiddenWorld, crowd: Crowd, names: readonly string[]): void {
   const { stream, ledger } = world;
   const price = world.chain.prices[BTC] ?? START_PRICE;
   const move = stream.pick([0, 0.002, 0.03, 0.04, 0.07, 0.25]) * (stream.chance(price > START_PRICE ? 0.7 : 0.3) ? -1 : 1);
   world.second(Math.round(price * (1 + move)));
   for (const { pool } of query(ledger, "poolsFrom", { from: 1 })?.pools ?? []) {
     const view = world.pool(pool);
-    const plans = stream.shuffled([...NAMES.entries()]).flatMap(([index, name]): Plan[] => {
+    const plans = stream.shuffled([...names.entries()]).flatMap(([index, name]): Plan[] => {
       const action = crowd.actionOf(index, view);
       return action === undefined ? [] : [[name, slotsOfAction(action)]];
     });

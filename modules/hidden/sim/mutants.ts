@@ -90,6 +90,7 @@ export const MUTANTS: readonly Mutant[] = [
     rule: "MK42",
     find: "if (height > provenHeight || pool",
     replace: "if (pool",
+    also: [{ file: "engine/replica/sealing/duty_flow.ts", find: 'context.feed({ type: "prove" });', replace: "return;" }],
     what: "A validator sends shares for a block whose CC it has neither checked nor stored.",
   },
 ];

@@ -4,7 +4,7 @@ version: 1
 name: hidden_state_sync
 seed: 2334
 validators: 6
-protocol: { deltaMsMin: 100, deltaMsMax: 2000, commonHeightsApart: 8, joiningLead: 16, snapshotBlocks: 16 }
+protocol: { deltaMsMin: 100, deltaMsMax: 2000, proofDelayMs: 50, commonHeightsApart: 8, joiningLead: 16, snapshotBlocks: 16 }
 topology: { type: uniform, delayMs: 35ms..45ms }
 markets: { perSecond: 0 }
 sealing: { perSecond: 1 }
