@@ -45,6 +45,8 @@ export const model = implement(oracles, (context: Context) => {
       tables.clock.put({}, { second });
       for (const feed of feeds()) advance(context, feed, second);
     },
+    // FE6: execution depends only on which operations can be urgent.
+    urgent: { report: () => undefined },
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       setFeed: decoded(context, "setFeed", (change) => setFeed(context, change, { isApproved: venue.isApproved() })),
