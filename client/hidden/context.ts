@@ -11,8 +11,9 @@ import { findMarket, formatGrains, type MarketInfo } from "../catalog.ts";
 import { MarketsContext } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../modules/errors.ts";
-import type { ModuleClient, ModuleOperation, OperationOptions, Receipt } from "../modules/interface.ts";
+import type { ModuleClient, ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
 import type { Session } from "../modules/session.ts";
+import type { PreparedTransaction } from "../open.ts";
 import { marketOfPool, type Output, type StoredMember, type StoredPool } from "./views.ts";
 import { type NotedAccount, restoreWallet, type Wallet } from "./wallet.ts";
 
@@ -133,12 +134,24 @@ export class HiddenContext extends MarketsContext {
     for (let attempt = 1; ; attempt++) {
       const { operation, debits, ...fields } = await prepare();
       try {
-        return { ...(await this.client.send([operation], { ...options, sealed: false, debits })), ...fields };
+        return { ...(await this.#sendOnce(operation, { ...options, debits })), ...fields };
       } catch (error) {
         const pauseMs = error instanceof ClientError && error.type === "executed" ? RETRIED.get(error.reason) : undefined;
         if (pauseMs === undefined || attempt === ATTEMPTS_MAX) throw error;
         await pause(pauseMs, options.signal);
       }
+    }
+  }
+
+  /** HO23: a client that does not trust its node has a failure proven, since it may lead to another try. */
+  async #sendOnce(operation: ModuleOperation, options: TransactionOptions): Promise<Receipt> {
+    const followed: PreparedTransaction[] = [];
+    try {
+      return await this.client.send([operation], { ...options, sealed: false, onFollowed: (each) => void followed.push(each) });
+    } catch (error) {
+      const isUnproven = error instanceof ClientError && error.receipt?.proven === "none" && RETRIED.has(error.reason);
+      if (!isUnproven || this.#session.options.chainId === undefined || followed[0] === undefined) throw error;
+      return this.client.resume(followed[0], { prove: true, signal: options.signal });
     }
   }
 

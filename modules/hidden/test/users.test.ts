@@ -18,6 +18,7 @@ import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testn
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { hidden as api } from "../api.ts";
 import { openPerpetual } from "../sim/testnet/margin.ts";
 import { audit, createTraffic } from "../sim/testnet/wallets.ts";
 import { occursIn, readAnswers, readFiles } from "./leak_search.ts";
@@ -88,7 +89,7 @@ async function checkAuction(t, world) {
   await t.rejects(alice.hidden.close({ pool: SPOT }), { type: "notSent", reason: "notEmpty" });
 }
 
-async function checkLies(t, { connect }) {
+async function checkLies(t, { net, connect }) {
   const lying = (change) => async (url, init) => {
     const response = await fetch(url, init);
     if (!url.includes("queries/poolOf")) return response;
@@ -110,6 +111,16 @@ async function checkLies(t, { connect }) {
   t.has(await misled.hidden.account(1), { cash: "1" }, "the lie is consistent");
   await misled.hidden.move(deposit);
   t.has(await user.hidden.account(1), { cash: "3" });
+  const denying = async (url, init) => {
+    const response = await fetch(url, init);
+    if (!/transactions\/[0-9a-f]{64}(\?|$)/.test(url) || !response.ok) return response;
+    const json = await response.json();
+    const operationCodes = json.operationCodes?.map(() => api.errors.staleVersion.code);
+    return Response.json({ ...json, operationCodes });
+  };
+  const denied = connect(5, { fetch: denying, chainId: net.chainId, deadlineMs: 2_000 });
+  await t.rejects(denied.hidden.move(deposit), { type: "unfinished" });
+  t.has(await user.hidden.account(1), { cash: "4" }, "HO23: a node that denies a success gets no second deposit");
   const randomized = { id: user.account, sign: () => crypto.getRandomValues(new Uint8Array(64)) };
   await t.rejects(connect(5, { account: randomized }).hidden.account(1), { reason: "badInput", message: /one signature/ });
 }
