@@ -7,17 +7,25 @@ validators: 5
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 topology: { type: uniform, delayMs: 35ms..45ms }
 markets: { perSecond: 0 }
-sealing: { perSecond: 1 }
+sealing: { perSecond: 0 }
 members:
   seats: 4
   changes:
-    - { type: rotate, validator: 1, to: 4, at: 6s }
+    - { type: rotate, validator: 1, to: 4, at: 20s }
 byzantine:
   - { validator: 3, strategy: corruptedShares }
 modules:
   perSecond: 0
-  genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: hidden }]
+  genesis:
+    - { name: venue }
+    - { name: oracles }
+    - { name: margin }
+    # Only the auction pool, with time for real proofs.
+    - { name: hidden, parameters: { accountFee: "3", patienceMs: 60000, pools: "1:100:333:7000" } }
   prices: [100]
 workload: { clients: 1, perSecond: 1 }
-phases: { faultsMs: 16s, settleMsMax: 1m }
+# With one validator down and one lying, two true shares are too few. So the opening waits for the new validator.
+faults:
+  - { type: kill, validator: 1, at: 6s }
+phases: { faultsMs: 30s, settleMsMax: 1m }
 expect: pass

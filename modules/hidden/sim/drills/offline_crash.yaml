@@ -9,7 +9,12 @@ markets: { perSecond: 0 }
 sealing: { perSecond: 1 }
 modules:
   perSecond: 0
-  genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: hidden }]
+  genesis:
+    - { name: venue }
+    - { name: oracles }
+    - { name: margin }
+    # Only the margin pool, since one process makes all real proofs.
+    - { name: hidden, parameters: { accountFee: "3", patienceMs: 5000, pools: "2:10" } }
   prices: [100, 100, 100, 100, 100, 98, 96, 94, 92, 92, 92, 70]
 workload: { clients: 1, perSecond: 1 }
 faults:
