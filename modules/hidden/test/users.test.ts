@@ -18,6 +18,7 @@ import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testn
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { hidden as api } from "../api.ts";
 import { openPerpetual } from "../sim/testnet/margin.ts";
 import { audit, createTraffic } from "../sim/testnet/wallets.ts";
@@ -116,7 +117,7 @@ async function checkLies(t, { net, connect }) {
     if (!/transactions\/[0-9a-f]{64}(\?|$)/.test(url) || !response.ok) return response;
     const json = await response.json();
     const operationCodes = json.operationCodes?.map(() => api.errors.staleVersion.code);
-    return Response.json({ ...json, operationCodes });
+    return Response.json({ ...json, code: TRANSACTION_CODES.operationsFailed, operationCodes });
   };
   const denied = connect(5, { fetch: denying, chainId: net.chainId, deadlineMs: 2_000 });
   await t.rejects(denied.hidden.move(deposit), { type: "unfinished" });
