@@ -26,5 +26,5 @@ faults:
   - { type: kill, validator: 1, at: 4s, for: 500ms }
   - { type: kill, validator: 2, at: 4s, for: 500ms }
   - { type: kill, validator: 3, at: 4s, for: 500ms }
-phases: { faultsMs: 12s }
+phases: { faultsMs: 9s }
 expect: pass
