@@ -10,7 +10,17 @@ modules:
     - { name: rent }
     - name: fees
       parameters:
-        { transactionFloor: 2, transactionTarget: 0, gasFloor: 1, gasTarget: 50000, sealedFloor: 0, sealedTarget: 0, blobFloor: 0, blobTarget: 0, weights: "" }
+        {
+          transactionFloor: 2,
+          transactionTarget: 0,
+          gasFloor: 1,
+          gasTarget: 50000,
+          sealedFloor: 0,
+          sealedTarget: 0,
+          blobFloor: 0,
+          blobTarget: 0,
+          weights: "",
+        }
     - { name: statements }
     - { name: programs }
 workload: { clients: 1, perSecond: 2 }
