@@ -45,7 +45,7 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
   const payees = [...new Set(addition.transfers.map(({ payee }) => payee))];
   const signed: HashedSheet[] = [];
   const lastExpiry = (): number => Math.max(...signed.map(({ expiresAtMs }) => expiresAtMs));
-  // Whichever attempt the operator shows, it holds all of them. Only a rival of the last one rules them all out.
+  // Whichever attempt the operator shows, it holds all of them. Only a sheet that conflicts with the last one rules them all out.
   const paymentOf = ({ link }: HashedSheet): PrivatePayment => {
     const { previous } = signed.at(-1) as HashedSheet;
     return { rollup: rollup.rollup, id, link, previous, expiresAtMs: lastExpiry() };
@@ -58,9 +58,9 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
       if (taken !== undefined) return paymentOf(taken);
       if (view.result !== "ok") throw refusal(view.result, REFUSALS[view.result]);
       const draft = draftOf(own, view, { ...addition, id, mayExtend: signed.length === 0 });
-      // The chain takes one successor of a sheet. So the new sheet, or one that it builds on, must be a rival of every earlier attempt.
-      const rivals = [...view.settled, ...view.pending, draft].map(({ previous }) => previous);
-      if (!signed.every(({ previous }) => rivals.includes(previous))) break;
+      // The chain takes one successor of a sheet. So the new sheet, or one that it builds on, must conflict with every earlier attempt.
+      const predecessors = [...view.settled, ...view.pending, draft].map(({ previous }) => previous);
+      if (!signed.every(({ previous }) => predecessors.includes(previous))) break;
       const hashed = hashedSheetOf(own.scope, draft);
       const sheet = { ...hashed, signature: await sign(context, sheetSigningBytes(own.scope, hashed)) };
       signed.push(sheet);
