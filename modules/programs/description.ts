@@ -15,6 +15,7 @@ const NO_STATE: Host = {
   query: refuse,
   operate: refuse,
   setTimer: refuse,
+  verifyEd25519: refuse,
 };
 
 /** Empty if the code has no such method, or if that fails. */

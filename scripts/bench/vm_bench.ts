@@ -3,6 +3,7 @@
 
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
+import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { exampleCode } from "../../modules/programs/examples/index.ts";
 import { BOMBS, ENDLESS, inliningRecursion, mustPrepare, mutantOf, unmetered, WIDE } from "../../modules/programs/sim/hostile.ts";
 import { assemble } from "../../modules/programs/vm/assembler.ts";
@@ -43,6 +44,7 @@ const KERNELS = {
 
 const NOTHING = (): undefined => undefined;
 const HOST: Host = {
+  verifyEd25519,
   get: NOTHING,
   put: NOTHING,
   delete: NOTHING,

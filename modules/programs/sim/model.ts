@@ -211,6 +211,7 @@ class Model {
     }
 
     return {
+      verifyEd25519: this.#context.verifyEd25519,
       get: (key) => tables.cells.get(keyOf(key))?.value,
       put(key, value, charge) {
         const cell = tables.cells.get(keyOf(key));

@@ -38,6 +38,10 @@ export class LedgerHost implements Host {
     this.#terms = terms;
   }
 
+  verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+    return this.#context.verifyEd25519(publicKey, message, signature);
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     return this.#context.tables.cells.get(this.#cellKey(key))?.value;
   }

@@ -1,5 +1,6 @@
 /** A program with cells and money in maps, for tests of the VM and the examples without a ledger. */
 
+import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { mustPrepare } from "../sim/hostile.ts";
 import { run, trap } from "../vm/index.ts";
@@ -12,6 +13,7 @@ export function openProgram(code, overrides = {}) {
   const world = { program, nowMs: 1_000, state: { cells: new Map(), held: new Map(), paid: [], events: [], timer: undefined }, call };
   const heldOf = (asset) => world.state.held.get(asset) ?? 0n;
   const host = {
+    verifyEd25519,
     get: (key) => world.state.cells.get(toHex(key)),
     put: (key, value) => world.state.cells.set(toHex(key), value),
     delete: (key) => world.state.cells.delete(toHex(key)),

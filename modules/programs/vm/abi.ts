@@ -65,6 +65,8 @@ export interface Host {
   operate(kind: number, input: Uint8Array, charge: Charge): number;
   /** A fuel of 0 cancels the timer. Returns 0, or a code for the program. */
   setTimer(atMs: number, fuel: number): number;
+  /** The host's own verifier, so that the VM loads no native addon. */
+  verifyEd25519(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean;
 }
 
 export type TrapReason = "noMethod" | "outOfFuel" | "stack" | "aborted" | "trap";

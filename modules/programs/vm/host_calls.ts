@@ -1,6 +1,5 @@
 /** VM21, VM22: the functions that programs import. Each checks its pointers and pays before it works. */
 
-import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import { price } from "../../../types/options/black.ts";
@@ -100,7 +99,7 @@ export function createHostCalls(memory: GuestMemory, running: () => RunningCall)
       () => context().host,
       (fuel) => running().charge(fuel),
     ),
-    ...createPrecompiles(memory, chargeBytes),
+    ...createPrecompiles(memory, () => context().host, chargeBytes),
     input: (to: number, room: number) => {
       chargeBytes("input", context().input.length);
       return memory.writeUpTo(to, room, context().input);
@@ -155,7 +154,7 @@ function createStateCalls(memory: GuestMemory, host: () => Host, charge: Charge)
   };
 }
 
-function createPrecompiles(memory: GuestMemory, chargeBytes: (name: HostImportName, length: number) => void) {
+function createPrecompiles(memory: GuestMemory, host: () => Host, chargeBytes: (name: HostImportName, length: number) => void) {
   return {
     sha256: (from: number, length: number, to: number) => {
       chargeBytes("sha256", length);
@@ -163,7 +162,9 @@ function createPrecompiles(memory: GuestMemory, chargeBytes: (name: HostImportNa
     },
     ed25519Verify: (key: number, from: number, length: number, signature: number) => {
       chargeBytes("ed25519Verify", length);
-      return Number(verifyEd25519(memory.read(key, ACCOUNT_BYTES), memory.read(from, length), memory.read(signature, SIGNATURE_BYTES)));
+      return Number(
+        host().verifyEd25519(memory.read(key, ACCOUNT_BYTES), memory.read(from, length), memory.read(signature, SIGNATURE_BYTES)),
+      );
     },
     mulDiv: (left: number, right: number, below: number, to: number) => {
       memory.check(to, AMOUNT_BYTES);

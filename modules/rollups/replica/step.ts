@@ -69,14 +69,14 @@ function execute(machine: Machine, draft: Draft, { sender, asset, amount, fuel, 
   const emitted: Uint8Array[] = [];
   const parties = { caller: fromHex(sender), self: selfOf(machine) };
   const payment = { asset: amount > 0n ? asset : 0, amount };
-  const result = run({ program: machine.program, method, input, fuel, ...parties, payment, nowMs, host: hostOf(draft, emitted) });
+  const result = run({ program: machine.program, method, input, fuel, ...parties, payment, nowMs, host: hostOf(machine, draft, emitted) });
   if (result.ok) return { ...draft.result("ok"), output: result.output, fuelUsed: result.fuelUsed, emitted };
   draft.rollBack(before);
   if (amount > 0n) draft.append({ to: sender, asset, amount }, (key) => key);
   return { ...draft.result("failed"), message: result.message, fuelUsed: result.fuelUsed };
 }
 
-function hostOf(draft: Draft, emitted: Uint8Array[]): Host {
+function hostOf({ verifyEd25519 }: Machine, draft: Draft, emitted: Uint8Array[]): Host {
   const own = new Set<string>();
   /** OR5: the call fails before it touches one key too many. */
   const counted = (key: Uint8Array): Uint8Array => {
@@ -85,6 +85,7 @@ function hostOf(draft: Draft, emitted: Uint8Array[]): Host {
   };
   const unavailable = (): never => trap("a rollup has no query, operate or timers");
   return {
+    verifyEd25519,
     get: (name) => draft.read(counted(keys.cellKey(name))),
     put: (name, value) => draft.write(counted(keys.cellKey(name)), value),
     delete(name) {
