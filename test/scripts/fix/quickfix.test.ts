@@ -29,7 +29,7 @@ t.test("LIBRARY: is the version that the package names and the gate installs", a
   const read = (path) => readFileSync(join(PROJECT_ROOT, path), "utf8");
   const version = JSON.parse(read("package.json")).peerDependencies.jspurefix;
   t.equal(LIBRARY, `jspurefix@${version}`);
-  t.match(read(".ci/run"), `jspurefix@${version};`);
+  t.match(read(".ci/run"), `jspurefix@${version} `);
 });
 
 t.test("loadCodec: without the library it says what to install", { skip: findLibrary() !== undefined && "it is installed" }, (t) =>
