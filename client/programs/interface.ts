@@ -8,7 +8,7 @@ import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "..
 export interface ProgramArguments {
   /** By the names in the program's description, as text: "12.5 USD", an account's id, "2030-01-31T12:00:00Z". */
   readonly args?: Readonly<Record<string, string | number | bigint | boolean>> | undefined;
-  /** In place of `args`: the bytes themselves, for which the client needs no description from a node. */
+  /** In place of `args`: the bytes themselves. */
   readonly input?: Uint8Array | undefined;
   /** Paid to the program before the method runs, such as "12.5 USD". Without a symbol it is in the fee asset. */
   readonly pay?: string | undefined;

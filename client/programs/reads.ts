@@ -5,6 +5,7 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { decodeResult, encodeArguments, type MethodDescription, parseMethods } from "../../types/programs/arguments.ts";
+import { keepLinesOf } from "../../types/programs/description.ts";
 import { INPUT_BYTES_MAX, isProgramName, NAME_RULE } from "../../types/programs/limits.ts";
 import { programs as api } from "../../types/programs/programs.ts";
 import { asInput } from "../modules/assets.ts";
@@ -15,9 +16,10 @@ import { InputError } from "../units.ts";
 import type { ProgramArguments, ProgramMethods, ProgramRecord } from "./interface.ts";
 
 const CACHED_MAX = 256;
+const READ = { what: "The programs cannot be read" } as const;
 const HASH = /^[0-9a-f]{64}$/i;
 
-export const readValue = <Value>(result: ReadResult<Value>): Value => orThrow(result, { what: "The programs cannot be read" }).value;
+export const readValue = <Value>(result: ReadResult<Value>): Value => orThrow(result, READ).value;
 
 export function nameOf(name: unknown): string {
   if (isProgramName(name)) return name;
@@ -73,9 +75,16 @@ export class ProgramReader {
     return found.sort((left, right) => (left.name < right.name ? -1 : 1));
   }
 
+  /** VM23: the description has only lines that stand in the code with this hash. The names of the methods are a node's word. */
+  async describe(hash: string, options?: ReadOptions): Promise<{ readonly methods: readonly string[]; readonly description: string }> {
+    const [reported, code] = await Promise.all([this.raw.methods({ hash }, options), this.code(hash, options)]);
+    const found = readValue(reported);
+    if (found === undefined || code === undefined) throw refusal(`The code ${hash.slice(0, 8)}… cannot be used`, "codeNotFound");
+    return { methods: found.methods, description: keepLinesOf(code, found.description) };
+  }
+
   async methodsOfCode(hash: string, options?: ReadOptions): Promise<ProgramMethods> {
-    const found = readValue(await this.raw.methods({ hash }, options));
-    if (found === undefined) throw refusal(`The code ${hash.slice(0, 8)}… cannot be used`, "codeNotFound");
+    const found = await this.describe(hash, options);
     const described = parseMethods(found.description);
     return new Map(found.methods.map((method) => [method, described.get(method)]));
   }
@@ -84,11 +93,20 @@ export class ProgramReader {
     const program = accountOf(name);
     const known = this.#methods.get(program);
     if (known !== undefined) return known;
-    const instance = readValue(await this.raw.instances.get({ program }, options));
+    const instance = await this.#proveInstance(program, options);
     if (instance === undefined) throw refusal(`${show(name)} cannot be used`, "programNotFound");
     const methods = await this.methodsOfCode(instance.code, options);
     this.#methods.set(program, methods);
     return methods;
+  }
+
+  /** Any certified state that has the program will do. The newest is a few blocks behind one that has just been created. */
+  async #proveInstance(program: AccountId, options?: ReadOptions) {
+    const { instances } = this.raw;
+    const early = readValue(await instances.prove({ program }, { ...options, minHeight: 0 }));
+    if (early !== undefined) return early;
+    const { value, height } = orThrow(await instances.get({ program }, options), READ);
+    return value && readValue(await instances.prove({ program }, { ...options, minHeight: height }));
   }
 
   /** CL19: the assets that the arguments name are proven. */

@@ -5,6 +5,7 @@ import t from "tap";
 import { holds } from "../../../test/support/property.ts";
 import { parseUnits } from "../../../types/assets/units.ts";
 import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
+import { keepLinesOf } from "../../../types/programs/description.ts";
 import { exampleCode, LISTINGS } from "../examples/index.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
 
@@ -35,6 +36,16 @@ t.test("VM23: each example describes exactly its methods", async (t) => {
     const { methods, program } = open(name);
     t.same(new Set(methods.keys()), new Set(program.methods.filter((each) => each !== "describe" && each !== "onTimer")), name);
   }
+});
+
+t.test("VM23: keepLinesOf keeps each example's description, and no line that is changed or cut out of another", async (t) => {
+  for (const name of Object.keys(LISTINGS)) {
+    const description = new TextDecoder().decode(open(name).call("describe").output);
+    t.equal(keepLinesOf(exampleCode(name), description), description, name);
+  }
+  const forged = ["move(shares: u128, to: account)", "withdraw(shares: u64)", "draw(shares: u128)", "totals()"].join("\n");
+  t.equal(keepLinesOf(exampleCode("vault"), forged), "totals()");
+  t.equal(keepLinesOf(new TextEncoder().encode("\0add(a: u8)\nremove(a: u8)"), "add(a: u8)\nmove(a: u8)"), "add(a: u8)");
 });
 
 t.test("vault: shares follow deposits, gains and moves, and a mistake loses nothing", async (t) => {

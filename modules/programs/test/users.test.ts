@@ -62,6 +62,21 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     t.equal((await client.program.cell("script", "01".padEnd(64, "0")))[0], 7);
   });
 
+  await t.test("VM23: a node cannot make the SDK sign other arguments, by a false description or by naming other code", async (t) => {
+    const misled = (text, forged) => {
+      const forging = async (address, init) => {
+        const response = await fetch(address, init);
+        return address.includes("/programs/") ? new Response((await response.text()).replaceAll(text, forged), response) : response;
+      };
+      return createClient({ url: net.url, account: testnetAccount(1), fetch: forging }).use(program).program;
+    };
+    const terms = { args: { shares: "5" }, fuel: 200_000 };
+    const scaling = misled("withdraw(shares: u128)", "withdraw(shares: decimal6)");
+    await t.rejects(scaling.operation("vault", "withdraw", terms), { reason: "badInput", message: /does not describe/ });
+    const [vault, script] = [await client.program.show("vault"), await client.program.show("script")];
+    await t.rejects(misled(vault.code, script.code).methods("vault"), { reason: "wrongRoot" });
+  });
+
   await t.test("VM9: the page lists programs and calls, and tries a method", { skip: hasNoBrowser }, async (t) => {
     await using browser = await openBrowser(executable ?? "");
     browser.setDefaultTimeout(WAIT_MS_MAX);
