@@ -8,21 +8,21 @@ import { callSigningBytes, encodeCall, findCallError, type RollupScope, withSign
 import { receiptSigningBytes } from "../../types/rollups/receipts.ts";
 import { rollups as api, type RollupRecord } from "../../types/rollups/rollups.ts";
 import * as routes from "../../types/rollups/routes.ts";
-import { describeUnits } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../modules/errors.ts";
 import { fail } from "../modules/failures.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../modules/interface.ts";
 import { createLimiter } from "../modules/limiter.ts";
 import { idOf, type Session } from "../modules/session.ts";
-import { amountOf, describe, fuelOf, inputOf, type RollupArguments, resultOf } from "./input.ts";
+import { collect, type RollupPayments } from "./collect.ts";
+import { amountOf, describe, fuelOf, inputOf, READ_ROLLUP, type RollupArguments, resultOf } from "./input.ts";
 import { type AskSequencer, createSequencerCaller } from "./sequencer.ts";
 
 /** How `connect` reaches a rollup. */
 export interface RollupConnectOptions {
   /** The URL of its sequencer. Only `deposit` and `send` work without it. */
   readonly sequencer?: string | undefined;
-  /** The output of the program's method `describe`. Default: a node's word. */
+  /** The output of the program's method `describe`. Default: read from a node, and checked against the rollup's code. */
   readonly methods?: string | undefined;
 }
 
@@ -55,12 +55,6 @@ export interface RollupReceipt extends RollupOutput {
   readonly signature: Uint8Array;
 }
 
-/** The account's outbox entries that were unpaid, with amounts such as "12.5 USD". Those that are `pending` are not final yet. */
-export interface RollupPayments {
-  readonly paid: readonly { readonly entry: number; readonly amount: string }[];
-  readonly pending: readonly { readonly entry: number; readonly amount: string }[];
-}
-
 /** One rollup. The methods throw ClientError. */
 export interface Rollup {
   /** Pays an amount such as "10 USD" into the rollup, with a call of `method` (default: "deposit"). A call that fails is refunded through
@@ -75,12 +69,12 @@ export interface Rollup {
   call(method: string, args?: RollupArguments, options?: RollupCallOptions): Promise<RollupReceipt>;
   /** Runs a method without effects. The result is the sequencer's word. */
   view(method: string, args?: RollupArguments): Promise<RollupOutput>;
-  /** Has the chain pay the account's outbox entries that are final. The sequencer supplies their proofs. */
+  /** Has the chain pay the account's outbox entries that are final. The sequencer supplies their proofs. An entry that the chain
+   *  refuses is returned in `failed`, and does not hold up those in other assets. */
   collect(options?: OperationOptions): Promise<RollupPayments>;
 }
 
 export const INBOX_FUEL = 1_000_000;
-export const READ_ROLLUP = { what: "The rollup cannot be read" } as const;
 const CALL_FUEL = 200_000;
 const PASSING: readonly string[] = ["busy", "behind", "rateExceeded"] satisfies routes.CallRefusal["reason"][];
 
@@ -162,18 +156,8 @@ export class Connection implements Rollup {
   }
 
   async collect(options: OperationOptions = {}): Promise<RollupPayments> {
-    const [{ ask }, { id: account }, rollup] = [await this.#sequencer(), this.#signer, this.#rollup];
-    const payments = { paid: [] as RollupPayments["paid"][number][], pending: [] as RollupPayments["paid"][number][] };
-    for (let from: number | null = 0; from !== null; ) {
-      const page: routes.ExitsPage = await ask(routes.exitsRoute, { account, from }, options.signal && { signal: options.signal });
-      for (const { entry, asset, amount, proof } of page.exits) {
-        if (orThrow(await this.#raw.isPaid({ rollup, entry }), READ_ROLLUP).value?.isPaid === true) continue;
-        if (proof !== null) await this.#client.send([this.#raw.operations.exit({ rollup, entry, proof })], options);
-        payments[proof === null ? "pending" : "paid"].push({ entry, amount: describeUnits(amount, await this.#client.asset(asset)) });
-      }
-      from = page.next !== null && page.next > from ? page.next : null;
-    }
-    return payments;
+    const { ask } = await this.#sequencer();
+    return collect({ client: this.#client, ask, account: this.#signer.id, rollup: this.#rollup }, options);
   }
 
   get #signer(): NonNullable<Session["signer"]> {

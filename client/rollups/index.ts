@@ -12,11 +12,12 @@ import type { OperationOptions, ReadOptions, Receipt } from "../modules/interfac
 import { chainOf } from "../modules/reads.ts";
 import { idOf, type Session } from "../modules/session.ts";
 import { program } from "../programs/index.ts";
-import { Connection, INBOX_FUEL, READ_ROLLUP, type Rollup, type RollupConnectOptions } from "./connection.ts";
-import { amountOf, describe, fuelOf, inputOf, numberOf, type RollupArguments } from "./input.ts";
+import { Connection, INBOX_FUEL, type Rollup, type RollupConnectOptions } from "./connection.ts";
+import { amountOf, describe, fuelOf, inputOf, numberOf, READ_ROLLUP, type RollupArguments } from "./input.ts";
 import { detailsOf, type RollupDetails, type RollupSummary, summaryOf } from "./views.ts";
 
-export type { RollupCallOptions, RollupOutput, RollupPayments, RollupReceipt, RollupSendOptions } from "./connection.ts";
+export type { RollupPayments } from "./collect.ts";
+export type { RollupCallOptions, RollupOutput, RollupReceipt, RollupSendOptions } from "./connection.ts";
 export type { RollupClaimView } from "./views.ts";
 export type { Rollup, RollupArguments, RollupConnectOptions, RollupDetails, RollupSummary };
 

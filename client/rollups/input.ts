@@ -1,16 +1,18 @@
 /** Checks of what callers give as a rollup, a call and an amount. They throw ClientError "badInput". */
 
 import { decodeResult, encodeArguments, type MethodDescription, parseMethods } from "../../types/programs/arguments.ts";
-import { programs } from "../../types/programs/programs.ts";
 import { isCallFuel } from "../../types/rollups/entries.ts";
 import { CALL_FUEL_MAX, CALL_FUEL_MIN, CALL_INPUT_BYTES_MAX } from "../../types/rollups/terms.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
-import { inputError, orThrow, show } from "../modules/errors.ts";
+import { inputError, show } from "../modules/errors.ts";
+import { ProgramReader } from "../programs/reads.ts";
 import { InputError, parseUnits } from "../units.ts";
 
 /** By name, as the program's method `describe` lists them, such as `{ shares: "5" }`. Or the bytes of the input. */
 export type RollupArguments = Readonly<Record<string, string>> | Uint8Array;
+
+export const READ_ROLLUP = { what: "The rollup cannot be read" } as const;
 
 export function numberOf(rollup: unknown): number {
   if (typeof rollup === "number" && Number.isInteger(rollup) && rollup >= 1 && rollup < 2 ** 32) return rollup;
@@ -31,10 +33,9 @@ export async function amountOf(client: Client, text: string): Promise<{ readonly
   return { asset, amount: asInput(() => parseUnits(decimal, decimals)) };
 }
 
-/** The output of the code's `describe`, as a node reports it. */
-export async function describe(client: Client, hash: string): Promise<string> {
-  return orThrow(await client.use(programs).programs.methods({ hash }), { what: "The program cannot be read" }).value?.description ?? "";
-}
+/** VM23: the output of the code's `describe`, checked against the code's hash. */
+export const describe = async (client: Client, hash: string): Promise<string> =>
+  (await new ProgramReader(client).describe(hash)).description;
 
 /** `methods` is the output of `describe`, and empty for a program without it. Such a program takes bytes, or nothing. */
 export async function inputOf(client: Client, methods: string, method: string, given: RollupArguments = {}): Promise<Uint8Array> {

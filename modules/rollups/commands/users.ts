@@ -175,7 +175,11 @@ function textOf({ output, result }: RollupOutput): string {
 
 async function collect(text: string, choice: CallChoice): Promise<void> {
   const { connection } = await connect(text, choice, { signs: true, sequencer: true });
-  const { paid, pending } = await explained(connection.collect());
-  const lines = [...paid.map(({ amount }) => `Paid ${amount}`), ...pending.map(({ amount }) => `Not final yet: ${amount}`)];
-  printResult({ paid, pending }, { json: choice.json, text: lines.join("\n") || "The rollup owes you nothing.", pipe: "text" });
+  const { paid, pending, failed } = await explained(connection.collect());
+  const lines = [
+    ...paid.map(({ amount }) => `Paid ${amount}`),
+    ...pending.map(({ amount }) => `Not final yet: ${amount}`),
+    ...failed.map(({ amount, reason, advice }) => `Not paid: ${amount} (${reason}). ${advice}`),
+  ];
+  printResult({ paid, pending, failed }, { json: choice.json, text: lines.join("\n") || "The rollup owes you nothing.", pipe: "text" });
 }

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { createClient, rollup } from "../../../client/index.ts";
+import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { testnetAccount, testnetSeed } from "../../../client/testnet.ts";
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
@@ -45,7 +46,7 @@ t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processe
   services.push(sequencer);
   const vault = ann.rollup.connect(1, { sequencer: sequencer.url });
 
-  await t.test("OR28: a call follows its deposit, has a signed receipt, and a failure or a forged receipt is an error", async (t) => {
+  await t.test("OR28: a call follows its deposit, has a signed receipt, and a failure or a forgery is an error", async (t) => {
     await vault.deposit("10 USD", QUICK);
     t.match(await vault.call("withdraw", { shares: shares(1) }), { nonce: 0, result: { paid: "1 USD" } });
     await t.rejects(vault.call("withdraw", { shares: shares(99) }), {
@@ -61,6 +62,13 @@ t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processe
     };
     const misled = clientOf(1, { fetch: forging }).rollup.connect(1, { sequencer: sequencer.url });
     await t.rejects(misled.call("totals"), { type: "unfinished", reason: "wrongReceipt", message: /with the nonce 2/ });
+    const scaling = async (address, init) => {
+      const response = await fetch(address, init);
+      return address.includes("methods")
+        ? new Response((await response.text()).replace("(shares: u128) -> (paid", "(shares: decimal6) -> (paid"))
+        : response;
+    };
+    await t.rejects(clientOf(1, { fetch: scaling }).rollup.connect(1).send("withdraw", { shares: "1" }), { reason: "badInput" });
     await t.rejects(operator.rollup.create({ code: exampleCode("vault"), bond: "0.5" }), {
       reason: "badInput",
       message: /at least 100 USD/,
@@ -77,7 +85,7 @@ t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processe
     await t.rejects(startSequencer(replicaOf(3, "stranger")), /the sequencer of rollup 1 is/);
     await final.promise;
     t.match((await run(`collect 1 --from 1 ${at}`)).json, { paid: [{ amount: "1 USD" }], pending: [] });
-    t.same(await vault.collect(), { paid: [], pending: [] });
+    t.same(await vault.collect(), { paid: [], pending: [], failed: [] });
     t.match((await run("show 1")).json, { escrow: ["9 USD"], steps: 6, finalSteps: 6, bond: "100 USD" });
   });
 
@@ -109,5 +117,39 @@ t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processe
     await page.getByRole("rowheader", { name: /^6(\.0+)? USD/ }).waitFor();
     await checkLayout(t, page);
     t.same(errors, []);
+  });
+
+  await t.test("OR28: collect goes on behind entries that cannot be paid, pays one fee for them, and none for a false proof", async (t) => {
+    await operator.rollup.create({ code: exampleCode("vault"), args: { asset: "USD" }, periodMs: 1_000, forceMs: 2_000 }, QUICK);
+    const [bob, final] = [clientOf(3), Promise.withResolvers()];
+    const onEvent = ({ steps }) => steps >= 5 && final.resolve();
+    const second = await startSequencer({ ...replicaOf(0, "second"), rollup: 2, batchMs: 0, onEvent });
+    services.push(second);
+    const [own, { asset }] = [bob.rollup.connect(2, { sequencer: second.url }), await bob.asset("ETH")];
+    // The vault refuses both, so they are refunded through the outbox.
+    for (const amount of ["0.1 ETH", "0.2 ETH", "1 USD"]) await own.deposit(amount, QUICK);
+    await own.call("withdraw", { shares: shares(1) });
+    await bob.send([closeAccount({ asset, to: ann.account })], QUICK);
+    await final.promise;
+    let sent = 0;
+    const counted = { ...QUICK, onSigned: () => sent++ };
+    const shifting = async (address, init) => {
+      const response = await fetch(address, init);
+      if (!address.startsWith(second.url)) return response;
+      return new Response((await response.text()).replace(/"entry":(\d)/g, '"entry":1$1'));
+    };
+    const misled = await clientOf(3, { fetch: shifting }).rollup.connect(2, { sequencer: second.url }).collect(counted);
+    t.same([misled.pending.length, sent], [3, 0]);
+    const { paid, failed } = await own.collect(counted);
+    t.same([paid, sent], [[{ entry: 2, amount: "1 USD" }], 2]);
+    t.match(
+      failed,
+      ["0.1 ETH", "0.2 ETH"].map((amount) => ({ amount, reason: "payeeNotFound" })),
+    );
+    await bob.send([openAccount({ account: bob.account, asset })], QUICK);
+    t.same(
+      (await own.collect(QUICK)).paid.map(({ amount }) => amount),
+      ["0.1 ETH", "0.2 ETH"],
+    );
   });
 });
