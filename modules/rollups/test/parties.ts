@@ -142,7 +142,8 @@ export class Party {
     };
     const files = hookFiles(this.disk.files(), (_, label) => label.startsWith("after") && onWrite());
     const port = venue.portOf(name, onWrite);
-    const clock = { nowMs: () => venue.chain.timeMs };
+    // Without `pause`, each round waits for the results of its transactions.
+    const clock = { nowMs: () => venue.chain.timeMs, pause: options.pause ?? (() => new Promise(() => {})) };
     const shared = {
       chain: { ...port, ...options.wrap?.(port) },
       folder: { files, directory: "data" },

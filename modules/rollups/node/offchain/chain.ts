@@ -65,7 +65,7 @@ export type Report = (event: RollupEvent) => void;
 export interface Clock {
   nowMs(): number;
   /** Resolves early if the signal aborts. */
-  pause(ms: number, signal: AbortSignal): Promise<void>;
+  pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
 const RETRY_MS = { min: 50, max: 500 } as const;

@@ -12,6 +12,7 @@ import type { CallRefusal, SequencerReceipt } from "../../../../types/rollups/ro
 import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS, fuelDrawnBy } from "../../../../types/rollups/terms.ts";
 import type { StepResult } from "../../replica/step.ts";
 import { ChainError, type ChainView } from "./chain.ts";
+import { InFlight } from "./in_flight.ts";
 import { dataOf, type Head, type Plan, Plans } from "./plans.ts";
 import type { Folder } from "./record_file.ts";
 import type { VerifierParts } from "./verifier.ts";
@@ -34,6 +35,8 @@ export type CallResult = SequencerReceipt | CallRefusal;
 type Promised = Omit<SequencerReceipt, "signature">;
 
 const PLANS_MAX = 64;
+/** A batch takes several blocks to get its result, so one at a time would limit the rate. */
+const IN_FLIGHT_MAX = 4;
 const RECEIPTS_MAX = 4 * PLANS_MAX * BATCH_ENTRIES_MAX;
 const SENDERS_MAX = 65_536;
 /** OR25: one sender gets this part of the rollup's fuel, and so do all first calls together. */
@@ -49,6 +52,7 @@ const refused = (reason: CallRefusal["reason"]): CallRefusal => ({ status: "refu
 export class Sequencer {
   readonly #parts: SequencerParts;
   readonly #plans: Plans;
+  readonly #inFlight: InFlight<Plan>;
   #seen: { readonly view: ChainView; readonly atMs: number } | undefined;
   /** Inbox entries that no plan has, from the number `from` on. */
   #waiting: { readonly from: number; readonly entries: InboxEntry[] } = { from: 0, entries: [] };
@@ -61,6 +65,7 @@ export class Sequencer {
   constructor(parts: SequencerParts) {
     const { follower, folder } = parts;
     this.#parts = parts;
+    this.#inFlight = new InFlight(parts.clock);
     const plans = new Plans(follower.replica.machine, folder, follower.replica.last);
     this.#plans = plans;
     for (const plan of plans.list) for (const index of plan.calls.keys()) this.#promise(plan, index);
@@ -96,29 +101,49 @@ export class Sequencer {
 
   /** Reads the chain, and posts the next batch if it is due. Returns how long to pause. Throws ChainError. */
   async round(): Promise<number> {
-    const [{ chain, clock, follower, batchMs, report }, plans] = [this.#parts, this.#plans];
+    const [{ chain, clock, follower }, plans] = [this.#parts, this.#plans];
     if (this.#failure !== undefined) throw this.#failure.error;
+    this.#inFlight.check();
+    const sent = this.#inFlight.labels();
     const view = await chain.view();
     this.#seen = { view, atMs: clock.nowMs() };
     if (follower.final === undefined) return PAUSE_MS;
     await this.#readInbox(view);
     if (plans.head.batches >= view.batches) this.#saved(() => this.#planWaiting());
-    const plan = plans.list.find(({ batch }) => batch === view.batches);
     if (plans.list.length === 0) return IDLE_MS;
-    if (plan === undefined || fuelDrawnBy(plan.fuel, view.fuelPerSecond) > view.fuel) return PAUSE_MS;
-    if (!plan.isSealed && plan.calls.length < BATCH_ENTRIES_MAX && clock.nowMs() < this.#openedMs + batchMs) return PAUSE_MS;
+    const plan = this.#nextToPost(sent);
+    if (plan === undefined) return PAUSE_MS;
     plan.isSealed = true;
-    const { batch, timeMs, inbox } = plan;
-    const input = { rollup: view.rollup, batch, timeMs, inbox: inbox.length, calls: dataOf(plan).calls };
-    const [result = "notExecuted"] = await chain.send([{ operation: "batch", input }]);
-    if (result === "ok") report({ type: "sent", operation: "batch", number: batch });
-    if (result === "ok" || result === "wrongBatch") return 0;
-    if (VOIDING.includes(result) && plans.list.includes(plan)) plans.void();
-    throw new ChainError(result, `Batch ${batch} was not taken (${result}).`);
+    await this.#inFlight.add(plan, this.#post(plan));
+    return 0;
   }
 
   close(): void {
     this.#plans.close();
+  }
+
+  /** `sent` were in flight when the view was read. */
+  #nextToPost(sent: readonly Plan[]): Plan | undefined {
+    const [{ clock, batchMs }, unposted, view] = [this.#parts, this.#unposted, this.#view];
+    const at = unposted.findIndex((each) => !sent.includes(each));
+    const plan = unposted[at];
+    if (plan?.batch !== view.batches + at || sent.length >= IN_FLIGHT_MAX) return undefined;
+    // After a refusal the batches behind it fail too, and so would all that follow them without a gap.
+    if (unposted.slice(at).some((each) => sent.includes(each))) return undefined;
+    if (unposted.slice(0, at + 1).reduce((sum, { fuel }) => sum + fuelDrawnBy(fuel, view.fuelPerSecond), 0) > view.fuel) return undefined;
+    const isFull = plan.isSealed || plan.calls.length === BATCH_ENTRIES_MAX;
+    return isFull || (at === 0 && clock.nowMs() >= this.#openedMs + batchMs) ? plan : undefined;
+  }
+
+  async #post(plan: Plan): Promise<void> {
+    const [{ chain, report }, plans] = [this.#parts, this.#plans];
+    const { batch, timeMs, inbox } = plan;
+    const input = { rollup: this.#view.rollup, batch, timeMs, inbox: inbox.length, calls: dataOf(plan).calls };
+    const [result = "notExecuted"] = await chain.send([{ operation: "batch", input }]);
+    if (result === "ok") report({ type: "sent", operation: "batch", number: batch });
+    if (result === "ok" || result === "wrongBatch") return;
+    if (VOIDING.includes(result) && plans.list.includes(plan)) plans.void();
+    throw new ChainError(result, `Batch ${batch} was not taken (${result}).`);
   }
 
   #saved<Result>(change: () => Result): Result {

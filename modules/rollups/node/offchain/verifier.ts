@@ -6,11 +6,12 @@ import { BATCH_ENTRIES_MAX, fuelDrawnBy, stakeOf } from "../../../../types/rollu
 import { type Move, nextClaim, nextMoves, type OpenClaim } from "../../replica/moves.ts";
 import { ChainError, type ChainView, type Clock, isUrgent, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
 import type { Follower } from "./follower.ts";
+import { InFlight } from "./in_flight.ts";
 
 export interface VerifierParts {
   readonly chain: RollupChain;
   readonly follower: Follower;
-  readonly clock: Pick<Clock, "nowMs">;
+  readonly clock: Clock;
   readonly report: Report;
 }
 
@@ -30,12 +31,21 @@ const MOVES_AT_ONCE = 64;
 const PAUSE_MS = { inDispute: 20, min: 100, max: 1_000 } as const;
 /** A move that has failed, or that a node shows as due again, costs its fee. So it waits twice as long each time. */
 const REPEAT_MS = { min: 200, max: 30_000 } as const;
+/** A move without a result is sent again after an eighth of the period, but not before this. */
+const RESEND_MS_MIN = 1_000;
+const IN_FLIGHT_MAX = 32;
 const REMEMBERED_MAX = 16_384;
 /** Another account was faster, or the view was old. */
 const RACES = ["wrongMove", "claimNotFound", "disputeNotFound", "alreadyDisputing", "wrongBatch", "alreadyPaid", "badClaim", "badProof"];
 
+/** Whether a clock runs against this operation. */
+const kindOf = (due: DueOperation) => (isUrgent(due) || due.operation === "prove" ? "timed" : "untimed");
+
 export class Verifier {
   readonly #parts: VerifierParts;
+  readonly #inFlight: InFlight<"timed" | "untimed">;
+  /** What was in flight when the last view was read, which may therefore lack its effect. */
+  #unseen: readonly string[] = [];
   readonly #tries = createBoundedMap<string, { readonly count: number; readonly againMs: number }>(REMEMBERED_MAX);
   /** The claims that this account disputes, with the count of refuted claims when each was last seen open. */
   readonly #disputed = new Map<number, number>();
@@ -43,11 +53,14 @@ export class Verifier {
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
+    this.#inFlight = new InFlight(parts.clock);
   }
 
   /** Returns the view that it has acted on, and how long to pause. Throws as `Follower.advance` does. */
   async round(duties: Duties): Promise<{ readonly view: ChainView; readonly pauseMs: number }> {
     const { chain, follower } = this.#parts;
+    this.#inFlight.check();
+    this.#unseen = this.#inFlight.labels();
     const view = await chain.view();
     // The moves that the replica can make must not wait for a node that withholds new batches.
     const behind = await follower.advance(view).catch((error: unknown) => {
@@ -60,23 +73,38 @@ export class Verifier {
     return { view, pauseMs: behind || isBusy ? 0 : this.isInvolved(view, { inDispute: true }) ? PAUSE_MS.inDispute : idleMs };
   }
 
-  /** Whether the account has a bond or a stake that it must stay to defend. */
+  /** Whether the account has a bond or a stake that it must stay to defend, or may get one by a transaction in flight. */
   isInvolved({ claims, disputes }: ChainView, { inDispute } = { inDispute: false }): boolean {
     const { account } = this.#parts.chain;
     const isOwn = ({ claimant, disputes: count }: OpenClaim): boolean => claimant === account && (!inDispute || count > 0);
-    return claims.some(isOwn) || disputes.some(({ challenger }) => challenger === account);
+    return this.#pending.length > 0 || claims.some(isOwn) || disputes.some(({ challenger }) => challenger === account);
   }
 
-  /** Sends the first of these that fit one transaction, without those that must wait. Returns false if there were none. */
+  /** Sends the first of these that fit one transaction, without those that must wait. Returns false if there were none. It does not wait
+   *  for a result that is slow to come. */
   async send(view: ChainView, due: readonly DueOperation[]): Promise<boolean> {
-    const { chain, clock, report } = this.#parts;
-    const ready = due.filter(({ key }) => clock.nowMs() >= (this.#tries.get(key)?.againMs ?? 0));
+    const nowMs = this.#parts.clock.nowMs();
+    // The chain would take a claim twice, so what has no deadline goes in one transaction at a time.
+    const hasRoom = { timed: this.#inFlight.labels().length < IN_FLIGHT_MAX, untimed: !this.#pending.includes("untimed") };
+    const ready = due.filter((each) => nowMs >= (this.#tries.get(each.key)?.againMs ?? 0) && hasRoom[kindOf(each)]);
     const isAlone = ({ operation }: DueOperation): boolean => operation === "prove" || operation === "exit";
     const [first] = ready;
     if (first === undefined) return false;
     const sent = isAlone(first)
       ? [first]
       : ready.filter((each) => !isAlone(each) && isUrgent(each) === isUrgent(first)).slice(0, MOVES_AT_ONCE);
+    const againMs = nowMs + Math.max(RESEND_MS_MIN, view.periodMs / 8);
+    for (const { key } of sent) this.#tries.set(key, { count: this.#tries.get(key)?.count ?? 0, againMs });
+    await this.#inFlight.add(kindOf(first), this.#submit(view, sent));
+    return true;
+  }
+
+  get #pending(): readonly string[] {
+    return [...this.#unseen, ...this.#inFlight.labels()];
+  }
+
+  async #submit(view: ChainView, sent: readonly DueOperation[]): Promise<void> {
+    const { chain, clock, report } = this.#parts;
     const results = await chain.send(sent).finally(() => {
       for (const { key } of sent) {
         const count = this.#tries.get(key)?.count ?? 0;
@@ -91,7 +119,6 @@ export class Verifier {
       if (result === "ok") report({ type: "sent", operation, number: entry });
       else if (!RACES.includes(result)) this.#complain(result, `"${key}" has failed (${result}).`);
     }
-    return true;
   }
 
   async #act(view: ChainView, { claimsMax, forces }: Duties): Promise<boolean> {
