@@ -103,6 +103,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/programs/test/users.test.ts",
   "modules/rollups/test/offchain.test.ts",
   "modules/rollups/test/users.test.ts",
+  "modules/rollups/test/testnet.test.ts",
   "modules/blobs/test/users.test.ts",
   "modules/rollups/test/cluster.test.ts",
   "modules/bridges/test/users.test.ts",

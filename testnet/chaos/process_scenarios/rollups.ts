@@ -1,8 +1,12 @@
-/** OR29: false claims, a sequencer that is gone, and a chain that stands during a dispute. Each ends with the exit of all users. */
+/** OR29: false claims, a sequencer that is gone, and a chain that stands during a dispute. Each ends with the exit of all users.
+ *  The testnet's random load also claims, and then lets its clock run out. So the scripts look only at the rollup's own parties. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "../../../client/modules/client.ts";
+import { orThrow } from "../../../client/modules/errors.ts";
+import type { EventMethod } from "../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
+import type { Fields, Values } from "../../../types/modules/declaration.ts";
 import { rollups } from "../../../types/rollups/rollups.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { ProcessScenario, Stage } from "./scenario.ts";
@@ -19,13 +23,10 @@ export const falseClaim: ProcessScenario = {
   traffic: { rollup: "50", "false-claims": true },
   prepare: () => ({
     async tell(stage) {
-      await stateWhen(stage, "a false claim is refuted", ({ refuted }) => refuted >= 1);
+      await until("a false claim is refuted", async () => (await countRefuted(stage)) >= 1);
       await stage.act("kill and restart V1", [1], command("kill", 1), command("restart", 1));
-      await stateWhen(
-        stage,
-        "three false claims are refuted, and a true one is final",
-        (state) => state.refuted >= 3 && state.finalSteps > 0,
-      );
+      await until("three false claims are refuted", async () => (await countRefuted(stage)) >= 3);
+      await stateWhen(stage, "a true claim is final", ({ finalSteps }) => finalSteps > 0);
       await conclude(stage);
     },
   }),
@@ -52,18 +53,22 @@ export const haltInDispute: ProcessScenario = {
   traffic: { rollup: "50", "false-claims": true, "false-steps": "200" },
   prepare: () => ({
     async tell(stage) {
+      const parties = await partiesOf(stage);
       const isChallenged = ({ claims, disputes }: State): boolean =>
-        disputes.some(({ claim, challenger }) => claims.some((open) => open.claim === claim && open.claimant !== challenger));
+        claims.some(
+          ({ claim, claimant }) =>
+            parties.has(claimant) &&
+            disputes.some((each) => each.claim === claim && each.challenger !== claimant && parties.has(each.challenger)),
+        );
       await stateWhen(stage, "a false claim is disputed", isChallenged);
       await stage.act("kill V2 and V3 during a dispute", [2, 3], command("kill", 2), command("kill", 3));
-      const { refuted, periodMs } = await stateWhen(stage, "the chain stands in a dispute", isChallenged);
+      const { periodMs } = await stateWhen(stage, "the chain stands in a dispute", isChallenged);
       await sleep(3 * periodMs);
+      const refuted = await countRefuted(stage);
       await stage.act("restart V2 and V3 after three periods", [2, 3], command("restart", 2), command("restart", 3));
       await stage.goOn();
-      await stateWhen(stage, "the false claim is refuted", (state) => state.refuted > refuted);
-      const read = await (await moduleOf(stage)).events.resolved({ count: 100 });
-      const events = read.ok ? read.value.events : [];
-      if (events.length === 0 || events.some(({ fields }) => fields.isTimeout))
+      await until("the false claim is refuted", async () => (await countRefuted(stage)) > refuted);
+      if ((await resolvedAmongParties(stage)).some(({ isTimeout }) => isTimeout))
         throw new CommandFailure("safety", "MK36: a dispute was decided by its clock, although both sides kept moving");
       await conclude(stage);
     },
@@ -84,6 +89,34 @@ async function stateWhen(stage: Stage, what: string, isSo: (state: State) => boo
     return state !== undefined && isSo(state);
   });
   return state as State;
+}
+
+/** The module's traffic has the last accounts, and the first of them is the sequencer. */
+async function partiesOf(stage: Stage): Promise<ReadonlySet<string>> {
+  const { sequencer } = await stateWhen(stage, "the rollup exists", () => true);
+  const accounts = stage.files.accounts.map(({ account }) => account);
+  return new Set(accounts.slice(accounts.indexOf(sequencer)));
+}
+
+/** The ends of all disputes in which both sides are parties. */
+async function resolvedAmongParties(stage: Stage) {
+  const [{ events }, parties] = [await moduleOf(stage), await partiesOf(stage)];
+  const [resolved, claimed] = [await readAll(events.resolved), await readAll(events.claimed)];
+  const own = new Set(claimed.filter(({ claimant }) => parties.has(claimant)).map(({ claim }) => claim));
+  return resolved.filter(({ claim, challenger }) => own.has(claim) && parties.has(challenger));
+}
+
+const countRefuted = async (stage: Stage): Promise<number> =>
+  (await resolvedAmongParties(stage)).filter(({ outcome }) => outcome === "refuted").length;
+
+async function readAll<F extends Fields>(read: EventMethod<F>): Promise<readonly Values<F>[]> {
+  const found: Values<F>[] = [];
+  for (let before: string | undefined, hasMore = true; hasMore; hasMore = before !== undefined) {
+    const { events, next } = orThrow(await read({ before, count: 100 }), { what: "The rollup's events cannot be read" }).value;
+    found.push(...events.map(({ fields }) => fields));
+    before = next;
+  }
+  return found;
 }
 
 async function conclude(stage: Stage): Promise<{ readonly restarts?: number }> {

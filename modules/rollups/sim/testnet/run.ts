@@ -21,6 +21,7 @@ import { type RollupEvent, repeatRounds } from "../../node/offchain/chain.ts";
 import { Exit } from "../../node/offchain/exit.ts";
 import { Verifier } from "../../node/offchain/verifier.ts";
 import { FalseClaimant } from "./false_claimant.ts";
+import { type DisputeOutcomes, outcomesOf } from "./outcomes.ts";
 import { SequencerProcess } from "./sequencer_process.ts";
 import { FUEL, type RollupSettings, TIMES } from "./settings.ts";
 import { DEPOSIT, User } from "./users.ts";
@@ -31,6 +32,7 @@ export interface RollupRunSummary {
   readonly callsPerSecond: number;
   /** The steps under the final root, which include deposits and withdrawals. */
   readonly final: number;
+  /** The false claimant's claims, without those of the testnet's random load. */
   readonly refuted: number;
   /** The longest time from a false claim to its removal, and the most steps that one has covered. */
   readonly refutedMsMax: number;
@@ -38,7 +40,8 @@ export interface RollupRunSummary {
   readonly restarts: number;
   /** Users who got their money without the sequencer. */
   readonly forcedExits: number;
-  /** Every call with a receipt has run once, each user was paid what the model says, the escrow is empty, and only false claims were refuted. */
+  /** Every call with a receipt has run once, each user was paid what the model says, the escrow is empty, all false claims were refuted,
+   *  and no honest party has lost a dispute. */
   readonly conserved: boolean;
 }
 
@@ -85,6 +88,7 @@ class RollupRun implements ModuleRun {
   readonly #parts: Parts;
   readonly #users: readonly User[];
   readonly #liar: FalseClaimant | undefined;
+  readonly #liarsClient: Client;
   readonly #deadline = new AbortController();
   readonly #fromMs = runningMs();
   readonly #stopPlayers: () => Promise<void>;
@@ -100,9 +104,8 @@ class RollupRun implements ModuleRun {
     const sequenced = { scope: replica.follower.replica.machine, sequencer, deadline: this.#deadline.signal };
     const users = funded.map((account) => new User(account, sequenced));
     this.#users = users;
-    const liar = context.accounts[2] as FundedAccount;
-    if (settings.hasFalseClaims)
-      this.#liar = new FalseClaimant(this.#chainOf(senders.clientOf(liar)), replica.follower, settings.falseSteps);
+    this.#liarsClient = senders.clientOf(context.accounts[2] as FundedAccount);
+    if (settings.hasFalseClaims) this.#liar = new FalseClaimant(this.#chainOf(this.#liarsClient), replica.follower, settings.falseSteps);
     for (const user of users) {
       const others = users.filter((other) => other !== user);
       senders.own(user.move(others, settings.calls / users.length, AbortSignal.any([senders.signal])));
@@ -140,28 +143,40 @@ class RollupRun implements ModuleRun {
     const after = await Promise.all(clients.map((client) => balanceOf(client, asset)));
     const { refutations = [] } = this.#liar ?? {};
     const { tree } = replica.follower.replica.last;
-    // The claimant misses a claim whose transaction gave no result, so the chain's events count them.
-    const claimed = await eventsSince((clients[0] as Client).use(rollups).rollups.events.claimed, 0);
-    const liar = this.#parts.context.accounts[2]?.account;
-    const { length: lies } = claimed.filter(({ fields }) => fields.rollup === state?.rollup && fields.claimant === liar);
+    const disputes = await this.#readDisputes();
     const checks = {
       "a call has not run once": this.#users.every(({ account, nonce, failed }) => failed === 0 && nonceOf(tree, account) === nonce),
       "a user was paid another amount": this.#users.every(({ units }, at) => after[at] === (before[at] ?? 0n) + units),
-      "the escrow is not empty": state?.escrows[0]?.held === 0n,
-      [`${lies} claims were false`]: state?.refuted === lies,
+      "the escrow is not empty": state?.escrows.find((escrow) => escrow.asset === asset)?.held === 0n,
     };
-    const errors = Object.keys(checks).filter((error) => checks[error] !== true);
+    const errors = [...Object.entries(checks).flatMap(([error, holds]) => (holds ? [] : error)), ...disputes.errors];
     const summary: RollupRunSummary = {
       ...this.#rate,
       final: state?.finalSteps ?? 0,
-      refuted: state?.refuted ?? 0,
+      refuted: disputes.refuted,
       refutedMsMax: Math.max(0, ...refutations.map(({ ms }) => ms)),
       refutedStepsMax: Math.max(0, ...refutations.map(({ steps }) => steps)),
       restarts: this.#restarts,
       forcedExits: this.#hasWithdrawn ? 0 : exits.filter(({ result }) => result.paid.length > 0).length,
       conserved: errors.length === 0,
     };
-    return { field: "rollup", summary, text: [textOf(summary), ...errors].join("; ") };
+    const others = (state?.refuted ?? 0) - disputes.refuted;
+    const notes = others > 0 ? [`${others} other claims refuted`] : [];
+    return { field: "rollup", summary, text: [textOf(summary), ...notes, ...errors].join("; ") };
+  }
+
+  /** The claimant misses a claim whose transaction gave no result, so the chain's events count them. Its node has seen the last one end. */
+  async #readDisputes(): Promise<DisputeOutcomes> {
+    const [{ context, replica }, { events }] = [this.#parts, this.#liarsClient.use(rollups).rollups];
+    const { rollup } = replica.follower.replica.machine;
+    const [claimed, resolved] = [await eventsSince(events.claimed, 0), await eventsSince(events.resolved, 0)];
+    return outcomesOf({
+      claimed: claimed.map(({ fields }) => fields).filter((each) => each.rollup === rollup),
+      resolved: resolved.map(({ fields }) => fields).filter((each) => each.rollup === rollup),
+      parties: context.accounts.map(({ account }) => account),
+      liar: this.#liarsClient.account as string,
+      sequencer: replica.record.sequencer,
+    });
   }
 
   readonly #report = (event: RollupEvent): void => {
@@ -224,6 +239,8 @@ class RollupRun implements ModuleRun {
         await Promise.all(users.map((user) => user.call([user.withdrawal])));
         this.#hasWithdrawn = await drain();
       }
+      // Nobody moves between here and `conclude`, while the clocks would run.
+      if (context.isMeasured) await until(() => isOver() || this.#liar?.isInvolved !== true, DRAIN_MS_MAX);
     } finally {
       clearTimeout(timer);
       await sequencer.kill();

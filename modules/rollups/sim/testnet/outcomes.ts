@@ -1,0 +1,39 @@
+/** OR29: checks who has won the disputes of a testnet's rollup. The testnet's random load claims and disputes too, and may lose. */
+
+export interface DisputeHistory {
+  readonly claimed: readonly { readonly claim: number; readonly claimant: string }[];
+  readonly resolved: readonly {
+    readonly claim: number;
+    readonly challenger: string;
+    readonly outcome: "defended" | "refuted" | "refunded";
+    readonly isTimeout: boolean;
+  }[];
+  /** The run's own accounts. All but the liar are honest. */
+  readonly parties: readonly string[];
+  readonly liar: string;
+  /** It gets killed, so its clock as a challenger may run out. */
+  readonly sequencer: string;
+}
+
+export interface DisputeOutcomes {
+  /** How many of the liar's claims were refuted. */
+  readonly refuted: number;
+  readonly errors: readonly string[];
+}
+
+export function outcomesOf({ claimed, resolved, parties, liar, sequencer }: DisputeHistory): DisputeOutcomes {
+  const claimants = new Map(claimed.map(({ claim, claimant }) => [claim, claimant]));
+  const refuted = new Set(resolved.filter(({ outcome }) => outcome === "refuted").map(({ claim }) => claim));
+  const lies = claimed.filter(({ claimant }) => claimant === liar).map(({ claim }) => claim);
+  const standing = lies.filter((claim) => !refuted.has(claim));
+  const losses = resolved.flatMap(({ claim, challenger, outcome, isTimeout }) => {
+    const [role, loser = ""] = outcome === "refuted" ? ["claimant", claimants.get(claim)] : ["challenger", challenger];
+    if (outcome === "refunded" || loser === liar || !parties.includes(loser)) return [];
+    if (role === "challenger" && loser === sequencer && isTimeout) return [];
+    return `an honest ${role} has lost a dispute of claim ${claim} ${isTimeout ? "by its clock" : "in the last step"}`;
+  });
+  return {
+    refuted: lies.length - standing.length,
+    errors: [...standing.map((claim) => `the false claim ${claim} was not refuted`), ...losses],
+  };
+}
