@@ -1,14 +1,6 @@
 /** Hidden orders (HO5): from limits in decimals to the lots at an auction's prices. */
 
-import {
-  AUCTION_LEVELS,
-  AUCTION_ORDERS_MAX,
-  AUCTION_PRICES,
-  buyCostsOf,
-  LEVEL_LOTS_MAX,
-  ladderAround,
-  pricesOf,
-} from "../../types/hidden/terms.ts";
+import { AUCTION_LEVELS, AUCTION_PRICES, buyCostsOf, LEVEL_LOTS_MAX, ladderAround, pricesOf } from "../../types/hidden/terms.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../catalog.ts";
 import { decimalOf } from "../markets/context.ts";
 import { asInput } from "../modules/assets.ts";
@@ -88,7 +80,6 @@ async function openAuction(context: HiddenContext, pool: number, signal: AbortSi
     const { auction, timeMs } = state.stored;
     if (state.member.status === "locked") throw refusal("locked");
     if (auction === null) throw refusal("auctionClosed", `An auction needs a bid and an ask in the book of ${state.market.symbol}.`);
-    if (auction.orders >= AUCTION_ORDERS_MAX && !auction.isClosed) throw refusal("auctionFull");
     if (!auction.isClosed && auction.closesAtMs - timeMs >= LEAD_MS) return { state, auction };
     if (Date.now() > untilMs) throw refusal("auctionClosed");
   }

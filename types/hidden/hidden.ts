@@ -13,8 +13,6 @@ import { INTEGER_BYTES, POINT_BYTES, POSITION_BYTES } from "./lists.ts";
 import { POOL_LIST_BYTES_MAX } from "./pool_list.ts";
 import {
   AUCTION_LEVELS,
-  AUCTION_ORDERS_MAX,
-  AUCTION_ORDERS_MIN,
   AUCTION_PRICES,
   COLLECT_MS,
   FEE_PPM_MAX,
@@ -76,6 +74,8 @@ const accountFields = {
   closedAt: t.u64,
   note,
 };
+/** HO9: from these times on the account may draw on the bucket's reserve, and pass an empty bucket. */
+const budgetFields = { reserveAtMs: t.u64, exemptAtMs: t.u64 };
 const auctionFields = { number: t.u64, mid: t.u32, closesAtMs: t.u64, orders: t.u32, isClosed: t.bool };
 /** `price` is 0 if nothing traded, and `volume` is lots. */
 const resultFields = { outcome, orders: t.u32, price: t.u32, volume: t.u32, closedAtMs: t.u64, settledAtMs: t.u64 };
@@ -86,14 +86,14 @@ const poolView = {
   /** Null unless it is a live auction pool whose market has a bid and an ask. */
   auction: t.nullable(t.object({ ...auctionFields, prices: t.list(t.u32, AUCTION_PRICES), buyCosts: t.list(t.u64, AUCTION_PRICES) })),
 };
-/** `factors` is empty unless `change` is `filled`. `lots` is the opened size. `exemptAtMs`: from then on it may pass the bucket (HO9). */
+/** `factors` is empty unless `change` is `filled`. `lots` is the opened size. */
 const accountView = {
   owner: t.account,
   ...accountFields,
   factors: t.list(t.object({ size: signed, cash: signed }), AUCTION_LEVELS),
   band: t.nullable(t.object({ ...band, low: signed, high: signed })),
   lots: t.nullable(signed),
-  exemptAtMs: t.u64,
+  ...budgetFields,
 };
 
 /** The module of hidden accounts, their call auctions and their margin, in its own units. */
@@ -131,7 +131,7 @@ export const hidden = defineModule({
     /** `sizePoint` is the U of a margin account's size. */
     accounts: {
       key: id,
-      value: { ...accountFields, sizePoint: point, factors: t.bytes(2 * AUCTION_LEVELS * INTEGER_BYTES), exemptAtMs: t.u64 },
+      value: { ...accountFields, sizePoint: point, factors: t.bytes(2 * AUCTION_LEVELS * INTEGER_BYTES), ...budgetFields },
       depth: 22,
       ordered: true,
     },
@@ -144,7 +144,7 @@ export const hidden = defineModule({
       depth: 9,
     },
     /** The C and the U of each level. */
-    orders: { key: id, value: { commitments: points, points }, depth: 13, ordered: true },
+    orders: { key: id, value: { commitments: points, points }, depth: 14, ordered: true },
     /** `sums` are the opened lots of each level, and empty for a void auction. */
     results: {
       key: { pool: t.u32, number: t.u64 },
@@ -265,10 +265,9 @@ export const hidden = defineModule({
     locked: "The account has an order, and is locked until its auction ends.",
     lapsed: "The account's band has lapsed. Until it is renewed the account can only deposit.",
     notEmpty: "Withdraw everything first, and give the blindings of both commitments.",
-    busy: "The chain's time for verifying proofs is used up. Send it again in a second.",
+    busy: "The chain's time for verifying proofs is used up, or the account has just had its share. Send it again in a few seconds, or at most a minute.",
     badProof: "The proof does not hold for this account and these terms. Check that the account covers the operation.",
     auctionClosed: "That auction takes no more orders. Make the order again for the next one.",
-    auctionFull: `An auction has ${AUCTION_ORDERS_MIN} to ${AUCTION_ORDERS_MAX} orders. Wait for the next one.`,
     badBand: "Name a rate of 10, 20 or 50 %, and the pool's value and lot value within 1 %. Read the pool again.",
     noBand: "The account has no position. A deal or a takeover gives it a band.",
     paused: "Nobody deals or withdraws while the pool's value is held at an edge or its index is not valid. Try again later.",

@@ -19,7 +19,6 @@ export const AUCTION_PRICES = 8;
 export const AUCTION_LEVELS = 2 * AUCTION_PRICES;
 export const AUCTION_STEP_PPM = 500;
 export const AUCTION_ORDERS_MIN = 4;
-export const AUCTION_ORDERS_MAX = 32;
 export const LEVEL_LOTS_MAX = 2 ** 10 - 1;
 export const COLLECT_MS = { default: 10_000, min: 1_000, max: 3_600_000 } as const;
 /** A pool keeps the results of so many auctions that had orders. */
@@ -36,7 +35,7 @@ export const TAKEOVER_POSITIONS_MAX = 8;
 
 /** HO9: the nominal time that a proof takes to verify. */
 export const PROOF_MS = { withdrawal: 35, band: 65, order: 135, deal: 135 } as const;
-export const BUCKET = { msPerSecond: 300, capacityMs: 4_500, exemptEveryMs: 60_000 } as const;
+export const BUCKET = { msPerSecond: 300, capacityMs: 4_500, reserveMs: 1_500, reserveEveryMs: 30_000, exemptEveryMs: 60_000 } as const;
 
 const PPM = 1_000_000n;
 

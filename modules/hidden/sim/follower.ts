@@ -11,6 +11,7 @@ import { decodePayload } from "../../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { hidden } from "../api.ts";
+import { PlainBudget } from "./budget.ts";
 import { BrokenRule, check, type PlainAccount, PlainPool, percent } from "./model.ts";
 import { decodeNote, holdingsOf } from "./notes.ts";
 import { eventsOf, type MemberView, type PoolView, query, type Tables, tablesOf } from "./views.ts";
@@ -28,6 +29,7 @@ export class HiddenFollower implements Follower {
   /** How often each event occurred, with its outcome or reason. */
   readonly reached = new Map<string, number>();
   readonly #ledger: Ledger;
+  readonly #budget = new PlainBudget();
   readonly #pools = new Map<number, PlainPool>();
   /** The versions whose commitments were opened. */
   readonly #checked = new Set<number>();
@@ -74,14 +76,16 @@ export class HiddenFollower implements Follower {
   }
 
   /** By transaction. An owner's note says whether its proof should hold. */
-  #readInputs({ transactions }: ExecutableBlock, { receipts }: ExecutionResult): ReadonlyMap<string | undefined, Values> {
+  #readInputs({ transactions, timeMs }: ExecutableBlock, { receipts }: ExecutionResult): ReadonlyMap<string | undefined, Values> {
     const inputs = new Map<string | undefined, Values>();
+    const { bucketMs = 0 } = query(this.#ledger, "status", {}) ?? {};
     for (const [position, { hash, bytes }] of transactions.slice().entries()) {
       const operation = readOperation(bytes);
       if (operation === undefined) continue;
       inputs.set(hash, operation.input);
       const note = operation.input.note instanceof Uint8Array ? decodeNote(operation.input.note) : undefined;
       const code = receipts.at(position)?.operationCodes[0];
+      this.#budget.follow(operation, { code, timeMs, bucketMs });
       if (code === hidden.errors.badProof.code) this.#count("badProof");
       check(note?.isFalse !== true || code !== 0, `ZK3, HO3: a false ${operation.name} of ${operation.sender} was accepted`);
       check(
@@ -89,6 +93,7 @@ export class HiddenFollower implements Follower {
         `ZK3: a true ${operation.name} of ${operation.sender} was refused`,
       );
     }
+    if (inputs.size > 0) this.#budget.checkReserve({ timeMs, bucketMs });
     return inputs;
   }
 

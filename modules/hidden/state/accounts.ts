@@ -22,6 +22,7 @@ const NEW_ACCOUNT: AccountRecord = {
   note: NO_BYTES,
   sizePoint: NO_POINT,
   factors: NO_BYTES,
+  reserveAtMs: 0,
   exemptAtMs: 0,
 };
 
@@ -62,7 +63,7 @@ export function withdraw(context: HiddenContext, input: HiddenInput<"withdraw">)
   const statement: Statement = hasBand
     ? { type: "band", purpose: "withdrawal", ...about, change: { size: 0n, cash: -BigInt(grains) }, edges: bandEdgesOf(input) }
     : { type: "withdrawal", ...about, asset, amount: BigInt(grains) };
-  const verdict = verify(context, { statement, proof });
+  const verdict = verify(context, { statement, proof }, member, { isExempt: !hasBand });
   if (verdict !== "ok") return verdict;
   if (hasBand) setBand(context, key, input);
   context.bank.pay({ to: key.owner, ...movementOf(pool, asset, grains) });
@@ -81,6 +82,8 @@ export function close(context: HiddenContext, { pool: number, version, sizeBlind
     return blinding !== undefined && toHex(commit(fromHex(pool.key), { amount: 0n, blinding })) === commitment;
   };
   if (!isZero(account.size, sizeBlinding) || !isZero(account.cash, cashBlinding)) return "notEmpty";
+  // HO9: a new account in this place would have its turns at once.
+  if (context.block.timeMs < Math.max(account.reserveAtMs, account.exemptAtMs)) return "busy";
   const { tables } = context;
   tables.accounts.delete(key);
   tables.bands.delete(key);

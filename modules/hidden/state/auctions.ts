@@ -7,7 +7,6 @@ import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { encodeFactors, encodeIntegers, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
 import {
   AUCTION_LEVELS,
-  AUCTION_ORDERS_MAX,
   AUCTION_ORDERS_MIN,
   AUCTION_PRICES,
   buyCostsOf,
@@ -48,7 +47,6 @@ export function order(
   if (!pool.isLive) return "poolRetired";
   const auction = tables.auctions.get({ pool: number });
   if (auction?.number !== input.auction || block.timeMs >= auction.closesAtMs) return "auctionClosed";
-  if (auction.orders === AUCTION_ORDERS_MAX) return "auctionFull";
   const terms = { auction: auction.number, buyCosts: buyCostsOf(ladderAround(auction.mid), pool), lotSize: BigInt(pool.lot) };
   const statement: OrderStatement = {
     type: "order",
@@ -57,7 +55,7 @@ export function order(
     ...terms,
     ciphertexts,
   };
-  const verdict = verify(context, { statement, proof });
+  const verdict = verify(context, { statement, proof }, member, { isExempt: false });
   if (verdict !== "ok") return verdict;
   const levels = Array.from({ length: AUCTION_LEVELS }, (_, level) => splitCiphertext(ciphertexts, level));
   const column = (part: keyof CiphertextParts): Uint8Array => concatBytes(levels.map((level) => level[part]));

@@ -81,11 +81,8 @@ export function changeAccount(context: HiddenContext, key: AccountKey, account: 
   context.tables.accounts.put(key, { ...account, version: count(context, "versions") });
 }
 
-/** A change by the owner, whose note covers all earlier changes. */
-export function changeOwn(
-  context: HiddenContext,
-  { key, account }: Member,
-  change: Partial<AccountRecord> & Pick<AccountRecord, "note">,
-): void {
-  changeAccount(context, key, { ...account, change: "none", closedAt: 0, factors: NO_BYTES, ...change });
+/** A change by the owner, whose note covers all earlier changes. It reads the account again, since HO9 may have charged it. */
+export function changeOwn(context: HiddenContext, member: Member, change: Partial<AccountRecord> & Pick<AccountRecord, "note">): void {
+  const account = context.tables.accounts.get(member.key) ?? member.account;
+  changeAccount(context, member.key, { ...account, change: "none", closedAt: 0, factors: NO_BYTES, ...change });
 }

@@ -8,16 +8,7 @@ import { changeOf, decodePositions, type TakenPosition } from "../../../types/hi
 import { offerSigningBytes } from "../../../types/hidden/offer.ts";
 import { type Band, edgesOf, isNearEdge, PERCENT, takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import { closePosition, isBandValid, isPaused, setBand } from "./bands.ts";
-import {
-  changeOwn,
-  entryOf,
-  findFreeMember,
-  findMember,
-  type HiddenContext,
-  type HiddenError,
-  type Member,
-  type Outcome,
-} from "./context.ts";
+import { changeOwn, findFreeMember, findMember, type HiddenContext, type HiddenError, type Member, type Outcome } from "./context.ts";
 import { bandEdgesOf, commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
 export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcome {
@@ -37,7 +28,7 @@ export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcom
   const versionOf = ({ key, account }: Member) => ({ owner: key.owner, version: account.version });
   const terms = { scope: scopeOf(context, second), first: versionOf(first), second: versionOf(second), size, cash, expiresAtMs };
   const statement: DealStatement = { type: "deal", terms, first: sideOf(first, firstBand), second: sideOf(second, input) };
-  const verdict = verify(context, { statement, proof: input.proof });
+  const verdict = verify(context, { statement, proof: input.proof }, second, { isExempt: false });
   if (verdict !== "ok") return verdict;
   const { commitment, point } = splitCiphertext(size);
   // MK44: a dry run takes a proof for true, also one whose points are none.
@@ -64,9 +55,9 @@ export function renew(context: HiddenContext, input: HiddenInput<"renew">): Outc
   if (!isBandValid(pool, input)) return "badBand";
   const isPressing = band.request !== 0 || isNearEdge(edgesOf(band), pool, PERCENT.renewal);
   const statement = bandStatementOf(context, member, input, { purpose: "renewal", change: { size: 0n, cash: 0n } });
-  const verdict = verify(context, { statement, proof: input.proof }, isPressing ? key : undefined);
+  const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: isPressing });
   if (verdict !== "ok") return verdict;
-  changeOwn(context, reread(context, member), { note: input.note, status: "free" });
+  changeOwn(context, member, { note: input.note, status: "free" });
   setBand(context, key, input);
   context.emit.renewed(key);
   return "ok";
@@ -83,14 +74,14 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   if (!isBandValid(pool, input)) return "badBand";
   const change = changeOf(positions);
   const statement = bandStatementOf(context, member, input, { purpose: "takeover", change });
-  const verdict = verify(context, { statement, proof: input.proof }, key);
+  const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: true });
   if (verdict !== "ok") return verdict;
   for (const { owner, lots, price } of positions) {
     closePosition(context, { pool: key.pool, owner }, price);
     context.emit.takenOver({ pool: key.pool, owner, taker: key.owner, lots: Math.abs(lots), isShort: lots < 0, price });
   }
   const after = (asset: "size" | "cash"): string => toHex(addAmount(fromHex(account[asset]), change[asset]));
-  changeOwn(context, reread(context, member), { note: input.note, size: after("size"), cash: after("cash") });
+  changeOwn(context, member, { note: input.note, size: after("size"), cash: after("cash") });
   setBand(context, key, input);
   return "ok";
 }
@@ -109,9 +100,6 @@ function inMarginPool(member: Member | HiddenError): Member | HiddenError {
   if (member.pool.kind !== "margin") return "wrongKind";
   return member.pool.isLive ? member : "poolRetired";
 }
-
-/** HO9: verifying may have used the account's exemption. */
-const reread = ({ tables }: HiddenContext, member: Member): Member => ({ ...member, account: entryOf(tables.accounts, member.key) });
 
 const sideOf = ({ account }: Member, band: Band): DealSide => ({
   size: fromHex(account.size),

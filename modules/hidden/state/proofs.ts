@@ -1,9 +1,10 @@
-/** Builds statements from the state, and has them verified. HO9 All proofs share a token bucket of nominal verifying time. */
+/** Builds statements from the state, and has them verified. HO9 All proofs share a token bucket of nominal verifying time, whose
+ *  reserve one account cannot empty. */
 
 import type { AccountCommitments, BandEdges, PoolScope } from "../../../crypto/hidden/statements.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { type Band, BUCKET, edgesOf, PROOF_MS } from "../../../types/hidden/terms.ts";
-import { type AccountKey, countersOf, entryOf, type HiddenContext, type Member, ONLY, type Outcome } from "./context.ts";
+import { countersOf, type HiddenContext, type Member, ONLY, type Outcome } from "./context.ts";
 import { encodeJob, type Job } from "./jobs.ts";
 
 export const scopeOf = ({ chainId }: HiddenContext, { key, pool }: Member): PoolScope => ({
@@ -28,16 +29,20 @@ export function bucketMsOf(context: HiddenContext): number {
   return BUCKET.capacityMs - Math.max(0, usedMs - Math.max(0, refilledMs));
 }
 
-/** `exempt` is an account that may pass an empty bucket once a minute. The charge is in the tables afterwards, so read them again. */
-export function verify(context: HiddenContext, job: Job, exempt?: AccountKey): Outcome {
+/** Charges the sender's account or the bucket. With `isExempt` the account may pass an empty bucket once a minute. */
+export function verify(context: HiddenContext, job: Job, { key, account }: Member, { isExempt }: { readonly isExempt: boolean }): Outcome {
   const { tables, block } = context;
-  const costMs = PROOF_MS[job.statement.type];
-  const leftMs = bucketMsOf(context) - costMs;
-  let charge = (): void =>
+  const leftMs = bucketMsOf(context) - PROOF_MS[job.statement.type];
+  const draw = (): void =>
     tables.counters.put(ONLY, { ...countersOf(context), usedMs: BUCKET.capacityMs - leftMs, usedAtMs: block.timeMs });
-  if (leftMs < 0) {
-    if (exempt === undefined || block.timeMs < entryOf(tables.accounts, exempt).exemptAtMs) return "busy";
-    charge = () => tables.accounts.put(exempt, { ...entryOf(tables.accounts, exempt), exemptAtMs: block.timeMs + BUCKET.exemptEveryMs });
+  const verdictAfter = (charge: () => void): Outcome => (context.isProven(encodeJob(job), charge) ? "ok" : "badProof");
+  if (leftMs >= BUCKET.reserveMs) return verdictAfter(draw);
+  if (leftMs >= 0 && block.timeMs >= account.reserveAtMs) {
+    return verdictAfter(() => {
+      draw();
+      tables.accounts.put(key, { ...account, reserveAtMs: block.timeMs + BUCKET.reserveEveryMs });
+    });
   }
-  return context.isProven(encodeJob(job), charge) ? "ok" : "badProof";
+  if (!isExempt || block.timeMs < account.exemptAtMs) return "busy";
+  return verdictAfter(() => tables.accounts.put(key, { ...account, exemptAtMs: block.timeMs + BUCKET.exemptEveryMs }));
 }

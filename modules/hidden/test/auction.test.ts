@@ -5,7 +5,9 @@ import { encodeScalar } from "../../../crypto/hidden/scalars.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { encodeIntegers } from "../../../types/hidden/lists.ts";
 import { parsePoolList } from "../../../types/hidden/pool_list.ts";
+import { POOL_ACCOUNTS_MAX, POOLS_LIVE_MAX } from "../../../types/hidden/terms.ts";
 import { Height } from "../../../types/ids.ts";
+import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
@@ -103,13 +105,24 @@ t.test("HO1, HO2: an owner gets back what it paid in, and a closed account's pro
   t.equal(world.send("alice", ["withdraw", withdrawal]), "staleVersion");
 });
 
-t.test("HO1: a pool takes 64 accounts, and HO5: an auction 32 orders", async (t) => {
+t.test("HO1: a pool takes 64 accounts, and HO5: empty orders of 62 do not keep the other two from trading", async (t) => {
   const traders = Array.from({ length: 65 }, (_, index) => `trader ${index}`);
-  const world = new HiddenWorld({ traders });
-  const codes = world.run(traders.map((name) => [name, slotsOfAction(["deposit", world.owner(name, pool).deposit("cash", DOLLAR)])]));
+  const world = new HiddenWorld({ traders, parameters: { ...PARAMETERS, pools: `${SPOT}:1:0:20000` } });
+  const codes = world.run(traders.map((name) => [name, slotsOfAction(["deposit", world.owner(name, pool).deposit("cash", 2 * DOLLAR)])]));
   t.same(codes, [...Array(64).fill("ok"), "poolFull"]);
-  const orders = traders.slice(0, 33).map((name) => [name, slotsOfAction(["order", world.owner(name, pool).order(lotsAt({}))])]);
-  t.same(world.run(orders), [...Array(32).fill("ok"), "auctionFull"]);
+  world.send(traders[63], ["deposit", world.owner(traders[63], pool).deposit("size", LOT)]);
+  const limits = { 62: { 3: 1 }, 63: { 11: 1 } };
+  const orders = traders
+    .slice(0, 64)
+    .map((name, at) => [name, slotsOfAction(["order", world.owner(name, pool).order(lotsAt(limits[at] ?? {}))])]);
+  t.same([...world.run(orders.slice(0, 32)), ...world.run(orders.slice(32), { afterMs: 15_000 })], Array(64).fill("ok"));
+  world.run([], { afterMs: 5_000 });
+  world.open();
+  t.match(lastResult(world), { outcome: "settled", orders: 64, volume: 1 });
+  t.ok(
+    tableLayoutOf(hidden.tables.orders).entriesMax >= POOLS_LIVE_MAX * POOL_ACCOUNTS_MAX,
+    "every account of every pool can have an order",
+  );
 });
 
 t.test("HO3, HO5 to HO7: with real proofs, hidden orders get the fills of a plain auction, and a token is refused", async (t) => {

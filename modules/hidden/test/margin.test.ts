@@ -3,7 +3,6 @@
 import t from "tap";
 import { takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import { BTC, DOLLAR, idOf, op } from "../../margin/sim/world.ts";
-import { slotsOfAction } from "../sim/actions.ts";
 import { query } from "../sim/views.ts";
 import { HiddenWorld, MARGIN_POOL as pool } from "../sim/world.ts";
 import { state } from "../state/index.ts";
@@ -134,16 +133,4 @@ t.test("PM5: a takeover frees v, a stale index pauses the pool, and a delisting 
   world.run([["venue", { type: "marketSet", market: BTC, state: "cancelsOnly", batchMs: 0 }, op("settleContract", { market: BTC })]]);
   world.run();
   t.match(world.events, [{ name: "poolRetired", reason: "noValue" }]);
-});
-
-t.test("HO9: false proofs empty the bucket, and an account near its edge passes it once a minute", async (t) => {
-  const { world, owner } = dealt();
-  moveTo(world, 9_500);
-  const falseOne = ["bob", slotsOfAction(["withdraw", { ...owner("bob").withdraw("cash", 200 * DOLLAR), ...NO_NOTE }])];
-  t.same(world.run(Array(70).fill(falseOne)), [...Array(69).fill("badProof"), "busy"]);
-  t.equal(world.send("bob", ["renew", owner("bob").renew(50)]), "busy");
-  const uncovered = ["renew", { ...owner("alice").renew(10), ...NO_NOTE }];
-  t.same([world.send("alice", uncovered), world.send("alice", uncovered)], ["badProof", "busy"]);
-  world.run([], { afterMs: 200 });
-  t.equal(world.send("bob", ["renew", owner("bob").renew(50)]), "ok");
 });

@@ -3,7 +3,7 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { AUCTION_ORDERS_MAX, AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../../../types/hidden/terms.ts";
+import { AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../../../types/hidden/terms.ts";
 import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 
 export interface HiddenSettings {
@@ -13,6 +13,8 @@ export interface HiddenSettings {
   readonly drop: { readonly percent: number; readonly seconds: number };
 }
 
+/** So many fit into the bucket at once (HO9). */
+const ORDERS_MAX = 32;
 const OWNERS = { min: 4, max: 32 } as const;
 const [DROP_PERCENT_MAX, DROP_SECONDS_MAX] = [90, 3_600];
 /** A run is too short for the usual minute at an edge. */
@@ -23,7 +25,7 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
     "hidden-orders": {
       type: "string",
       value: "N",
-      about: `encrypted orders in each auction of a hidden pool, ${AUCTION_ORDERS_MIN} to ${AUCTION_ORDERS_MAX} (0)`,
+      about: `encrypted orders in each auction of a hidden pool, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
     },
     "private-margin": {
       type: "string",
@@ -42,7 +44,7 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
   plan(values, { application }) {
     const countOf = (name: string, max: number, fallback = 0): number =>
       integerOf(values[name] as string | undefined, { name: `--${name}`, min: 0, max, fallback });
-    const [orders, owners] = [countOf("hidden-orders", AUCTION_ORDERS_MAX), countOf("private-margin", OWNERS.max)];
+    const [orders, owners] = [countOf("hidden-orders", ORDERS_MAX), countOf("private-margin", OWNERS.max)];
     const percent = countOf("price-drop", DROP_PERCENT_MAX);
     const flag = orders > 0 ? "--hidden-orders" : "--private-margin";
     const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
