@@ -76,7 +76,7 @@ export class LongExecutor {
     if (operation === undefined) return MODULE_CODES.unknownOperation;
     if (!this.#isPayloadOf(operation.input, length)) return MODULE_CODES.malformedArguments;
     if (operation.mustBeAlone && !this.#isAlone(end - first)) return MODULE_CODES.vetoed;
-    if (operation.prepaid !== undefined && this.runtime.isInCall) return MODULE_CODES.vetoed;
+    if (operation.prepaid !== undefined && !this.#isPrepaymentFinal()) return MODULE_CODES.vetoed;
     if (operation.prepaid !== undefined && !this.runtime.isPrepaid) return OPERATION_CODES.insufficientFunds;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
@@ -110,7 +110,8 @@ export class LongExecutor {
     const { operationCount, nonce } = this.#reader;
     const at = 4 * wordOf(0);
     const operation = this.runtime.instanceOf(slots[at + SLOT.module] as number)?.operations[slots[at + SLOT.operation] as number];
-    if (operation?.free === undefined || this.endOf(0) !== operationCount || !this.#isAlone(operationCount)) return false;
+    if (operation?.free === undefined || operation.prepaid !== undefined) return false;
+    if (this.endOf(0) !== operationCount || !this.#isAlone(operationCount)) return false;
     if (slots[4 * wordOf(operationCount - 1) + SLOT.flags] !== 0 || hasReservedFlag(slots, at, operationCount)) return false;
     this.#clearPayload(operationCount * OPERATION_BYTES);
     if (!this.#isPayloadOf(operation.input, gatherPayload(slots, at, operationCount, this.#payload))) return false;
@@ -127,6 +128,12 @@ export class LongExecutor {
   /** MK28: a run of so many slots is all of an open transaction that stands by itself. */
   #isAlone(slotCount: number): boolean {
     return slotCount === this.#reader.operationCount && !this.#reader.isSealed && !this.runtime.isInGroup && !this.runtime.isInCall;
+  }
+
+  /** MK37, MK39: the running transaction is charged for this operation, and nothing can take that back. */
+  #isPrepaymentFinal(): boolean {
+    const { isInCall, isInGroup, isInDryRun } = this.runtime;
+    return !isInCall && !isInGroup && !isInDryRun;
   }
 
   #isPayloadOf(input: LayoutWords, length: number): boolean {

@@ -51,6 +51,8 @@ export class ModuleRuntime implements DeclaredModules {
   calls: CallRunner | undefined;
   /** MK28: a bundle's group is running. */
   isInGroup = false;
+  /** MK39: a dry run (L22) is under way. */
+  isInDryRun = false;
   /** MK30: a call of another chain is running. */
   isInCall = false;
   /** MK37: whether any operation has the hook `prepaid`, and whether the running transaction has paid what those ask. */

@@ -11,15 +11,21 @@ import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import type { TransactionExecutor } from "./transaction_executor.ts";
 
+/** MK28, MK39: tell the operations that their fee may be rolled back. */
+interface GroupFlags {
+  isInGroup: boolean;
+  isInDryRun: boolean;
+}
+
 export class GroupExecutor {
   readonly #state: LedgerState;
   readonly #executor: TransactionExecutor;
-  readonly #runtime: { isInGroup: boolean };
+  readonly #runtime: GroupFlags;
   readonly #feeAsset: number;
 
   constructor(options: {
     readonly state: LedgerState;
-    readonly runtime: { isInGroup: boolean };
+    readonly runtime: GroupFlags;
     readonly executor: TransactionExecutor;
     readonly feeAsset: number;
   }) {
@@ -47,6 +53,7 @@ export class GroupExecutor {
     this.#executor.begin({ height, timeMs, rules });
     this.#executor.setRecipient(key);
     undo.open();
+    this.#runtime.isInDryRun = true;
     let available = this.#availableOf(key);
     const results = groups.map(({ transactions, isAllOrNone }): SimulatedGroup => {
       const result = isAllOrNone ? this.#runGroup(transactions) : this.#runEach(transactions);
@@ -54,6 +61,7 @@ export class GroupExecutor {
       available = this.#availableOf(key);
       return { result, gain: available - before };
     });
+    this.#runtime.isInDryRun = false;
     undo.rollBack();
     return results;
   }

@@ -142,4 +142,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "runtime.isPrepaid = this.#prepay() || true;",
     what: "A call runs although its sender could not pay for the fuel.",
   },
+  {
+    ...TESTED,
+    name: "bundle-burns-unpaid-fuel",
+    rule: "MK39",
+    file: "ledger/modules/long_executor.ts",
+    find: "return !isInCall && !isInGroup && !isInDryRun;",
+    replace: "return !isInCall && !isInDryRun;",
+    test: "test/ledger/modules/prepaid.test.ts",
+    what: "A group of a bundle runs a program and then fails, so nobody pays for the fuel.",
+  },
 ];

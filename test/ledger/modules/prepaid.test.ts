@@ -1,0 +1,99 @@
+/** Prepaid gas in the kernel, with a module that counts its work outside the state, where no rollback hides it. */
+
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
+import { t as field } from "../../../types/schema/index.ts";
+import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
+import { buildTransaction, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { builtBy } from "../bundle_world.ts";
+import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, testGenesis } from "../ledger_world.ts";
+import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "./module_world.ts";
+
+const costly = defineModule({
+  id: 7,
+  name: "costly",
+  version: 1,
+  operations: { burn: { gas: field.u32 }, fail: {}, prove: {} },
+  errors: { failed: "It always does." },
+});
+
+const burn = (gas: number) => call(costly, "burn", { gas });
+const FAIL = call(costly, "fail");
+const feeOf = (slots: number, gas = 0) => BigInt(FEE_PER_TRANSACTION + FEE_PER_OPERATION * (slots + gas));
+
+function setUp(hooks: (context) => object = () => ({})) {
+  const burnt: number[] = [];
+  const state = implement(costly, (context) => ({
+    prepaid: { burn: (head) => field.u32.decode(head, 0) },
+    withProof: ["prove"],
+    operations: {
+      burn: decoded(context, "burn", ({ gas }) => (burnt.push(gas) > 0 ? "ok" : "failed")),
+      fail: decoded(context, "fail", () => "failed"),
+      prove: decoded(context, "prove", () => "ok"),
+    },
+    ...hooks(context),
+  }));
+  const { parameters } = testGenesis({ rules: 2, builderBondMin: 1_000n });
+  const genesis = { parameters, plan: genesisPlanOf(plannedModuleOf(costly)) };
+  const world = new ModuleWorld({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => true, wait: () => true } } });
+  const balances = () => [ALICE, FEE_ACCOUNT].map((account) => world.ledger.query("feeBalance", account));
+  /** The results of the slots, what the sender has lost, and what the fee account has gained. */
+  function charge(slots) {
+    const [own, collected] = balances();
+    return [world.send(slots), own - balances()[0], balances()[1] - collected];
+  }
+  return { world, burnt, charge, balances };
+}
+
+t.test("MK37: the gas of all operations is paid before the first, and a failed chain does not refund it", async (t) => {
+  const { burnt, charge } = setUp();
+  t.same(charge([...burn(7), ...burn(20)]), [["ok", "ok"], feeOf(2, 27), feeOf(2, 27)]);
+  t.same(charge([...linkedToNext(burn(9)), ...FAIL]), [["linkedOperationFailed", "failed"], feeOf(2, 9), feeOf(2, 9)]);
+  t.same(burnt, [7, 20, 9]);
+});
+
+t.test("MK37: if the sender cannot pay for all the gas, it pays only the fee, and only its other operations run", async (t) => {
+  const { burnt, charge } = setUp();
+  const results = ["insufficientFunds", "failed", "insufficientFunds"];
+  t.same([charge([...burn(1), ...FAIL, ...burn(2 ** 32 - 1)]), burnt], [[results, feeOf(3), feeOf(3)], []]);
+});
+
+t.test("MK37: an operation with prepaid gas runs neither from a hook nor as a free one", async (t) => {
+  const codes: number[] = [];
+  const encoded = { module: costly.id, operation: costly.operations.burn.number, payload: Uint8Array.of(5, 0, 0, 0) };
+  const { world, burnt } = setUp((context) => ({
+    endBlock: () => void codes.push(context.kernel.execute(encoded)),
+    free: { burn: () => 0 },
+  }));
+  const payload = { chainId: world.chainId, sender: ALICE, nonce: FREE_NONCE_MIN, expiryHeight: 9, feeMax: 0n, operations: burn(6) };
+  const { transaction } = world.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
+  const { receipts } = world.execute([world.transaction(burn(1)), transaction]);
+  t.same([codes, world.ledger.describeCode(receipts[1].code), burnt], [[MODULE_CODES.vetoed], "feeTooLow", [1]]);
+});
+
+t.test("MK39: no group of a bundle runs an operation with prepaid gas, while the tail of its block does", async (t) => {
+  const { world, burnt, balances } = setUp();
+  const [before] = balances();
+  const groups = [[burn(1), FAIL], [burn(2)]].map((group) => group.map((slots) => world.transaction(slots)));
+  const { bundle } = world.execute([world.transaction(burn(3))], { built: builtBy(BOB), bundle: groups });
+  const vetoed = { isIncluded: false, position: 0, failed: { operationCodes: [MODULE_CODES.vetoed] } };
+  t.match(bundle, [vetoed, vetoed]);
+  t.same([burnt, before - balances()[0]], [[3], feeOf(1, 3)]);
+});
+
+t.test("MK39: no dry run does the work, neither a builder's nor the one that looks for proofs", async (t) => {
+  const { world, burnt } = setUp();
+  const groups = [true, false].map((isAllOrNone) => ({ transactions: [world.transaction(burn(4))], isAllOrNone }));
+  const vetoed = { operationCodes: [MODULE_CODES.vetoed] };
+  t.match(world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups }), [
+    { result: { isIncluded: false, failed: vetoed }, gain: 0n },
+    { result: { isIncluded: true, receipts: [vetoed] }, gain: feeOf(1) },
+  ]);
+  const block = world.block([world.transaction([...call(costly, "prove"), ...burn(5)])]);
+  t.same([world.ledger.query("isAwaitingProofs", block), burnt], [false, []]);
+  world.ledger.execute(block);
+  t.same(burnt, [5]);
+});
