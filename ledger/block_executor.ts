@@ -100,6 +100,7 @@ export class BlockExecutor {
     const { runtime, upgrades } = this;
     const { built } = block;
     assert(block.height === state.meta.height + 1, "blocks are executed in order of height");
+    assert(!state.undo.isOpen, "L22: no block runs after an error has left a dry run or a view unfinished");
     assert(block.bundle === undefined || built !== undefined, "L21: only a built block has a bundle");
     upgrades.requireModules(block.height);
     runtime.beginBlock(block);

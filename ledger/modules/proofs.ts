@@ -46,19 +46,23 @@ export class Proofs {
 
   /** Nobody pays for a dry run, so it takes every proof for true. */
   unverified<R>(dryRun: () => R): R {
-    this.#mode = "dryRun";
-    const result = dryRun();
-    this.#mode = "execution";
-    return result;
+    return this.#inMode("dryRun", dryRun);
   }
 
   /** Starts the jobs that the dry run asks for. Returns whether any verdict is still missing. */
   isAnyMissingIn(dryRun: () => unknown): boolean {
-    this.#mode = "polling";
     this.#isAnyMissing = false;
-    dryRun();
-    this.#mode = "execution";
+    this.#inMode("polling", dryRun);
     return this.#isAnyMissing;
+  }
+
+  #inMode<R>(mode: "dryRun" | "polling", dryRun: () => R): R {
+    this.#mode = mode;
+    try {
+      return dryRun();
+    } finally {
+      this.#mode = "execution";
+    }
   }
 }
 

@@ -3,12 +3,13 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { AssertionError, assert } from "../../../types/assert.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { buildTransaction, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import { builtBy } from "../bundle_world.ts";
+import { builtBy, register } from "../bundle_world.ts";
 import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, testGenesis } from "../ledger_world.ts";
 import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "./module_world.ts";
 
@@ -16,7 +17,7 @@ const costly = defineModule({
   id: 7,
   name: "costly",
   version: 1,
-  operations: { burn: { gas: field.u32 }, fail: {}, prove: {} },
+  operations: { burn: { gas: field.u32 }, fail: {}, prove: {}, halt: {} },
   errors: { failed: "It always does." },
 });
 
@@ -32,13 +33,14 @@ function setUp(hooks: (context) => object = () => ({})) {
     operations: {
       burn: decoded(context, "burn", ({ gas }) => (burnt.push(gas) > 0 ? "ok" : "failed")),
       fail: decoded(context, "fail", () => "failed"),
-      prove: decoded(context, "prove", () => "ok"),
+      prove: decoded(context, "prove", () => (context.isProven(new Uint8Array(1), () => {}) ? "ok" : "failed")),
+      halt: () => assert(false, "broken"),
     },
     ...hooks(context),
   }));
   const { parameters } = testGenesis({ rules: 2, builderBondMin: 1_000n });
   const genesis = { parameters, plan: genesisPlanOf(plannedModuleOf(costly)) };
-  const world = new ModuleWorld({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => true, wait: () => true } } });
+  const world = new ModuleWorld({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => false, wait: () => false } } });
   const balances = () => [ALICE, FEE_ACCOUNT].map((account) => world.ledger.query("feeBalance", account));
   /** The results of the slots, what the sender has lost, and what the fee account has gained. */
   function charge(slots) {
@@ -65,7 +67,7 @@ t.test("MK37: an operation with prepaid gas runs neither from a hook nor as a fr
   const codes: number[] = [];
   const encoded = { module: costly.id, operation: costly.operations.burn.number, payload: Uint8Array.of(5, 0, 0, 0) };
   const { world, burnt } = setUp((context) => ({
-    endBlock: () => void codes.push(context.kernel.execute(encoded)),
+    endBlock: () => void codes.push(context.operations.execute(encoded)),
     free: { burn: () => 0 },
   }));
   const payload = { chainId: world.chainId, sender: ALICE, nonce: FREE_NONCE_MIN, expiryHeight: 9, feeMax: 0n, operations: burn(6) };
@@ -76,6 +78,7 @@ t.test("MK37: an operation with prepaid gas runs neither from a hook nor as a fr
 
 t.test("MK39: no group of a bundle runs an operation with prepaid gas, while the tail of its block does", async (t) => {
   const { world, burnt, balances } = setUp();
+  world.send([register({ account: BOB })], BOB);
   const [before] = balances();
   const groups = [[burn(1), FAIL], [burn(2)]].map((group) => group.map((slots) => world.transaction(slots)));
   const { bundle } = world.execute([world.transaction(burn(3))], { built: builtBy(BOB), bundle: groups });
@@ -96,4 +99,14 @@ t.test("MK39: no dry run does the work, neither a builder's nor the one that loo
   t.same([world.ledger.query("isAwaitingProofs", block), burnt], [false, []]);
   world.ledger.execute(block);
   t.same(burnt, [5]);
+});
+
+t.test("L22: a dry run that is refused leaves no trace, and after one that throws halfway no block runs", async (t) => {
+  const { world, burnt } = setUp();
+  const groups = [{ transactions: [world.transaction(call(costly, "halt"), BOB)], isAllOrNone: true }];
+  const dryRun = (terms) => world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups, ...terms });
+  t.throws(() => dryRun({ height: 0 }), AssertionError);
+  t.same([world.send(call(costly, "prove")), world.send(burn(8)), burnt], [["failed"], ["ok"], [8]]);
+  t.throws(() => dryRun({}), /broken/);
+  t.throws(() => world.execute(), /left a dry run or a view unfinished/);
 });
