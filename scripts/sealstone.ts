@@ -13,8 +13,8 @@ const given = process.argv.slice(2);
 const [name = "", ...rest] = given[0] === "help" ? [...given.slice(1), "--help"] : given;
 const large = LARGE_COMMANDS.find((command) => command.name === name);
 if (large === undefined) {
-  const { runCommand } = await import("../node/command/run.ts");
-  await runCommand({ name: "sealstone", run: async (args) => (await import("./sealstone/program.ts")).runProgram(args) });
+  const { runProgram } = await import("../node/command/prebuild.ts");
+  await runProgram("scripts/programs/sealstone.ts", () => import("./programs/sealstone.ts"));
 } else {
   process.argv.splice(2, process.argv.length - 2, ...large.before, ...rest);
   await large.run();

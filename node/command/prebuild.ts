@@ -14,6 +14,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/validator.ts",
   "scripts/programs/builder.ts",
   "scripts/programs/testnet.ts",
+  "scripts/programs/sealstone.ts",
   "scripts/programs/launcher.ts",
   "scripts/programs/host.ts",
   "node/ingress/signature_worker.ts",

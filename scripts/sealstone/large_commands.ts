@@ -1,9 +1,7 @@
 /** Commands that are separate scripts. `before` is prepended to the user's arguments, and `options` is for shell completion. */
 
-import { MODULES } from "../../modules/index.ts";
 import { HELP_GROUPS, type HelpGroup } from "../../node/command/help_groups.ts";
 import type { OptionTable } from "../../node/command/options.ts";
-import { loadTestnetModules } from "../../testnet/module_testnet.ts";
 
 export interface LargeCommand {
   readonly name: string;
@@ -20,7 +18,11 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     purpose: "run a local network, and inject faults into it",
     group: HELP_GROUPS.develop,
     before: [],
-    options: async () => (await import("../../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES)),
+    options: async () => {
+      const { MODULES } = await import("../../modules/index.ts");
+      const { loadTestnetModules } = await import("../../testnet/module_testnet.ts");
+      return (await import("../../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES));
+    },
     run: () => import("../testnet.ts"),
   },
   {

@@ -1,0 +1,5 @@
+/** The small commands of `sealstone` as a program. From the sources, most of a command's time goes into loading them. */
+
+import { runCommand } from "../../node/command/run.ts";
+
+await runCommand({ name: "sealstone", run: async (args) => (await import("../sealstone/program.ts")).runProgram(args) });
