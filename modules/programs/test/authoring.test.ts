@@ -66,7 +66,9 @@ t.test("program new, build: the manual's commands make a counter, and its jar pa
   writeFileSync(path("floats.ts"), 'import { now } from "./sealstone";\nexport function go(): void { store<f64>(8, f64(now()) / 3); }');
   t.match(sealstone("program build floats.ts"), { status: 1, stderr: /chain would refuse it: .*floating-point/ });
   t.notOk(existsSync(path("floats.wasm")));
-  await t.rejects(compileText("export function go(): void {\n  missing();\n}"), /Cannot find name 'missing'.*program.ts\(2,3\)/s);
+  const wrong = "export function go(): void {\n  missing();\n}";
+  await t.rejects(compileText(wrong), /must import the library/);
+  await t.rejects(compileText(`import "./sealstone";\n${wrong}`), /Cannot find name 'missing'.*program.ts\(3,3\)/s);
 });
 
 t.test(
