@@ -93,6 +93,10 @@ async function runGate(options: Options): Promise<number> {
   const queue = [...checks.map((check) => async () => void reportCheck(await runCheck(check))), ...jobs];
   const results = (await runBounded<FileResult | undefined>(queue, options.jobs)).filter((result) => result !== undefined);
   reportSkips(results);
+  if (gate === "long" && runtimes.length > 1) {
+    const count = files.length - filesOn("deno", "quick").length - filesOn("deno").length;
+    print(`left out, for \`npm run test:deno\`: ${count} of ${files.length} test files on deno`);
+  }
   if (gate === "quick") {
     const counts = runtimes.map(({ name }) => `${filesOn(name, "long").length} of ${files.length} test files on ${name}`);
     const others = named.filter((check) => !checks.includes(check)).map(({ name }) => name);

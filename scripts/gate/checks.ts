@@ -27,8 +27,8 @@ export interface CheckResult {
 
 /** The folders in which typescript-eslint checks promises. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
-/** Ends a check that hangs. The longest, the manual's code blocks, takes up to 400 s on a busy machine. */
-const CHECK_DEADLINE_MS = 900_000;
+/** Ends a check that hangs. The longest, the manual's code blocks, takes up to 1,200 s on a slow machine. */
+const CHECK_DEADLINE_MS = 2_100_000;
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 
