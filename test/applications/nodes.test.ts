@@ -7,7 +7,7 @@ import process from "node:process";
 import { promisify } from "node:util";
 import pino from "pino";
 import t from "tap";
-import { accountFromSeed, createClient } from "../../client/index.ts";
+import { accountFromSeed } from "../../client/index.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { readConfig } from "../../node/config/config.ts";
@@ -25,6 +25,7 @@ import { writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { runBuilderScript, runValidatorScript } from "../node/validator_script.ts";
 import { MODULES } from "../support/modules.ts";
+import { createNativeClient } from "../support/native_client.ts";
 import { createFolder } from "./folder.ts";
 
 t.setTimeout(300_000);
@@ -99,7 +100,7 @@ t.test("state sync: a full node loads the application's tables from a snapshot, 
     const chainId = chainIdOf(files.genesis);
     const [{ seed, account: owner }] = files.accounts;
     const { rpcUrl: validator } = await start(files.validators[0].configPath);
-    const { names } = createClient({ urls: [validator], chainId, account: accountFromSeed(seed) }).use(application);
+    const { names } = createNativeClient({ urls: [validator], chainId, account: accountFromSeed(seed) }).use(application);
     const claimed = await names.claim({ name: "ada", url: "https://example.org" });
     t.match(claimed, { ok: true });
     await untilStatus(validator, ({ finalHeight }) => finalHeight > claimed.height + 80);
@@ -108,7 +109,7 @@ t.test("state sync: a full node loads the application's tables from a snapshot, 
     const { rpcUrl: follower } = await start(guest);
     await untilStatus(follower, ({ finalHeight }) => finalHeight > claimed.height + 80);
     t.ok((await untilStatus(follower, () => true)).oldestHeight > claimed.height, "it never executed the claim");
-    const { entries } = createClient({ urls: [follower], chainId }).use(application).names;
+    const { entries } = createNativeClient({ urls: [follower], chainId }).use(application).names;
     t.match(await entries.prove({ name: "ada" }), { ok: true, value: { owner, url: "https://example.org" } });
     const absent = await entries.prove({ name: "bob" });
     t.same([absent.ok, absent.value], [true, undefined]);

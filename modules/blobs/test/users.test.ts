@@ -2,11 +2,12 @@
 
 import { randomBytes } from "node:crypto";
 import t from "tap";
-import { blobs, createClient, createLightClient, createRpc, namespace, testnetAccount } from "../../../client/index.ts";
+import { blobs, createLightClient, createRpc, namespace, testnetAccount } from "../../../client/index.ts";
 import { findErasureCode, loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 
@@ -28,7 +29,7 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
   const [net, code] = await Promise.all([startTestnet({ module: "blobs" }), loadErasureCode()]);
   t.teardown(() => net.stop());
   const connect = (options, given = code) =>
-    createClient({ url: net.url, ...options })
+    createNativeClient({ url: net.url, ...options })
       .use(namespace)
       .use(blobs(given));
   const writer = connect({ account: testnetAccount(1) });

@@ -4,9 +4,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import process from "node:process";
 import t from "tap";
-import { createClient, createRpc } from "../../../client/index.ts";
+import { createRpc } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { until } from "../../../test/released/local_nodes.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { startFlood } from "../../../testnet/flood/flood.ts";
 
@@ -21,7 +22,7 @@ const balanceOf = async ({ id }) => (await rpc.account({ account: id, asset: 1 }
 
 /** Raises the price by ten seconds' worth of excess for each 20 payments. */
 const burst = (length) => {
-  const client = createClient({ url, account: accounts[2] });
+  const client = createNativeClient({ url, account: accounts[2] });
   return Promise.all(Array.from({ length }, () => client.pay({ ...payment, sealed: false, fee: 10_000n })));
 };
 
@@ -46,7 +47,7 @@ t.test("FE3, FE4, FE17, FE18: a payment that prices have outrun is signed again,
     const before = await balanceOf(account);
     let versions = 0;
     const onSigned = () => versions++ === 0 && burst(24);
-    await createClient({ url, account }).pay({ ...payment, sealed, onSigned });
+    await createNativeClient({ url, account }).pay({ ...payment, sealed, onSigned });
     const fee = before - (await balanceOf(account)) - 1_000_000n;
     t.ok(versions > 1, "it was signed again");
     t.ok(fee > 5n && fee <= 5n * 1_024n, `it paid ${fee}, more than the floors`);
@@ -56,7 +57,7 @@ t.test("FE3, FE4, FE17, FE18: a payment that prices have outrun is signed again,
 t.test("FE16: neither the SDK nor a command sends anything above the cap", async (t) => {
   await burst(30);
   const before = await balanceOf(accounts[5]);
-  await t.rejects(createClient({ url, account: accounts[5], feeCap: "0.000005" }).pay(payment), { reason: "feeAboveCap" });
+  await t.rejects(createNativeClient({ url, account: accounts[5], feeCap: "0.000005" }).pay(payment), { reason: "feeAboveCap" });
   const pay = () => runSealstone("pay", "--to", accounts[1].id, "--amount", "1", "--from", "5", "--node", url, "--json");
   process.env.SEALSTONE_FEE_CAP = "0.000005";
   t.match(await pay().finally(() => delete process.env.SEALSTONE_FEE_CAP), { code: 1, stderr: /above your cap/ });

@@ -5,10 +5,11 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
 import { libraryErrorOf } from "../../../client/ccxt/errors.ts";
-import { createClient, guards, margin, testnetAccount } from "../../../client/index.ts";
+import { guards, margin, testnetAccount } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { until } from "../../margin/test/served_venue.ts";
@@ -22,7 +23,7 @@ t.test("X68, X69: a bot of --runaway is paused, and an owner and its second key 
   const net = await startTestnet({ validators: 1, runaway: 1 });
   t.teardown(() => net.stop());
   const [owner, second] = [1, 2].map((index) =>
-    createClient({ url: net.url, account: testnetAccount(index) })
+    createNativeClient({ url: net.url, account: testnetAccount(index) })
       .use(guards)
       .use(margin),
   );

@@ -3,9 +3,10 @@
 import { execFile } from "node:child_process";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import { ClientError, createClient, margin, markets, oracles, testnetAccount } from "../../../client/index.ts";
+import { ClientError, margin, markets, oracles, testnetAccount } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { encodeReporters } from "../../../types/oracles/feeds.ts";
 import { oracles as feeds } from "../../../types/oracles/oracles.ts";
 
@@ -18,7 +19,7 @@ export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 export async function serveVenue(module = "margin") {
   const net = await startTestnet({ validators: 1, module });
   const clientOf = (index: number) =>
-    createClient({ url: net.url, account: testnetAccount(index) })
+    createNativeClient({ url: net.url, account: testnetAccount(index) })
       .use(margin)
       .use(markets);
   const reporters = REPORTERS.map((index) => clientOf(index).use(oracles));

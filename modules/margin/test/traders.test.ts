@@ -2,8 +2,9 @@
  *  it decides who is liquidated. */
 
 import t, { type Test } from "tap";
-import { createClient, margin, oracles, testnetAccount, venue as venueKeys } from "../../../client/index.ts";
+import { margin, oracles, testnetAccount, venue as venueKeys } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { checkPages } from "./page_journey.ts";
 import { FAST, type ServedVenue, serveVenue, until } from "./served_venue.ts";
@@ -101,7 +102,7 @@ async function checkLies(t: Test, { net, clientOf }: ServedVenue): Promise<void>
       const response = await fetch(url, init);
       return new Response((await response.text()).replace(truth, lie), response);
     };
-    return createClient({ url: net.url, chainId: net.chainId, account: testnetAccount(0), fetch: lying, deadlineMs })
+    return createNativeClient({ url: net.url, chainId: net.chainId, account: testnetAccount(0), fetch: lying, deadlineMs })
       .use(margin)
       .use(oracles);
   }

@@ -1,7 +1,8 @@
 /** `createClient(…).use(markets)` against a running testnet: from new assets to a trade, with the refusals on the way. */
 
 import type { Test } from "tap";
-import { type Client, createClient, type MarketsClient, markets, serve, setAgent } from "../../../client/index.ts";
+import { type Client, type MarketsClient, markets, serve, setAgent } from "../../../client/index.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 
 type Seeds = Readonly<Record<"venue" | "maker" | "taker" | "agent", string>>;
 type World = Readonly<Record<keyof Seeds, Client & { readonly markets: MarketsClient }>> & {
@@ -13,7 +14,7 @@ const market = "SOL/EUR";
 const terms = { symbol: market, tick: "0.01", lot: "0.001", ...FAST };
 
 export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<void> {
-  const clientOf = (account: string) => createClient({ url, account }).use(markets);
+  const clientOf = (account: string) => createNativeClient({ url, account }).use(markets);
   const world = {
     venue: clientOf(seeds.venue),
     maker: clientOf(seeds.maker),

@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
-import { createClient, markets, openAccount, registerAsset, rent, transfer } from "../../../client/index.ts";
+import { markets, openAccount, registerAsset, rent, transfer } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { rent as api } from "../api.ts";
 import { proofsText, readMemory, readProofs, writeProofs } from "../commands/files.ts";
@@ -30,13 +31,13 @@ t.teardown(async () => {
 
 const [url] = testnet.urls;
 const [FUNDS, TOKEN, QUICK] = [1_000_000n, 77, { sealed: false, prove: false }];
-const keeper = createClient({ url, account: testnet.accounts[0] }).use(rent);
-const [ann, bob, cat] = [1, 2, 3].map((byte) => createClient({ url, account: new Uint8Array(32).fill(byte) }));
+const keeper = createNativeClient({ url, account: testnet.accounts[0] }).use(rent);
+const [ann, bob, cat] = [1, 2, 3].map((byte) => createNativeClient({ url, account: new Uint8Array(32).fill(byte) }));
 const { chainId, genesis } = await keeper.chain();
 const { feeAsset, feePerTransaction, feePerOperation } = genesis.parameters;
 const keys = [ann, bob, cat].flatMap(({ account }) => [feeAsset, TOKEN].map((asset) => ({ account, asset })));
 const opening = keys.flatMap((key) => [openAccount(key), transfer({ to: key.account, asset: key.asset, amount: FUNDS })]);
-const trader = createClient({ url, account: testnet.accounts[1] }).use(markets);
+const trader = createNativeClient({ url, account: testnet.accounts[1] }).use(markets);
 await trader.markets.deposit({ amount: "5", asset: "USD", ...QUICK });
 await keeper.send([registerAsset({ asset: TOKEN, decimals: 2 }), ...opening], QUICK);
 while ((await keeper.rent.lease(keys[0])).daysLeft > 0) await setTimeout(100);
@@ -71,7 +72,7 @@ t.test("CS13: one honest node among f + 1 shows a leaf that another hides or cha
       const json = await response.json();
       return Response.json({ ...json, output: lie(json.output) });
     }
-    const client = createClient({ url: [0, 1, 2, 3].map((index) => `${url}/node${index}`), fetch: lyingFetch });
+    const client = createNativeClient({ url: [0, 1, 2, 3].map((index) => `${url}/node${index}`), fetch: lyingFetch });
     const { amounts, nodes } = await client.cold({ account: ann.account });
     t.same([amounts.map(({ units }) => units), nodes], [[FUNDS, FUNDS], 2], name);
   }
@@ -85,7 +86,7 @@ t.test("CS5, CS14: cold owners make two ordinary payments at once, and lose only
   t.same([token.units, token.cold, fee.cold], [FUNDS - 5n, undefined, undefined]);
   const lossMax = 6 * (feePerTransaction + 7 * feePerOperation) + 2 * (180 + days);
   t.ok(fee.units < FUNDS && fee.units >= FUNDS - 5n - BigInt(lossMax), `${fee.units} are left`);
-  const stranger = createClient({ url, account: new Uint8Array(32).fill(9) });
+  const stranger = createNativeClient({ url, account: new Uint8Array(32).fill(9) });
   await t.rejects(stranger.pay({ to: keeper.account, amount: 1n }), { reason: "unknownSender", advice: /cold storage.*another node/ });
 });
 
@@ -104,7 +105,7 @@ t.test("CS6: saved proofs revive where the node has lost the leaves, also from a
   const leaves = await readProofs(file);
   const losing = (address, init) =>
     /queries\/cold.*from=0/.test(String(address)) ? new Response("", { status: 500 }) : fetch(address, init);
-  const client = createClient({ url, account: new Uint8Array(32).fill(2), fetch: losing });
+  const client = createNativeClient({ url, account: new Uint8Array(32).fill(2), fetch: losing });
   await t.rejects(client.revive({ leaves: [{ ...leaves[0], amount: 1n }] }), { reason: "badInput" });
   t.equal((await client.revive({ leaves: [...leaves, ...leaves] })).length, 2);
   t.same(await client.revive({ leaves }), []);
@@ -141,7 +142,7 @@ t.test("CS14: a payment to a cold account says what to do, and both ways work", 
 });
 
 t.test("CS14: cold owners deposit into the markets and withdraw from them, and `debits` names what to revive", async (t) => {
-  const [other, reopened, owner] = [4, 3, 6].map((index) => createClient({ url, account: testnet.accounts[index] }).use(markets));
+  const [other, reopened, owner] = [4, 3, 6].map((index) => createNativeClient({ url, account: testnet.accounts[index] }).use(markets));
   const eth = { account: owner.account, asset: (await keeper.asset("ETH")).asset };
   t.same([await keeper.rent.lease({ account: trader.account }), await keeper.rent.lease(eth)], [undefined, undefined]);
   await Promise.all([
@@ -163,7 +164,7 @@ t.test("CS14: payments at once do not each look for cold money in another asset,
   await keeper.revive({ account: account.id, asset: feeAsset });
   await keeper.pay({ to: account.id, amount: 8n, asset: TOKEN, ...QUICK });
   while ((await keeper.rent.lease({ account: account.id })).daysLeft > 0) await setTimeout(100);
-  const client = createClient({ url, account, fetch: counting });
+  const client = createNativeClient({ url, account, fetch: counting });
   await Promise.all(Array.from({ length: 8 }, () => client.pay({ to: keeper.account, amount: 1n, asset: TOKEN, prove: false })));
   t.ok(searches < 8, `${searches} searches`);
   const { used } = (await keeper.read((rpc) => rpc.account({ account: account.id, asset: feeAsset }, { nonces: 0 }))).nonces;

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Test } from "tap";
-import { createClient, margin, markets, testnetAccount } from "../../../client/index.ts";
+import { margin, markets, testnetAccount } from "../../../client/index.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
@@ -21,6 +21,7 @@ import { accountResponseOf } from "../../../node/rpc/readers/account_response.ts
 import { toHex } from "../../../types/bytes.ts";
 import { BLOCK_HASH, EXPIRED, fakeCore } from "../../node/rpc/fake_core.ts";
 import { hostedWith, STATES } from "../../support/modules.ts";
+import { createNativeClient } from "../../support/native_client.ts";
 import { genesisWith } from "../fake_node.ts";
 
 export const NODE_URL = "http://node.invalid";
@@ -125,7 +126,7 @@ export function openVenue(t: Test) {
       ...more,
     }),
     clientOf: (index: number) =>
-      createClient({ url: NODE_URL, account: testnetAccount(index), fetch })
+      createNativeClient({ url: NODE_URL, account: testnetAccount(index), fetch })
         .use(markets)
         .use(margin),
     /** Ends the holding back: the transactions are executed, or else they expire. */
