@@ -6,12 +6,15 @@ import { bodyRootOf, hashTransaction } from "../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BlockHash, TransactionHash } from "../../types/ids.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { FactOf } from "../trace/facts.ts";
 
 export interface ChainBlock {
   readonly blockHash: BlockHash;
   readonly header: BlockHeader;
   readonly transactions: readonly { readonly hash: TransactionHash; readonly bytes: Uint8Array }[];
+  /** Absent if the body was gathered from receipts. */
+  readonly lists?: readonly InclusionList[];
 }
 
 export interface FinalChain {
@@ -58,7 +61,7 @@ export function createFinalChain(bytesOf: (hash: TransactionHash) => Uint8Array 
       for (const { blockHash, block } of durable.blocks) {
         if (block.header.height <= height || bodies.has(blockHash)) continue;
         const transactions = block.transactions.map((bytes) => ({ hash: hashTransaction(bytes), bytes }));
-        bodies.set(blockHash, { blockHash, header: block.header, transactions });
+        bodies.set(blockHash, { blockHash, header: block.header, transactions, lists: block.lists });
       }
       for (const entry of durable.finality) name(entry.height, entry.blockHash);
     },

@@ -18,12 +18,11 @@ export interface LaneTurns {
 }
 
 export function createLaneTurns(sets: Sets, { submitted }: Pick<Answers, "submitted">): LaneTurns {
-  /** Proposed inclusion lists, by their root. */
+  /** By their root, for a block that no honest validator reported as saved. A Byzantine proposer on real processes reports nothing. */
   const listsByRoot = createBoundedMap<string, readonly InclusionList[]>(LISTS_MAX);
   return {
     noteProposal: ({ header, lists }) => listsByRoot.set(header.listsRoot, lists),
-    of({ header, transactions }) {
-      const lists = listsByRoot.get(header.listsRoot);
+    of({ header, transactions, lists = listsByRoot.get(header.listsRoot) }) {
       if (header.rules === 1 || lists === undefined) return undefined;
       const lane = transactions.slice(0, header.sealedCount).map(({ hash }) => hash);
       const seeds = lane.map((hash) => {

@@ -26,8 +26,8 @@ t.test("chaos scenarios: in the simulator, each comes to what it expects", async
   for (const { name, file } of listLibrary()) {
     if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
-    // modules/bridges/test/cluster.test.ts runs these, and also counts what happens in them.
-    if (["relayers", "peer_epochs", "peer_forks", "home_down"].includes(name)) continue;
+    // Their modules' cluster.test.ts runs these, and also counts what happens in them.
+    if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch"].includes(name)) continue;
     t.equal(read.ok ? runScenario(read.scenario).violation : read, undefined, name);
   }
 });

@@ -7,7 +7,7 @@ validators: 5
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 topology: { type: uniform, delayMs: 35ms..45ms }
 markets: { perSecond: 0 }
-sealing: { perSecond: 0 }
+sealing: { perSecond: 1 }
 members:
   seats: 4
   changes:
