@@ -119,10 +119,18 @@ export const hidden = defineModule({
     /** The holders of that sharing, by their Ed25519 keys. */
     holders: { key: { validator: t.account }, value: { index: t.u16, shareKey: point }, depth: 9, ordered: true },
     /** `sizeDue` and `cashDue` wait for the venue's account. `fundingBase` is 2^52 more than the contract's funding sum when the pool
-     *  opened. `heldSinceMs` is dispute time. */
+     *  opened. `heldSinceMs` is dispute time, and so is `graceUntilMs`, which is 0 outside a grace period (PM3). */
     pools: {
       key: { pool: t.u32 },
-      value: { ...poolFields, sizeDue: t.u64, cashDue: t.u64, auctions: t.u64, fundingBase: t.u64, heldSinceMs: t.u64 },
+      value: {
+        ...poolFields,
+        sizeDue: t.u64,
+        cashDue: t.u64,
+        auctions: t.u64,
+        fundingBase: t.u64,
+        heldSinceMs: t.u64,
+        graceUntilMs: t.u64,
+      },
       depth: 14,
       ordered: true,
     },

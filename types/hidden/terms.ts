@@ -31,6 +31,8 @@ export const POSITION_LOTS_LIMIT = 2 ** 23;
 export const BAND_RATES = [10, 20, 50] as const;
 /** Of a lot's value at the mark. */
 export const PERCENT = { centre: 1, discount: 2, lapse: 4, renewal: 7 } as const;
+/** PM3: no band lapses for this dispute time after v has left an edge. */
+export const GRACE_MS = 5_000;
 export const TAKEOVER_POSITIONS_MAX = 8;
 
 /** HO9: the nominal time that a proof takes to verify. */

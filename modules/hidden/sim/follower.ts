@@ -7,6 +7,7 @@ import type { Follower } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { decodePayload } from "../../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
@@ -35,6 +36,8 @@ export class HiddenFollower implements Follower {
   readonly #checked = new Set<number>();
   /** By pool, v as it was last checked. */
   readonly #values = new Map<number, string>();
+  /** By pool, the sharing of the key in which it last requested an opening. */
+  readonly #requestedIn = new Map<number, number | undefined>();
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
@@ -58,18 +61,24 @@ export class HiddenFollower implements Follower {
     const views = new Map<number, PoolView>();
     const viewOf = (pool: number): PoolView =>
       views.get(pool) ?? (views.set(pool, query(this.#ledger, "poolOf", { pool }) as PoolView).get(pool) as PoolView);
+    for (const [pool, plain] of this.#pools) plain.followValue(tables.pools.get({ pool }), disputeTimeOf(tables.clock));
+    const sharing = tables.keys.get({ id: 0 })?.sharing;
     for (const event of eventsOf(result)) {
       this.#count([event.name, "outcome" in event ? event.outcome : "reason" in event ? event.reason : ""].join(" ").trim());
       if (!("pool" in event)) continue;
       const { pool } = event;
       if (event.name === "poolOpened") this.#pools.set(pool, new PlainPool());
+      if (event.name === "requested") this.#requestedIn.set(pool, sharing);
+      if (event.name === "auctionEnded" && event.outcome === "settled" && this.#requestedIn.get(pool) !== sharing)
+        this.#count("settledInLaterSharing");
       const midOf = (number: number): number => tables.results.get({ pool, number })?.mid ?? 0;
       this.#pools.get(pool)?.apply(event, { pool: viewOf(pool), input: inputs.get(event.transaction) ?? {}, midOf });
     }
     for (const [pool, plain] of this.#pools) {
       const { value, lotValue } = tables.pools.get({ pool }) ?? {};
-      if (views.has(pool) || this.#values.get(pool) !== `${value} ${lotValue}`) this.#checkPool(viewOf(pool), plain);
-      this.#values.set(pool, `${value} ${lotValue}`);
+      const valuation = `${value} ${lotValue} ${plain.isInGrace}`;
+      if (views.has(pool) || this.#values.get(pool) !== valuation) this.#checkPool(viewOf(pool), plain);
+      this.#values.set(pool, valuation);
     }
     this.#checkRequests(tables);
     if (views.size > 0) this.#checkMoney(tables);
@@ -97,12 +106,16 @@ export class HiddenFollower implements Follower {
     return inputs;
   }
 
-  #checkPool(pool: PoolView, { accounts }: PlainPool): void {
+  #checkPool(pool: PoolView, { accounts, isInGrace }: PlainPool): void {
     check(
       pool.members.length === accounts.size && pool.accounts === accounts.size,
       `HO1: pool ${pool.pool} has other accounts than the model`,
     );
     for (const member of pool.members) this.#checkAccount(pool, member, accounts.get(member.owner) as PlainAccount);
+    for (const { owner, status, band } of isInGrace ? [] : pool.members) {
+      const isFar = band === null || Math.min(pool.value - band.low, band.high - pool.value) > percent(pool, 4);
+      check(status !== "free" || isFar, `PM3: ${owner} in pool ${pool.pool} should have lapsed`);
+    }
     for (const asset of ["size", "cash"] as const) {
       const sum = [...accounts.values()].reduce((all, account) => all + account[asset], 0n);
       check(sum === BigInt(pool[`${asset}Held`]), `HO1: the ${asset} of pool ${pool.pool} adds up to ${sum}, not ${pool[`${asset}Held`]}`);
@@ -129,7 +142,6 @@ export class HiddenFollower implements Follower {
       `PM2: ${name} is not solvent across its band`,
     );
     check(distance >= 0, `PM5: v has left the band of ${name}`);
-    check(status !== "free" || distance > percent(pool, 4), `PM3: ${name} should have lapsed`);
   }
 
   #checkRequests({ requests }: Tables): void {

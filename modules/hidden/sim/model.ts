@@ -48,7 +48,18 @@ export class PlainPool {
   readonly accounts = new Map<string, PlainAccount>();
   /** By request. */
   readonly asked = new Map<number, PlainSums>();
+  /** PM3: v has left an edge less than 5 s ago. */
+  isInGrace = false;
   #isLive = true;
+  #heldAt: number | undefined;
+  #releasedMs = Number.NEGATIVE_INFINITY;
+
+  /** Call before the events of each block. */
+  followValue(pool: Pick<PoolView, "value" | "isHeld"> | undefined, disputeMs: number): void {
+    if (this.#heldAt !== undefined && this.#heldAt !== pool?.value) this.#releasedMs = disputeMs;
+    this.#heldAt = pool?.isHeld === true ? pool.value : undefined;
+    this.isInGrace = disputeMs - this.#releasedMs < 5_000;
+  }
 
   apply(event: HiddenEvent, around: Surroundings): void {
     switch (event.name) {
@@ -190,6 +201,7 @@ export class PlainPool {
       account.band !== undefined && Math.min(value - low, high - value) <= percent(pool, 4),
       "PM3: a band has lapsed far from its edges",
     );
+    check(!this.isInGrace, "PM3: a band has lapsed before its owner could follow the release of v");
     account.status = "lapsed";
   }
 

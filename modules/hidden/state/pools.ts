@@ -6,6 +6,7 @@ import {
   COLLECT_MS,
   edgesOf,
   FEE_PPM_MAX,
+  GRACE_MS,
   isLotInRange,
   isNearEdge,
   LOT_GRAINS_LIMIT,
@@ -27,7 +28,17 @@ type KindTerms = Pick<PoolRecord, "kind" | "feePpm" | "collectMs" | "value" | "l
 
 /** A funding sum may be negative, and a field may not. */
 const FUNDING_OFFSET = 2 ** 52;
-const EMPTY = { accounts: 0, sizeHeld: 0, cashHeld: 0, sizeDue: 0, cashDue: 0, auctions: 0, isHeld: false, heldSinceMs: 0 } as const;
+const EMPTY = {
+  accounts: 0,
+  sizeHeld: 0,
+  cashHeld: 0,
+  sizeDue: 0,
+  cashDue: 0,
+  auctions: 0,
+  isHeld: false,
+  heldSinceMs: 0,
+  graceUntilMs: 0,
+} as const;
 
 export const livePoolsOf = ({ tables }: HiddenContext): readonly { readonly pool: number; readonly market: number }[] =>
   tables.live.list({ limit: POOLS_LIVE_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));
@@ -89,7 +100,8 @@ export function advanceValue(context: HiddenContext, number: number, before: Poo
   const lotValue = before.lots * mark.lotValue;
   const target = lotValue - before.lots * (mark.funding - before.fundingBase);
   if (target < 1 || lotValue < 1 || Math.max(target, lotValue) >= LOT_GRAINS_LIMIT) return retire(context, number, "noValue");
-  if (!before.isHeld && target === before.value && lotValue === before.lotValue && mark.hasIndex === before.hasIndex) return;
+  const isAtRest = !before.isHeld && before.graceUntilMs === 0;
+  if (isAtRest && target === before.value && lotValue === before.lotValue && mark.hasIndex === before.hasIndex) return;
   const bands = entriesIn(tables.bands, number);
   const edges = bands.map(({ value }) => edgesOf(value));
   const value = Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
@@ -97,8 +109,11 @@ export function advanceValue(context: HiddenContext, number: number, before: Poo
   const nowMs = disputeTimeOf(tables.clock);
   const isHeld = value !== target;
   const heldSinceMs = !isHeld ? 0 : before.isHeld && value === before.value ? before.heldSinceMs : nowMs;
-  tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs });
+  const isReleased = before.isHeld && value !== before.value;
+  const graceUntilMs = isReleased ? nowMs + GRACE_MS : nowMs < before.graceUntilMs ? before.graceUntilMs : 0;
+  tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs, graceUntilMs });
   if (isHeld && nowMs - heldSinceMs >= parameters.patienceMs) return retire(context, number, "heldAtEdge");
+  if (graceUntilMs > 0) return;
   for (const { key, value: band } of bands) {
     if (band.request === 0 && isNearEdge(edgesOf(band), valuation, PERCENT.lapse)) lapse(context, key, { band, value });
   }

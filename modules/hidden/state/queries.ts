@@ -41,7 +41,8 @@ export function queriesOf(context: HiddenContext): Handlers<typeof hidden>["quer
 }
 
 function poolViewOf({ tables }: HiddenContext, pool: number, record: PoolRecord) {
-  const { sizeDue: _size, cashDue: _cash, auctions: _auctions, fundingBase: _base, heldSinceMs: _since, ...shown } = record;
+  const { sizeDue: _size, cashDue: _cash, auctions: _auctions, fundingBase: _base, ...rest } = record;
+  const { heldSinceMs: _since, graceUntilMs: _grace, ...shown } = rest;
   const running = tables.auctions.get({ pool });
   if (running === undefined) return { pool, ...shown, auction: null };
   const { number, mid, closesAtMs, orders, isClosed } = running;

@@ -7,10 +7,28 @@ import { HiddenFollower } from "../sim/follower.ts";
 
 t.setTimeout(180_000);
 
-t.test("HO13, MK40, MK42: activated by a plan, pools go through a state sync, a resharing and a fresh key", async (t) => {
+/** Returns the run's violation, what the model has seen, and the epochs in which sealed transactions ran. */
+function run(name) {
   const followers = [];
   const createFollower = ({ ledger }) => followers[followers.push(new HiddenFollower(ledger)) - 1];
   const observed = modules.map((each) => (each.name === "hidden" ? { ...each, createFollower } : each));
-  t.equal(runScenario(findScenario("hidden_state_sync").scenario, { modules: observed }).violation, undefined);
-  for (const step of ["auctionEnded settled", "sizeOpened", "poolRetired keyReplaced"]) t.ok(followers[0].reached.has(step), step);
+  const sealedEpochs = new Set();
+  const observe = (fact) => {
+    if (fact.type === "finalized") for (const { header } of fact.blocks) if (header.sealedCount > 0) sealedEpochs.add(header.epoch);
+  };
+  const { violation } = runScenario(findScenario(name).scenario, { modules: observed, observers: [observe] });
+  return { violation, reached: followers[0].reached, sealedEpochs };
+}
+
+t.test("HO13, MK40, MK42: activated by a plan, pools go through a state sync, a resharing and a fresh key", async (t) => {
+  const { violation, reached } = run("hidden_state_sync");
+  t.equal(violation, undefined);
+  for (const step of ["auctionEnded settled", "sizeOpened", "poolRetired keyReplaced"]) t.ok(reached.has(step), step);
+});
+
+t.test("HO10: beside sealed traffic, an opening that false shares hold up is finished by the next validators", async (t) => {
+  const { violation, reached, sealedEpochs } = run("auction_epoch");
+  t.equal(violation, undefined);
+  for (const step of ["falseMessage", "settledInLaterSharing"]) t.ok(reached.has(step), step);
+  t.ok(sealedEpochs.size >= 2, "sealed transactions run before and after the change");
 });

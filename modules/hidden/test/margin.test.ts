@@ -89,6 +89,26 @@ t.test("PM3: a renewal withdraws the request, and a size of zero just loses its 
   for (const name of ["alice", "bob"]) t.match(owner(name).member, { status: "free", band: null, change: "closed" });
 });
 
+t.test("PM3: whoever holds v at an edge and then lets it jump cannot make a solvent account lapse before it can renew", async (t) => {
+  for (const isOnline of [true, false]) {
+    const { world, owner } = dealt();
+    world.send("alice", ["deposit", owner("alice").deposit("cash", 50 * DOLLAR)]);
+    moveTo(world, 9_050);
+    world.send("bob", ["deal", owner("bob").deal(owner("carol"), { lots: 1, rate: 10 })]);
+    world.send("bob", ["renew", owner("bob").renew(50)]);
+    moveTo(world, 8_400);
+    t.match([world.pool(pool), owner("carol").member], [{ isHeld: true, value: 900_000 }, { status: "free" }]);
+    t.equal(world.send("alice", ["renew", owner("alice").renew(20)]), "ok");
+    world.second();
+    t.ok(world.pool(pool).value - owner("carol").member.band.low < 0.04 * 840_000, "v has jumped near Carol's edge");
+    moveTo(world, 8_400);
+    t.equal(owner("carol").member.status, "free");
+    if (isOnline) t.equal(world.send("carol", ["renew", owner("carol").renew(10)]), "ok");
+    moveTo(world, 8_400);
+    t.equal(owner("carol").member.status, isOnline ? "free" : "lapsed");
+  }
+});
+
 t.test("PM4: a taker may pay more than the rule asks and never less, and a position that it took opens without shares", async (t) => {
   const { world, owner } = dealt();
   moveTo(world, 9_300);
