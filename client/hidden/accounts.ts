@@ -6,18 +6,9 @@ import { grainsOf } from "../margin/context.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
-import {
-  bandOf,
-  type HiddenContext,
-  type HiddenOptions,
-  type OwnState,
-  type PoolName,
-  type PoolState,
-  refusal,
-  SEND_KEYS,
-} from "./context.ts";
+import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, refusal, SEND_KEYS } from "./context.ts";
 import { closingOf, depositOf, type Movement, withdrawalOf } from "./operations.ts";
-import { type HiddenMemberView, isPaused, memberViewOf } from "./views.ts";
+import { type HiddenMemberView, memberViewOf } from "./views.ts";
 import { equityAt, leastEquity } from "./wallet.ts";
 
 /** What only the owner sees. Sizes are decimals in `base`, and money and prices in `quote`. */
@@ -79,14 +70,14 @@ export async function move(context: HiddenContext, request: HiddenMove): Promise
   if (direction !== "in" && direction !== "out") throw inputError(`The direction must be "in" or "out", not ${show(direction)}.`);
   const pool = await context.numberOf(name);
   return context.submit(how, async () => {
-    const state = await (direction === "in" ? context.readOwn(pool) : context.readFunded(pool));
+    const state = await (direction === "in" ? context.readOwn(pool) : context.readUnpaused(pool, { signal: how.signal }));
     const { asset, traded } = assetOf(state, symbol);
     if (state.member?.status === "locked") throw refusal("locked");
     const textOf = (grains: number): string => `${formatGrains(traded, grains)} ${traded.symbol}`;
     if (direction === "in") {
       if (!state.stored.isLive) throw refusal("poolRetired");
       const grains = grainsOf(traded, amount, "amount");
-      const operation = context.module.operations.deposit(depositOf(await context.proveWallet(state), { asset, grains }));
+      const operation = context.module.operations.deposit(depositOf(state.wallet, { asset, grains }));
       return { operation, debits: [traded.asset], amount: textOf(grains) };
     }
     const { band, free } = withdrawable(state, asset);
@@ -113,16 +104,14 @@ export async function close(context: HiddenContext, request: { readonly pool: Po
 }
 
 function withdrawable(state: OwnState, asset: Movement["asset"]) {
-  const { stored, member, wallet } = state;
-  if (member?.status !== "free") throw refusal("lapsed");
-  if (isPaused(stored)) throw refusal("paused");
-  const band = member.band === null ? undefined : bandOf(state);
+  const { member, wallet } = state;
+  const band = member?.band ? bandOf(state) : undefined;
   const free = band === undefined ? wallet.held[asset].amount : leastEquity(wallet.held, edgesOf(band));
   return { band, free: Math.max(0, Number(free)) };
 }
 
 function assetOf(
-  { stored, market: { base, quote } }: PoolState,
+  { stored, market: { base, quote } }: OwnState,
   symbol: string | undefined,
 ): { asset: Movement["asset"]; traded: TradedAsset } {
   const isMargin = stored.kind === "margin";

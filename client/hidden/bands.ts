@@ -1,7 +1,16 @@
 /** Renewals and takeovers in a margin pool, and the keeper that sends them (PM11, PM12). */
 
 import { changeOf, type TakenPosition } from "../../types/hidden/lists.ts";
-import { BAND_RATES, type Band, edgesOf, isNearEdge, PERCENT, TAKEOVER_POSITIONS_MAX, takeoverPriceOf } from "../../types/hidden/terms.ts";
+import {
+  BAND_RATES,
+  type Band,
+  edgesOf,
+  isNearEdge,
+  PERCENT,
+  TAKEOVER_POSITIONS_MAX,
+  takeoverPriceOf,
+  type Valuation,
+} from "../../types/hidden/terms.ts";
 import { formatSize } from "../catalog.ts";
 import { ClientError, checkKeys, inputError } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
@@ -47,7 +56,7 @@ export interface HiddenKeeper {
 const NO_CHANGE = { size: 0n, cash: 0n };
 /** A taker gives up this share of a lot's value, so that its price still holds after a small move. */
 const SLACK = 0.0025;
-const KEEPER_MS = { look: 200, afterError: 1_000 } as const;
+const KEEPER_MS = { look: 200, proof: 1_000, afterError: 1_000 } as const;
 
 export async function renew(context: HiddenContext, request: HiddenRenewal): Promise<Receipt & { readonly rate: string }> {
   checkKeys(request, ["pool", "rate", ...SEND_KEYS], 'renew({ pool: "BTC-PERP" })');
@@ -76,8 +85,8 @@ export async function take(
     const { stored, market } = state;
     if (state.member.status !== "free") throw refusal("lapsed");
     const band = bandOf(state, rate);
-    const opened = openedPositions(state);
-    const taken = owners === undefined ? worthTaking(state, band) : opened.filter(({ owner }) => owners.includes(owner));
+    const opened = await openedPositions(context, state);
+    const taken = owners === undefined ? worthTaking(state, opened, band) : opened.filter(({ owner }) => owners.includes(owner));
     if (owners !== undefined && (taken.length !== owners.length || taken.length > TAKEOVER_POSITIONS_MAX)) throw refusal("notOpened");
     if (taken.length === 0)
       throw refusal("notOpened", opened.length === 0 ? "No position is opened." : "No opened position is covered and brings a discount.");
@@ -99,8 +108,16 @@ export async function keep(context: HiddenContext, request: HiddenKeeper): Promi
   const pool = await context.numberOf(request.pool);
   await context.readFunded(pool, "margin");
   let lastReason: string | undefined;
+  let provenAtMs = Number.NEGATIVE_INFINITY;
+  // A node's report can only make the keeper look sooner: a node that kept saying "all is well" could make the band lapse.
+  const look = async (): Promise<HiddenKeeperEvent | undefined> => {
+    const isDue = lastReason !== undefined || performance.now() - provenAtMs >= KEEPER_MS.proof;
+    if (!isDue && !(await isWorkReported(context, { ...request, pool }))) return undefined;
+    provenAtMs = performance.now();
+    return act(context, { ...request, pool });
+  };
   while (signal?.aborted !== true) {
-    const event = await act(context, { ...request, pool }).catch((error: unknown): HiddenKeeperEvent | undefined => {
+    const event = await look().catch((error: unknown): HiddenKeeperEvent | undefined => {
       if (signal?.aborted === true) return undefined;
       if (!(error instanceof ClientError)) throw error;
       return { type: "error", reason: error.reason, message: error.message };
@@ -114,20 +131,32 @@ export async function keep(context: HiddenContext, request: HiddenKeeper): Promi
   }
 }
 
+async function isWorkReported(context: HiddenContext, { pool, take: takes }: HiddenKeeper & { readonly pool: number }): Promise<boolean> {
+  const { stored } = await context.proven.report(pool);
+  const isWork = (member: StoredMember): boolean =>
+    member.owner === context.account
+      ? stored !== undefined && needsRenewal(member, stored)
+      : takes === true && !stored?.isHeld && member.lots !== null;
+  return stored?.members.some(isWork) === true;
+}
+
+/** Results are proven, since later reads wait for the height at which a node says that an operation ran. */
 async function act(
   context: HiddenContext,
   { pool, take: takes, signal }: HiddenKeeper & { readonly pool: number },
 ): Promise<HiddenKeeperEvent | undefined> {
   const state = await context.readFunded(pool, "margin");
-  const { band, status } = state.member;
-  if (band !== null && (status !== "free" || isNearEdge(band, state.stored, PERCENT.renewal))) {
-    const { height, rate } = await renew(context, { pool, prove: false, signal });
+  if (needsRenewal(state.member, state.stored)) {
+    const { height, rate } = await renew(context, { pool, signal });
     return { type: "renewed", height, rate };
   }
-  if (takes !== true || worthTaking(state, bandOf(state)).length === 0) return undefined;
-  const { height, positions } = await take(context, { pool, prove: false, signal });
+  if (takes !== true || worthTaking(state, await openedPositions(context, state), bandOf(state)).length === 0) return undefined;
+  const { height, positions } = await take(context, { pool, signal });
   return { type: "taken", height, positions };
 }
+
+const needsRenewal = ({ band, status }: Pick<StoredMember, "band" | "status">, valuation: Valuation): boolean =>
+  band !== null && (status !== "free" || isNearEdge(band, valuation, PERCENT.renewal));
 
 function coveredBand(state: OwnState): Band {
   const band = bandOf(state);
@@ -135,9 +164,12 @@ function coveredBand(state: OwnState): Band {
   return lower.findLast((each) => leastEquity(state.wallet.held, edgesOf(each)) >= 0n) ?? lower[0] ?? band;
 }
 
-function openedPositions({ stored: { members, value, lotValue }, wallet }: OwnState): TakenPosition[] {
-  return members.flatMap(({ owner, band, lots }: StoredMember) => {
-    if (band === null || lots === null || owner === wallet.owner) return [];
+async function openedPositions(
+  context: HiddenContext,
+  { stored: { value, lotValue }, wallet, report }: OwnState,
+): Promise<TakenPosition[]> {
+  return (await context.proven.opened(report)).flatMap(({ owner, band, lots }) => {
+    if (owner === wallet.owner) return [];
     const moved = value + Math.sign(lots) * Math.floor(SLACK * lotValue);
     const price = Math.min(Math.max(takeoverPriceOf(lots, band, { value: moved, lotValue }), band.low), band.high);
     return [{ owner, lots, price }];
@@ -145,10 +177,9 @@ function openedPositions({ stored: { members, value, lotValue }, wallet }: OwnSt
 }
 
 /** PM12: while the pool is held at an edge, its value is not the market's, and a takeover would lose the difference. */
-function worthTaking(state: OwnState, band: Band): TakenPosition[] {
-  const { stored, wallet } = state;
+function worthTaking({ stored, wallet }: OwnState, opened: readonly TakenPosition[], band: Band): TakenPosition[] {
   const taken: TakenPosition[] = [];
-  for (const position of stored.isHeld || !stored.hasIndex ? [] : openedPositions(state)) {
+  for (const position of stored.isHeld || !stored.hasIndex ? [] : opened) {
     const isCovered = leastEquity(withChange(wallet.held, changeOf([...taken, position])), edgesOf(band)) >= 0n;
     if (isCovered && position.lots * (stored.value - position.price) > 0 && taken.length < TAKEOVER_POSITIONS_MAX) taken.push(position);
   }

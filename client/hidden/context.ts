@@ -1,20 +1,22 @@
 /** What the methods of `client.hidden` share: the pool that a name means, the wallet's keys, and sending.
- *  HO22 A node's word never decides who can read a secret, nor what a note holds. */
+ *  HO22 A node's word never decides what the wallet signs. */
 
 import { viewKeyOf } from "../../crypto/hidden/notes.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
-import { hidden as api, type PoolRecord } from "../../types/hidden/hidden.ts";
-import { decodeFactors } from "../../types/hidden/lists.ts";
+import { type AuctionRecord, hidden as api } from "../../types/hidden/hidden.ts";
 import { BAND_RATES, type Band } from "../../types/hidden/terms.ts";
 import { TAGS } from "../../types/votes/signing.ts";
-import { findMarket, formatGrains, type MarketInfo } from "../catalog.ts";
+import { formatGrains, type MarketInfo, type TradedAsset } from "../catalog.ts";
+import { MarginContext } from "../margin/context.ts";
+import { proveListing } from "../margin/reads.ts";
 import { MarketsContext } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../modules/errors.ts";
 import type { ModuleClient, ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
 import type { Session } from "../modules/session.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { marketOfPool, type Output, type StoredMember, type StoredPool } from "./views.ts";
+import { type ProvenMember, type ProvenPool, ProvenReader, type Report, wrongPool } from "./proven.ts";
+import { isPaused, marketOfPool, type Output, type StoredPool } from "./views.ts";
 import { type NotedAccount, restoreWallet, type Wallet } from "./wallet.ts";
 
 /** A pool's number, or the symbol of its market, which means that market's newest pool. */
@@ -33,30 +35,39 @@ export interface PoolState {
   readonly height: number;
 }
 
-export interface OwnState extends PoolState {
+/** All but `report` is proven. */
+export interface OwnState {
+  readonly stored: ProvenPool & { readonly auction: AuctionRecord | null };
+  /** With the pool's lot. */
+  readonly market: MarketInfo;
   /** Undefined if the client has no account in the pool. */
-  readonly member: StoredMember | undefined;
+  readonly member: ProvenMember | undefined;
   readonly wallet: Wallet;
+  /** For proving more of the pool. */
+  readonly report: Report;
 }
 
-const FIXED = ["kind", "market", "lot", "tickValue", "feePpm", "sizeAsset", "cashAsset", "key"] as const;
 const PAGE = 100;
 const PAGES_MAX = 100;
 /** HO23: after these errors the operation is made again from the new state, following a pause of so many ms. */
-const RETRIED = new Map(Object.entries({ staleVersion: 0, auctionClosed: 0, badBand: 0, badPrice: 0, busy: 1_000 }));
+const RETRIED = new Map(Object.entries({ staleVersion: 0, auctionClosed: 0, badBand: 0, badPrice: 0, paused: 0, busy: 1_000 }));
 const ATTEMPTS_MAX = 5;
 export const POLL_MS = 100;
+/** Late reports leave an index invalid for a few seconds. */
+const INDEX_MS_MAX = 20_000;
 
 export class HiddenContext extends MarketsContext {
   readonly module: ModuleClient<typeof api>;
+  readonly proven: ProvenReader;
   readonly #session: Session;
-  /** Only a pool's FIXED fields are read from here. */
-  readonly #proven = new Map<number, PoolRecord>();
+  /** The catalog's entries whose symbols and decimals are proven. */
+  readonly #provenMarkets = new WeakSet<MarketInfo>();
   #viewKey: Uint8Array | undefined;
 
   constructor(client: Client, session: Session) {
     super(client);
     this.module = client.use(api).hidden;
+    this.proven = new ProvenReader(this.module, session);
     this.#session = session;
   }
 
@@ -74,9 +85,10 @@ export class HiddenContext extends MarketsContext {
       throw inputError('Name the `pool` by its number, or by a market such as "ETH/USD".');
     if (/^\d{1,9}$/.test(String(name).trim())) return Number(name);
     const pools = await this.pools();
-    const { market, symbol } = await this.lookUp((catalog) => findMarket(catalog, name));
-    const found = pools.findLast((each) => each.market === market);
-    if (found === undefined) throw inputError(`${symbol} has no hidden pool. The venue opens one with \`sealstone hidden open\`.`);
+    const market = await this.market(name);
+    const found = pools.findLast((each) => each.market === market.market);
+    if (found === undefined) throw inputError(`${market.symbol} has no hidden pool. The venue opens one with \`sealstone hidden open\`.`);
+    await this.#proveMarket(market, await this.proven.pool(await this.proven.report(found.pool)));
     return found.pool;
   }
 
@@ -88,18 +100,21 @@ export class HiddenContext extends MarketsContext {
     return { stored, height, market: await this.lookUp((catalog) => marketOfPool(catalog, stored)) };
   }
 
-  /** The pool's key and terms are proven, once. */
   async readOwn(pool: number): Promise<OwnState> {
-    const owner = this.account;
-    const state = await this.read(pool);
-    const record = this.#proven.get(pool) ?? (await this.provePool(state));
-    if (FIXED.some((field) => record[field] !== state.stored[field])) throw wrongPool(pool);
-    const member = state.stored.members.find((each) => each.owner === owner);
-    return { ...state, member, wallet: await this.#restore(state, member) };
+    const { account: owner, proven } = this;
+    const report = await proven.report(pool);
+    const record = await proven.pool(report);
+    const isMargin = record.kind === "margin";
+    const [market, member, auction] = await Promise.all([
+      this.market(record.market).then((listed) => this.#proveMarket(listed, record)),
+      isMargin ? proven.marginAccount(report, owner) : proven.account(report, owner),
+      isMargin ? null : proven.auction(report),
+    ]);
+    return { stored: { ...record, auction }, market, member, wallet: await this.#restore(record, member), report };
   }
 
   /** As `readOwn`, for an account that exists. */
-  async readFunded(pool: number, kind?: StoredPool["kind"]): Promise<OwnState & { readonly member: StoredMember }> {
+  async readFunded(pool: number, kind?: StoredPool["kind"]): Promise<OwnState & { readonly member: ProvenMember }> {
     const { member, ...state } = await this.readOwn(pool);
     if (kind !== undefined && state.stored.kind !== kind) throw refusal("wrongKind");
     if (kind !== undefined && !state.stored.isLive) throw refusal("poolRetired");
@@ -107,19 +122,15 @@ export class HiddenContext extends MarketsContext {
     return { ...state, member };
   }
 
-  async provePool({ stored: { pool }, height }: PoolState): Promise<PoolRecord> {
-    const { value } = orThrow(await this.module.pools.prove({ pool }, { minHeight: height }), { what: "The pool could not be proven" });
-    if (value === undefined) throw wrongPool(pool);
-    this.#proven.set(pool, value);
-    return value;
-  }
-
-  /** A deposit has no proof that would fail on false commitments, so its note is made from a proven account. */
-  async proveWallet(state: OwnState): Promise<Wallet> {
-    if (state.member === undefined) return state.wallet;
-    const proof = await this.module.accounts.prove({ pool: state.stored.pool, owner: this.account }, { minHeight: state.height });
-    const { value } = orThrow(proof, { what: "The account could not be proven" });
-    return this.#restore(state, value && { ...value, factors: decodeFactors(value.factors) });
+  /** As `readFunded`, for a deal or a withdrawal. HO23: waits for a valid index, but not for v to leave an edge. */
+  async readUnpaused(pool: number, { kind, signal }: { readonly kind?: StoredPool["kind"]; readonly signal?: AbortSignal | undefined }) {
+    for (const untilMs = performance.now() + INDEX_MS_MAX; ; await pause(5 * POLL_MS, signal)) {
+      const state = await this.readFunded(pool, kind);
+      if (state.member.status === "locked") throw refusal("locked");
+      if (state.member.status !== "free") throw refusal("lapsed");
+      if (!isPaused(state.stored)) return state;
+      if (state.stored.isHeld || performance.now() > untilMs) throw refusal("paused");
+    }
   }
 
   async sign(message: Uint8Array): Promise<Uint8Array> {
@@ -155,7 +166,37 @@ export class HiddenContext extends MarketsContext {
     }
   }
 
-  async #restore({ stored }: PoolState, account: NotedAccount | undefined): Promise<Wallet> {
+  /** Returns the market with the pool's lot. With false symbols or decimals a node could change what a name or an amount means. */
+  async #proveMarket(market: MarketInfo, record: ProvenPool): Promise<MarketInfo> {
+    const isMargin = record.kind === "margin";
+    const assets = isMargin ? (["cash"] as const) : (["cash", "size"] as const);
+    const tradedOf = (side: "size" | "cash"): TradedAsset => (side === "size" ? market.base : market.quote);
+    const fits = (side: "size" | "cash"): boolean =>
+      tradedOf(side).asset === record[`${side}Asset`] && tradedOf(side).grainDigits === record[`${side}Digits`];
+    if (market.market !== record.market || (market.isContract === true) !== isMargin || !assets.every(fits)) throw this.#misled(record);
+    if (!this.#provenMarkets.has(market)) {
+      // A retired margin pool has no positions, and its contract may be gone.
+      const listing =
+        isMargin && record.isLive && proveListing(new MarginContext(this.client), market, { minHeight: this.proven.minHeight });
+      await Promise.all([listing, ...assets.map((side) => this.#proveAsset(tradedOf(side), record))]);
+      if (record.isLive) this.#provenMarkets.add(market);
+    }
+    return { ...market, lot: record.lot, tickValue: record.tickValue };
+  }
+
+  async #proveAsset(listed: TradedAsset, record: ProvenPool): Promise<void> {
+    const { asset, decimals } = await this.client.asset(listed.isNamed ? listed.symbol : listed.asset);
+    if (decimals === undefined)
+      throw inputError(`Nothing proves the decimals of asset ${asset}. Ask the venue to name it, or trust the node and give no chain id.`);
+    if (asset !== listed.asset || decimals !== listed.decimals) throw this.#misled(record);
+  }
+
+  #misled({ pool }: ProvenPool): ClientError {
+    this.forgetCatalog();
+    return wrongPool(pool);
+  }
+
+  async #restore(stored: ProvenPool, account: NotedAccount | undefined): Promise<Wallet> {
     const { chainId } = await this.client.chain();
     this.#viewKey ??= await this.#deriveViewKey();
     const scope = { chainId, pool: stored.pool, key: fromHex(stored.key) };
@@ -207,14 +248,5 @@ export function pause(ms: number, signal: AbortSignal | undefined): Promise<void
       resolve();
     }, ms);
     signal?.addEventListener("abort", abort, { once: true });
-  });
-}
-
-function wrongPool(pool: number): ClientError {
-  const advice = "Use another node.";
-  return new ClientError(`The node describes pool ${pool} differently from the certified state. ${advice}`, {
-    type: "read",
-    reason: "wrongPool",
-    advice,
   });
 }

@@ -1,6 +1,7 @@
 /** The two steps of a deal in a margin pool (PM1, PM10): one party makes an offer, and the other completes and sends it. */
 
 import { type Band, edgesOf, type Factors, PERCENT, POSITION_LOTS_LIMIT, percentOf } from "../../types/hidden/terms.ts";
+import type { AccountId } from "../../types/ids.ts";
 import { Mismatch } from "../../types/schema/index.ts";
 import { formatSize } from "../catalog.ts";
 import { wholeNumberOf } from "../markets/context.ts";
@@ -10,7 +11,8 @@ import { idOf } from "../modules/session.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, moneyOf, type OwnState, type PoolName, refusal, SEND_KEYS } from "./context.ts";
 import { completeDeal, type Offer, offerSchema, proposeDeal } from "./offers.ts";
 import { type HiddenLimit, limitOf } from "./orders.ts";
-import { isPaused, priceOfValue, type StoredMember } from "./views.ts";
+import type { ProvenMember } from "./proven.ts";
+import { priceOfValue } from "./views.ts";
 import { leastEquity, withChange } from "./wallet.ts";
 
 /** Plain JSON. It shows size and price, so send it to the counterparty over a private channel. */
@@ -23,7 +25,7 @@ export interface HiddenTerms extends HiddenLimit {
   readonly rate?: string | undefined;
 }
 
-export interface HiddenProposal extends HiddenTerms, Pick<HiddenOptions, "prove"> {
+export interface HiddenProposal extends HiddenTerms {
   /** The counterparty's account. */
   readonly to: string;
   /** Default: 60 s. The offer also ends when either account changes, or the price moves by 1 %. */
@@ -38,15 +40,11 @@ const TERMS_KEYS = ["pool", "side", "size", "price", "rate"];
 const VALID_MS = { default: 60_000, max: 86_400_000 } as const;
 
 export async function offer(context: HiddenContext, request: HiddenProposal): Promise<HiddenOffer> {
-  checkKeys(
-    request,
-    [...TERMS_KEYS, "to", "validMs", "prove"],
-    'offer({ pool: "BTC-PERP", to, side: "buy", size: "0.5", price: "60000" })',
-  );
+  checkKeys(request, [...TERMS_KEYS, "to", "validMs"], 'offer({ pool: "BTC-PERP", to, side: "buy", size: "0.5", price: "60000" })');
   const second = idOf(request.to, "to");
   const validMs = wholeNumberOf(request.validMs ?? VALID_MS.default, "validMs", VALID_MS.max + 1);
   const { state, lots, value, band } = await readTerms(context, await context.numberOf(request.pool), request);
-  const { version } = counterparty(state, second);
+  const { version } = await counterparty(context, state, second);
   requireBand(state, { change: changeAt(lots, value), band });
   const proposed = proposeDeal(state.wallet, { second, version, lots, value, expiresAtMs: state.stored.timeMs + validMs }, band);
   return offerSchema.write({ ...proposed.offer, signature: await context.sign(proposed.message) }) as HiddenOffer;
@@ -65,7 +63,7 @@ export async function deal(context: HiddenContext, request: HiddenDeal): Promise
   return context.submit(how, async () => {
     const terms = await readTerms(context, pool, request);
     const { state, lots, band } = terms;
-    const first = requireMatch(terms, offered);
+    const first = await requireMatch(context, terms, offered);
     requireBand(state, { change: changeAt(lots, offered.value), band });
     const input = completeDeal(state.wallet, { offer: offered, first }, band);
     if (input === undefined) throw refusal("badSignature", "The offer was changed, or its proof is false. Ask for a new one.");
@@ -86,26 +84,27 @@ export function requireBand({ market, wallet }: OwnState, { change, band }: { re
 const changeAt = (lots: number, value: number): Factors => ({ size: BigInt(lots), cash: -BigInt(lots) * BigInt(value) });
 
 /** `lots` are negative for a sale. `value` is what a lot at that price is worth in the pool, which counts funding in. */
-async function readTerms(context: HiddenContext, pool: number, request: HiddenTerms & Pick<HiddenOptions, "prove">) {
-  const state = await context.readFunded(pool, "margin");
+async function readTerms(context: HiddenContext, pool: number, request: HiddenTerms & HiddenOptions) {
+  const state = await context.readUnpaused(pool, { kind: "margin", signal: request.signal });
   const { isBuy, lots, ticks } = limitOf(state.market, request);
-  if (state.member.status !== "free") throw refusal("lapsed");
-  // HO22: a false funding index would shift the price.
-  const { value, lotValue, isHeld } = request.prove === false ? state.stored : await context.provePool(state);
-  if (isPaused(state.stored) || isHeld) throw refusal("paused");
+  const { value, lotValue } = state.stored;
   const worth = ticks * state.market.tickValue + value - lotValue;
   if (worth < 0 || !Number.isSafeInteger(worth)) throw inputError(`The price ${request.price} is too far from the mark.`);
   return { state, lots: isBuy ? lots : -lots, value: worth, funding: lotValue - value, band: bandOf(state, request.rate) };
 }
 
-function counterparty({ stored, wallet }: OwnState, owner: string): StoredMember {
-  const member = stored.members.find((each) => each.owner === owner && owner !== wallet.owner);
+async function counterparty(context: HiddenContext, { stored, wallet, report }: OwnState, owner: AccountId): Promise<ProvenMember> {
+  const member = owner === wallet.owner ? undefined : await context.proven.account(report, owner);
   if (member === undefined) throw refusal("noAccount", `${owner} is no other account of pool ${stored.pool}. It must move money in first.`);
   return member;
 }
 
 /** Returns the offer's first account. Funding moves while an offer travels, so its price may be one tick worse. */
-function requireMatch({ state, lots, value, funding }: Awaited<ReturnType<typeof readTerms>>, offered: Offer): StoredMember {
+async function requireMatch(
+  context: HiddenContext,
+  { state, lots, value, funding }: Awaited<ReturnType<typeof readTerms>>,
+  offered: Offer,
+): Promise<ProvenMember> {
   const { stored, market, wallet } = state;
   if (offered.chainId !== wallet.scope.chainId || offered.pool !== stored.pool || offered.second !== wallet.owner)
     throw inputError(`The offer is for the account ${offered.second} in pool ${offered.pool} of the chain ${offered.chainId}.`);
@@ -115,7 +114,7 @@ function requireMatch({ state, lots, value, funding }: Awaited<ReturnType<typeof
       `With this offer you would ${offered.lots > 0 ? "sell" : "buy"} ${size} at ${priceOfValue(market, offered.value + funding)}.`,
     );
   }
-  const first = counterparty(state, offered.first);
+  const first = await counterparty(context, state, offered.first);
   if (first.version !== offered.firstVersion || wallet.account.version !== offered.version)
     throw refusal("staleVersion", "The offer was used, or one of the two accounts has changed since. Ask for a new one.");
   if (stored.timeMs > offered.expiresAtMs) throw refusal("expired");

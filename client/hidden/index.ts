@@ -41,7 +41,7 @@ export interface HiddenClient {
   pools(): Promise<readonly views.HiddenPoolView[]>;
   /** All that is public of a pool, as one node reports it. */
   show(pool: PoolName): Promise<HiddenPoolDetails>;
-  /** The client's own account, decrypted here, in a state that one node reports. Undefined if it has none in the pool. */
+  /** The client's own account, proven, and decrypted here. Undefined if it has none in the pool. */
   account(pool: PoolName): Promise<HiddenAccountView | undefined>;
   /** Deposits or withdraws a public amount. The first deposit opens the account, and pays the venue's fee for it. */
   move(request: HiddenMove): Promise<Receipt & { readonly amount: string }>;

@@ -45,7 +45,6 @@ export async function order(context: HiddenContext, request: HiddenOrder): Promi
   const pool = await context.numberOf(name);
   return context.submit(how, async () => {
     const { state, auction } = await openAuction(context, pool, how.signal);
-    // HO22: the proof holds only for these costs, so the prices that a node lists cannot move a limit.
     const ladder = ladderAround(auction.mid);
     const terms = { auction: auction.number, buyCosts: buyCostsOf(ladder, state.stored), lot: state.stored.lot };
     const lots = levelsOf(state.market, pricesOf(ladder), limits);
@@ -56,6 +55,9 @@ export async function order(context: HiddenContext, request: HiddenOrder): Promi
 
 export async function settled(context: HiddenContext, pool: number, signal: AbortSignal | undefined): Promise<HiddenAccountView> {
   for (; ; await pause(2 * POLL_MS, signal)) {
+    const { stored } = await context.proven.report(pool);
+    // Proofs are too costly for waiting.
+    if (stored?.members.some(({ owner, status }) => owner === context.account && status === "locked") === true) continue;
     const view = accountViewOf(await context.readFunded(pool));
     if (view !== undefined && view.status !== "locked") return view;
   }

@@ -98,9 +98,13 @@ export function poolViewOf(market: MarketInfo, stored: StoredPool): HiddenPoolVi
   };
 }
 
-export const isPaused = ({ kind, isLive, isHeld, hasIndex }: StoredPool): boolean => kind === "margin" && isLive && (isHeld || !hasIndex);
+export const isPaused = ({ kind, isLive, isHeld, hasIndex }: Omit<StoredPool, "auction">): boolean =>
+  kind === "margin" && isLive && (isHeld || !hasIndex);
 
-export function memberViewOf(market: MarketInfo, { owner, status, band, lots }: StoredMember): HiddenMemberView {
+export function memberViewOf(
+  market: MarketInfo,
+  { owner, status, band, lots }: Pick<StoredMember, "owner" | "status" | "band" | "lots">,
+): HiddenMemberView {
   const openedSize = lots === null ? undefined : formatSize(market, lots);
   if (band === null) return { owner, status, band: undefined, openedSize };
   const { low, high } = edgesOf({ ...band, centre: band.lotValue });

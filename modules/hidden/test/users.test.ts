@@ -2,7 +2,7 @@
  *  the crowd in the auction. The test reports the perpetual's price itself, and so decides when it falls. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,7 +11,9 @@ import t from "tap";
 import { HiddenContext } from "../../../client/hidden/context.ts";
 import { createClient, hidden } from "../../../client/index.ts";
 import { openingsOf } from "../../../crypto/hidden/notes.ts";
+import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
@@ -26,6 +28,9 @@ import { occursIn, readAnswers, readFiles } from "./leak_search.ts";
 
 t.setTimeout(300_000);
 
+/** Both must send shares. */
+const VALIDATORS = 2;
+const { suite: bls } = await loadBlsSuite();
 const FAST = { prove: false };
 const [SPOT, PERPETUAL] = ["ETH/USD", "GOLD-PERP"];
 const PUBLIC_GRAINS = 76_543_210_987n;
@@ -33,7 +38,7 @@ const PUBLIC_GRAINS = 76_543_210_987n;
 const wholeOf = (amount) => Math.round(Number.parseFloat(amount));
 
 async function openWorld(t) {
-  const net = await startTestnet({ hiddenOrders: 4 });
+  const net = await startTestnet({ validators: VALIDATORS, hiddenOrders: 4 });
   const funded = net.accounts.map(({ id, seed }) => ({ account: id, seed }));
   const targets = () => net.urls.map((rpc) => ({ rpc }));
   const traffic = await createTraffic({ targets, files: { devAccounts: funded }, nowMs: Date.now, pause });
@@ -44,7 +49,7 @@ async function openWorld(t) {
   });
   const secrets = { name: "secrets", extend: (client, session) => new HiddenContext(client, session) };
   const connect = (index, options = {}) =>
-    createClient({ url: net.urls[0], account: funded[index].seed, ...options })
+    createClient({ url: net.urls[0], account: funded[index].seed, bls, ...options })
       .use(hidden)
       .use(secrets);
   const run = (line) => {
@@ -90,16 +95,54 @@ async function checkAuction(t, world) {
   await t.rejects(alice.hidden.close({ pool: SPOT }), { type: "notSent", reason: "notEmpty" });
 }
 
-async function checkLies(t, { net, connect }) {
-  const lying = (change) => async (url, init) => {
+/** A `fetch` that changes the node's JSON on this path. */
+function lyingOn(path, change) {
+  return async (url, init) => {
     const response = await fetch(url, init);
-    if (!url.includes("queries/poolOf")) return response;
+    if (!new URL(url).pathname.endsWith(path) || !response.ok) return response;
     const json = await response.json();
-    change(json.output);
+    change(json);
     return Response.json(json);
   };
-  const withKey = lying((pool) => Object.assign(pool, { key: pool.members[0].cash }));
-  await t.rejects(connect(1, { fetch: withKey }).hidden.order({ pool: 1, limits: [] }), { reason: "wrongPool" });
+}
+
+const lying = (change) => lyingOn("queries/poolOf", (json) => change(json.output));
+
+async function checkMarginLies(t, { connect }) {
+  const [buyer, seller] = [2, 3].map((index) => connect(index).account);
+  const misled = (change) => connect(3, { fetch: lying(change) }).hidden;
+  const withPrice = misled((pool) => Object.assign(pool, { value: pool.value * 4, lotValue: pool.lotValue * 4, timeMs: 2 * pool.timeMs }));
+  const withOpened = misled(({ members }) =>
+    Object.assign(
+      members.find(({ owner }) => owner === buyer),
+      { status: "opened", lots: 1 },
+    ),
+  );
+  const withoutBand = misled(({ members }) =>
+    Object.assign(
+      members.find(({ owner }) => owner === seller),
+      { band: null },
+    ),
+  );
+  const withDecimals = lyingOn("/v1/markets", ({ markets }) => markets.find(({ contract }) => contract).contract.sizeDecimals++);
+  const withMarkets = lyingOn("queries/poolsFrom", ({ output: { pools } }) => Object.assign(pools[1], { market: pools[0].market }));
+  const [offer] = await Promise.all([
+    withPrice.offer({ pool: 2, to: buyer, side: "sell", size: "1", price: "2000" }),
+    t.rejects(withOpened.take({ pool: 2 }), { type: "notSent", reason: "notOpened" }),
+    t.rejects(withoutBand.move({ pool: 2, direction: "out", amount: "20000" }), { type: "notSent", message: /At most 137\d\d/ }),
+    t.rejects(connect(3, { fetch: withDecimals }).hidden.account(2), { reason: "wrongRoot" }),
+    t.rejects(connect(3, { fetch: withMarkets }).hidden.account(SPOT), { reason: "wrongPool" }),
+  ]);
+  t.equal(offer.firstLotValue, 20_000_000);
+  t.ok(offer.expiresAtMs < Date.now() + 120_000);
+}
+
+async function checkLies(t, { net, connect }) {
+  const withTerms = lying((pool) => Object.assign(pool, { key: pool.members[0].cash, auction: { ...pool.auction, mid: 9_000 } }));
+  const alice = connect(1, { fetch: withTerms });
+  t.equal((await alice.secrets.readOwn(1)).stored.key, (await connect(1).secrets.read(1)).stored.key);
+  const tooLow = { pool: 1, limits: [{ side: "buy", size: "1", price: "9.5" }] };
+  await t.rejects(alice.hidden.order(tooLow), { type: "notSent", message: /prices are 9\.983 to 10\.018/ });
   const user = connect(5);
   const deposit = { pool: 1, direction: "in", amount: "1", asset: "USD", ...FAST };
   const own = (pool) => pool.members.find(({ owner }) => owner === user.account);
@@ -109,7 +152,7 @@ async function checkLies(t, { net, connect }) {
   const withOldNote = lying((pool) => Object.assign(own(pool), { cash: old.cash, note: Buffer.from(old.note).toString("hex") }));
   const misled = connect(5, { fetch: withOldNote });
   await misled.hidden.module.status({}, { minHeight: height });
-  t.has(await misled.hidden.account(1), { cash: "1" }, "the lie is consistent");
+  t.has(await misled.hidden.account(1), { cash: "2" });
   await misled.hidden.move(deposit);
   t.has(await user.hidden.account(1), { cash: "3" });
   const denying = async (url, init) => {
@@ -119,8 +162,8 @@ async function checkLies(t, { net, connect }) {
     const operationCodes = json.operationCodes?.map(() => api.errors.staleVersion.code);
     return Response.json({ ...json, code: TRANSACTION_CODES.operationsFailed, operationCodes });
   };
-  const denied = connect(5, { fetch: denying, chainId: net.chainId, deadlineMs: 2_000 });
-  await t.rejects(denied.hidden.move(deposit), { type: "unfinished" });
+  const denied = connect(5, { fetch: denying, chainId: net.chainId });
+  await t.rejects(denied.hidden.move(deposit), { type: "unfinished", reason: "unproven", message: /another result than it proved/ });
   t.has(await user.hidden.account(1), { cash: "4" }, "HO23: a node that denies a success gets no second deposit");
   const randomized = { id: user.account, sign: () => crypto.getRandomValues(new Uint8Array(64)) };
   await t.rejects(connect(5, { account: randomized }).hidden.account(1), { reason: "badInput", message: /one signature/ });
@@ -134,7 +177,7 @@ async function checkDeal(t, world) {
   await Promise.all(
     [buyer, seller, taker].map(({ hidden }) => hidden.move({ pool: PERPETUAL, direction: "in", amount: "20000", ...FAST })),
   );
-  const tooLarge = { pool: PERPETUAL, to: seller.account, side: "buy", size: "101", price: "2000", rate: "10%", ...FAST };
+  const tooLarge = { pool: PERPETUAL, to: seller.account, side: "buy", size: "101", price: "2000", rate: "10%" };
   await t.rejects(buyer.hidden.offer(tooLarge), { type: "notSent", message: /lacks 200(\.\d+)? USD|lacks 199\.9/ });
   const file = join(folder, "offer.json");
   const offered = await run(`deal ${PERPETUAL} buy 31.37 2001.7 --rate 10% --valid 5m --to ${seller.account} --out ${file} --from 2`);
@@ -157,22 +200,45 @@ async function checkDeal(t, world) {
   world.hiddenNumbers.push(BigInt(offer.lots) * BigInt(offer.value), size.blinding, cash.blinding, BigInt(`0x${offer.seed}`));
 }
 
+/** Another owner goes offline with a long position, and its counterparty accepts the offer as Windows saves it. */
+async function openSmallPosition(t, { connect, folder, run }) {
+  const [long, short] = [6, 7].map((index) => connect(index));
+  await Promise.all([long, short].map(({ hidden }) => hidden.move({ pool: 2, direction: "in", amount: "500", ...FAST })));
+  const terms = { pool: 2, size: "1", price: "2000" };
+  const offer = await long.hidden.offer({ ...terms, side: "buy", rate: "10%", to: short.account, validMs: 300_000 });
+  const file = join(folder, "saved.json");
+  const accept = (text) => {
+    writeFileSync(file, `\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le");
+    return run(`deal 2 sell 1 2000 --offer ${file} --from 7`);
+  };
+  const text = JSON.stringify(offer, undefined, 2);
+  const { code, stderr } = await accept(text.slice(0, text.indexOf(offer.seed) + 64)).catch((error) => error);
+  t.same([code, /is not JSON/.test(stderr), stderr.includes(offer.seed.slice(-8))], [EXIT_CODES.usage, true, false], "cut short");
+  t.match((await accept(text)).stdout, /^Block \d+: sold 1 in a deal/);
+  return [long, short];
+}
+
 async function checkFall(t, world) {
   const { traffic, connect, run } = world;
   const [buyer, seller, taker] = [2, 3, 4].map((index) => connect(index));
-  await t.rejects(taker.hidden.take({ pool: 2 }), { type: "notSent", reason: "notOpened" });
+  const small = await openSmallPosition(t, world);
+  await t.rejects(run("take 2 --from 7"), { code: EXIT_CODES.usage, stderr: /No position is opened/ });
   const [events, ending] = [[], new AbortController()];
-  const keeping = [seller, taker].map((user) =>
-    user.hidden.keep({ pool: 2, take: user === taker, signal: ending.signal, onEvent: (event) => events.push(event) }),
-  );
+  const keep = ({ hidden }, take) => hidden.keep({ pool: 2, take, signal: ending.signal, onEvent: (event) => events.push(event) });
+  const untilEvent = (type) => traffic.until(type, async () => events.find((event) => event.type === type));
+  // HO22: the seller's node never reports the fall.
+  const withOldPrice = lying((pool) => Object.assign(pool, { value: 20_000_000, lotValue: 20_000_000 }));
+  const keeping = [keep(connect(3, { fetch: withOldPrice }), false)];
   t.teardown(() => ending.abort());
-  for (const [price, type] of [
-    [1_930, "renewed"],
-    [1_870, "taken"],
-  ]) {
-    world.price = price;
-    await traffic.until(type, async () => events.find((event) => event.type === type));
-  }
+  world.price = 1_930;
+  await untilEvent("renewed");
+  world.price = 1_870;
+  const countOpened = async () => (await taker.hidden.show(2)).members.filter(({ status }) => status === "opened").length;
+  await traffic.until("both positions are opened", async () => (await countOpened()) === 2 || undefined);
+  t.match((await run(`take ${PERPETUAL} ${small[0].account} --from 7`)).stdout, /^Block \d+: took over .*1\.00 at 1837\.3/);
+  await traffic.until("one is left", async () => (await countOpened()) === 1 || undefined);
+  keeping.push(keep(taker, true));
+  await untilEvent("taken");
   ending.abort();
   await Promise.all(keeping);
   const { positions } = events.find(({ type }) => type === "taken");
@@ -180,12 +246,13 @@ async function checkFall(t, world) {
   const closed = await buyer.hidden.account(2);
   t.has(closed, { size: "0.00", band: undefined, change: { type: "closed" } });
   t.equal(wholeOf(closed.cash), 14_842);
-  t.equal(await audit(traffic, 2, [buyer, seller, taker]), undefined);
+  t.equal(await audit(traffic, 2, [buyer, seller, taker, ...small]), undefined);
   t.match(await audit(traffic, 2, [buyer, seller]), /the accounts have -3137 of size/, "HO24: the audit can fail");
   t.match((await run("show 2 --from 3")).stdout, /Your position is -31\.37 GOLD, and your equity 24131\.\d+ USD/);
   await traffic.venue.hidden.retire({ pool: 2 });
   t.equal(wholeOf((await seller.hidden.move({ pool: 2, direction: "out", amount: "all", ...FAST })).amount), 24_131);
-  await seller.hidden.close({ pool: 2, ...FAST });
+  await t.rejects(run("close 2 --from 4"), { code: EXIT_CODES.usage, stderr: /Move everything out first/ });
+  t.match((await run(`close ${PERPETUAL} --from 3`)).stdout, /^Block \d+: closed your account/);
   t.equal(await seller.hidden.account(2), undefined);
 }
 
@@ -198,7 +265,7 @@ async function checkLeaks(t, { net, receipts, hiddenNumbers }) {
     logs: readFiles(path, isLog),
   };
   t.same([occursIn(places.stores, PUBLIC_GRAINS), occursIn(places.answers, PUBLIC_GRAINS)], [true, true], "a public deposit is found");
-  t.ok(places.logs.filter((log) => log.length > 0).length >= 4);
+  t.ok(places.logs.filter((log) => log.length > 0).length >= VALIDATORS);
   t.equal(hiddenNumbers.length, 13);
   for (const [name, texts] of Object.entries(places))
     t.same(
@@ -227,7 +294,7 @@ async function checkPage(t, { net }) {
   t.same(errors, []);
 }
 
-t.test("hidden pools on four validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
+t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
   const world = await openWorld(t);
   t.jobs = 3;
   await Promise.all([
@@ -237,8 +304,9 @@ t.test("hidden pools on four validators", { skip: OWN_RUNTIME === "deno" && "run
     t.test("PM10: an offer is accepted once, and only on the stated terms", (t) => checkDeal(t, world)),
   ]);
   await t.test("HO25: no hidden amount is in a store, a log or an answer", (t) => checkLeaks(t, world));
+  await t.test("HO22: a node cannot choose a value, a band, an opened position or a market's terms", (t) => checkMarginLies(t, world));
   await Promise.all([
-    t.test("HO22: a node cannot choose the key, or what a deposit's note holds", (t) => checkLies(t, world)),
+    t.test("HO22: a node cannot choose the key, the mid, or what a deposit's note holds", (t) => checkLies(t, world)),
     t.test("PM11, PM12: when the price falls, a keeper renews and a taker takes over the offline owner", (t) => checkFall(t, world)),
     t.test("a browser decrypts its account and proves a withdrawal", { skip: hasNoBrowser }, (t) => checkPage(t, world)),
   ]);
