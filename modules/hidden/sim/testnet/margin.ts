@@ -53,6 +53,8 @@ const POSITION_LOTS_MAX = 400;
 const CALM_MS = 6_000;
 /** Of all pairs together. The chain's bucket allows 2.2 (HO9), and orders and renewals need some of it. */
 const DEALS_PER_SECOND = 1.5;
+/** On a testnet that stays up. Its reporters share a thread with the provers, and users need the bucket. */
+const IDLE_DEALS_PER_SECOND = 0.05;
 const TAKEOVERS_KEPT_MAX = 1_000;
 
 export async function startMargin(traffic: Traffic, accounts: readonly FundedAccount[], drop: HiddenSettings["drop"]): Promise<Part> {
@@ -82,7 +84,8 @@ export async function startMargin(traffic: Traffic, accounts: readonly FundedAcc
       const half = Math.floor(owners.length / 2);
       for (const [index, offline] of owners.slice(0, half).entries())
         startPair(run, { offline, online: owners[half + index] as User, index, pairs: half });
-      for (const user of [taker, ...owners.slice(half)]) startKeeper(run, user, user === taker);
+      // Without a fall the price stands still, and no band needs a keeper.
+      for (const user of drop.percent > 0 ? [taker, ...owners.slice(half)] : []) startKeeper(run, user, user === taker);
     },
     conclude: () => conclude(run, users),
   };
@@ -115,7 +118,7 @@ function startPair(
   pair: Readonly<Record<"offline" | "online", User> & Record<"index" | "pairs", number>>,
 ): void {
   const { offline, online, index, pairs } = pair;
-  const everyMs = (1_000 * pairs) / DEALS_PER_SECOND;
+  const everyMs = (1_000 * pairs) / (traffic.context.isMeasured || times.fallsAtMs < Infinity ? DEALS_PER_SECOND : IDLE_DEALS_PER_SECOND);
   let dueMs = Date.now() + (index * everyMs) / pairs;
   async function deal(): Promise<void> {
     dueMs = Math.max(dueMs, Date.now() - everyMs) + everyMs;
@@ -132,7 +135,6 @@ function startPair(
       side: isBuy ? "buy" : "sell",
       rate: "10%",
       to: online.account ?? "",
-      prove: false,
     });
     const { height } = await online.hidden.deal({ ...terms, side: isBuy ? "sell" : "buy", offer, ...traffic.how });
     // The next offer names the new versions.
