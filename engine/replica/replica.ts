@@ -212,6 +212,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "prove":
       return context.feed(input);
     case "proofsVerified":
+      context.blocks.awaitingVerdict = undefined;
       return drainFinalQueue(context);
     case "signedVote":
       return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });

@@ -127,14 +127,20 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
   }
   storeBody(context, body);
   const open = openFinalBlock(context, body);
-  if (open === undefined || isAwaitingProofs(context, next.header, body.transactions)) return undefined;
+  if (open === undefined || isAwaitingProofs(context, next, body.transactions)) return undefined;
   context.blocks.finalHeader = next.header;
   const { bid, lists } = body.proposal;
   return execute(context, { ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
-const isAwaitingProofs = (context: Context, { height, timeMs, rules }: BlockHeader, transactions: ExecutableTransactions): boolean =>
-  context.application.query("isAwaitingProofs", { height, timeMs, rules, transactions });
+/** MK45: the query is a dry run, and nearly every input drains the queue. So a block that waits is not tried again before a verdict. */
+function isAwaitingProofs({ application, blocks }: Context, next: HashedHeader, transactions: ExecutableTransactions): boolean {
+  if (blocks.awaitingVerdict === next.blockHash) return true;
+  const { height, timeMs, rules } = next.header;
+  const isAwaiting = application.query("isAwaitingProofs", { height, timeMs, rules, transactions });
+  if (isAwaiting) blocks.awaitingVerdict = next.blockHash;
+  return isAwaiting;
+}
 
 /** Executes a downloaded block with the openings that came with it. */
 function executeServed(context: Context, next: HashedHeader, served: ServedBlock): ExecutedBlock | undefined {
@@ -145,7 +151,7 @@ function executeServed(context: Context, next: HashedHeader, served: ServedBlock
     diverge(context, header);
     return undefined;
   }
-  if (isAwaitingProofs(context, header, transactions)) {
+  if (isAwaitingProofs(context, next, transactions)) {
     context.blocks.catchUp.served.set(blockHash, served);
     return undefined;
   }
