@@ -133,6 +133,6 @@ export async function exit(context: Context, request: RollupChoice & { readonly 
     await pause(Math.min(EXIT_POLL_MS.max, Math.max(EXIT_POLL_MS.min, remainingMs)), signal);
   }
   const { units } = await findOwn(context, found, signal);
-  const receipt = await client.send([raw.operations.claim({ rollup, key: hexOfElement(key) })], { signal });
+  const receipt = await client.send([raw.operations.claim({ rollup, key: hexOfElement(key) })], { sealed: false, signal });
   return { stage: "exited", rollup, symbol: asset.symbol, amount: amountOf(asset, units), receipt };
 }

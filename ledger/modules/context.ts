@@ -128,6 +128,8 @@ export interface Sender {
   readonly id: AccountId;
   /** The id as eight words. Do not write to them. */
   readonly words: Uint32Array;
+  /** MK30: a program or another chain acts as this account, which may have no key. */
+  readonly isInCall: boolean;
 }
 
 type FieldsOf<L> = L extends { readonly fields: infer F extends Fields } ? F : never;

@@ -30,6 +30,7 @@ export interface Environment extends BankOptions {
   readonly executeFor: (id: number, operation: EncodedOperation) => number;
   /** FE14. */
   readonly countStep: (id: number) => void;
+  readonly isInCall: () => boolean;
   readonly isVerified: ModuleContext["isVerified"];
   readonly isProven: ModuleContext["isProven"];
   readonly keySharing: ModuleContext["keySharing"];
@@ -170,6 +171,9 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
       },
       get words() {
         return senderWords();
+      },
+      get isInCall() {
+        return environment.isInCall();
       },
     },
     work: {

@@ -108,6 +108,7 @@ export class ModuleRuntime implements DeclaredModules {
       executeFor: (id, operation) => this.#executeFor(id, operation),
       countStep: (id) => this.meter?.countStep(id),
       isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
+      isInCall: () => this.isInCall,
       keySharing: () => this.keySharing,
       isProven: (job, charge) => this.#isProven(job, charge),
       isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,

@@ -118,5 +118,6 @@ export const validity = defineModule({
     badSignature: "A sheet is not signed by its account's owner as the successor of the last one.",
     escrowTooSmall: "The rollup holds less than this would pay out.",
     badProof: "The proof does not hold for this batch and the present state.",
+    needsKey: "A program or another chain cannot have a private account, since it could neither sign sheets nor claim.",
   },
 });

@@ -169,6 +169,7 @@ function rollupOperations(context: Context) {
     open: decoded(context, "open", ({ rollup, tag, keyNonce }) => {
       const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
       if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
+      if (sender.isInCall) return "needsKey";
       if (numberIn(tag) >= MODULUS) return "badElement";
       if (tables.owners.get({ rollup, owner }) !== undefined) return "accountExists";
       const id = record.lastId + 1;
@@ -233,6 +234,7 @@ export const createModel = (known: Balances): ModuleState => ({
   ...implement(validity, (context: Context) => ({
     operations: { ...rollupOperations(context), ...ownerOperations(context, known), settle: settleOf(context, known) },
     withProof: ["settle"],
+    verify: { claim: () => true },
     queries: { status: () => undefined },
     beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
   })),

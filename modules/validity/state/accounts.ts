@@ -10,6 +10,7 @@ export function open({ tables, bank, sender, emit, parameters }: Context, { roll
   const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
   if (record === undefined) return "rollupNotFound";
   if (record.isRetired) return "rollupRetired";
+  if (sender.isInCall) return "needsKey";
   if (!isElement(tag)) return "badElement";
   if (tables.owners.has({ rollup, owner })) return "accountExists";
   if (record.lastId === ID_MAX) return "rollupFull";

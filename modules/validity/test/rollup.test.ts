@@ -14,9 +14,14 @@ import { poseidon } from "../../../crypto/validity/poseidon.ts";
 import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../../../crypto/validity/proof_codec.ts";
 import { hashedSheetOf } from "../../../crypto/validity/sheets.ts";
 import { inputsOf } from "../../../crypto/validity/statement.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { buildTransaction, OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
 import { decodeBatch, encodeBatch, sheetSigningBytes } from "../../../types/validity/batch.ts";
 import { bytesOfElement, elementOfHex, hexOfElement, numberOfBytes, ZERO_HEX } from "../../../types/validity/elements.ts";
 import { MODULUS, proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
 import { validity } from "../api.ts";
 import { node } from "../node/index.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
@@ -130,6 +135,25 @@ t.test("ZK7: the challenge covers the chain, the rollup and every other input", 
 
 t.test("ZK7: Poseidon gives what o1js gives", async (t) => {
   t.equal(poseidon(0n, [1n, 2n]), 17017029585017630513954937283105772963331887127320430819007921583560430366787n);
+});
+
+t.test("ZK8: a claim stands alone, so a call opens no account", async (t) => {
+  const api = defineModule({ id: 99, name: "caller", version: 1, operations: { call: {} } });
+  const codes = [];
+  const call = ({ remote, sender }) => {
+    codes.push(remote.call({ sender: sender.id, nonce: 0, slots }).code);
+    return "ok";
+  };
+  const caller = implement(api, (context) => ({ operations: { call: decoded(context, "call", () => call(context)) } }));
+  const world = openWorld({ others: [{ ...caller, actsForPeers: true }], isModelled: false });
+  const [ada, , , , eve] = world.people;
+  const operations = slotsOf(validity, "open", { rollup: 1, tag: tagOf(eve.key), keyNonce: 0n });
+  const payload = { chainId: world.means().scope.chainId, sender: eve.account, nonce: 0, expiryHeight: 1, feeMax: 0n, operations };
+  const slots = buildTransaction({ payload, sign: eve.sign }).subarray(OPERATIONS_AT, OPERATIONS_AT + operations.length * OPERATION_BYTES);
+  t.same([world.sendSlots(eve, slotsOf(api, "call", {})), codes], ["ok", [validity.errors.needsKey.code]]);
+  t.equal(world.sendSlots(eve, operations), "ok");
+  const claim = slotsOf(validity, "claim", { rollup: 1, key: hexOfElement(ada.key) });
+  t.same([world.sendSlots(ada, [...claim, ...claim]), world.sendSlots(ada, claim)], ["vetoed", "notExiting"]);
 });
 
 t.test("ZK8: an exit waits in dispute time, ends batches for the account, and needs the key", async (t) => {

@@ -35,11 +35,13 @@ export function openWorld({
   shape = "small",
   verifyProof = verifyToken,
   isModelled = shape === "small",
+  others = [],
 } = {}) {
   const [operator, ...people] = Array.from({ length: 1 + count }, (_, index) => personOf(index));
   const signers = { keys: encodeKeys([operator.account]), threshold: 1, guardian: operator.account, delayMs: 0 };
-  const states = [markets, venue, { ...state, verifyProof }];
-  const base = openModuleChain([{ state: markets }, { state: venue, parameters: signers }, { state, parameters: PARAMETERS }]).genesis;
+  const states = [markets, venue, { ...state, verifyProof }, ...others];
+  const planned = [{ state: markets }, { state: venue, parameters: signers }, { state, parameters: PARAMETERS }];
+  const base = openModuleChain([...planned, ...others.map((state) => ({ state }))]).genesis;
   const genesis = {
     ...base,
     assets: [...base.assets, { asset: ASSET, decimals: 0, issuer: accountAt(999) }],
