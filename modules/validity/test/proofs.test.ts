@@ -7,11 +7,13 @@ import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { bytesOfElement, numberOfBytes, reduce } from "../../../types/validity/elements.ts";
-import { MODULUS, SHAPES } from "../../../types/validity/shapes.ts";
+import { MODULUS, SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { startProver } from "../node/kimchi/prover.ts";
 import { createVerifier, pinnedOf } from "../node/kimchi/verifier.ts";
 import { CHEATS, honestBatch } from "../sim/batches.ts";
+import { derivationOf } from "./derivation.ts";
+import { DERIVATIONS } from "./pinned_derivations.ts";
 import { openWorld } from "./world.ts";
 
 t.setTimeout(400_000);
@@ -72,8 +74,6 @@ t.test("ZK1: the stored proof of 2,048 transfers holds, and for no other stateme
   t.same([stored, { ...stored, inputs: stored.inputs.with(-2, 1n) }].map(verify), [true, false]);
 });
 
-t.test("ZK1: the full circuit has the pinned key", { skip: onNodeOnly }, async (t) => {
-  const prover = startProver("full");
-  t.teardown(() => prover.stop());
-  t.same(await prover.key, pinnedOf("full").key);
+t.test("ZK1: each pinned key was derived from the present constraints", async (t) => {
+  for (const shape of SHAPE_NAMES) t.equal(derivationOf(shape, pinnedOf(shape).key), DERIVATIONS[shape], "run pin_keys.ts");
 });

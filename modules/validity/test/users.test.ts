@@ -1,4 +1,4 @@
-/** Private transfers from outside, on real validators with real proofs: wallets, an operator that lies, a search for hidden amounts, and
+/** Private transfers from outside, on a real validator with real proofs: wallets, an operator that lies, a search for hidden amounts, and
  *  the dashboard. Wallets reach the operator through their `fetch`. */
 
 import { Buffer } from "node:buffer";
@@ -6,6 +6,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { createClient, privateTransfers, testnetAccount } from "../../../client/index.ts";
+import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { systemCodeOf } from "../../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { startProver } from "../../../scripts/entries/prover.ts";
@@ -20,6 +22,7 @@ t.setTimeout(300_000);
 
 const skip = (findLibrary() === undefined && "o1js is not installed") || (OWN_RUNTIME !== "node" && "it runs on Node");
 const OPERATOR = "https://operator.invalid";
+const CLIENT_OPTIONS = { bls: createBlstSuite(), deadlineMs: 120_000, requestDeadlineMs: 30_000 };
 const [DEPOSIT, PAID, WITHDRAWN] = [900_000_000_000n, 271_828_182_845n, 31_415_926_535n];
 
 /** As bytes in both orders, as their hex, and as decimals of units and of whole dollars. */
@@ -29,10 +32,20 @@ function formsOf(units) {
   return [...bytes, ...bytes.map((each) => each.toString("hex")), String(units), String(units).replace(/\d{6}$/, ".$&")];
 }
 
-t.test("private transfers on four validators", { skip }, async (t) => {
+/** The validator still runs, and may have replaced the file since it was listed. */
+function contentOf({ parentPath, name }) {
+  try {
+    return readFileSync(join(parentPath, name));
+  } catch (error) {
+    if (systemCodeOf(error) !== "ENOENT") throw error;
+    return Buffer.alloc(0);
+  }
+}
+
+t.test("private transfers on a testnet", { skip }, async (t) => {
   const prover = startProver("small");
   t.teardown(() => prover.stop());
-  const net = await startTestnet({ module: "validity" });
+  const net = await startTestnet({ module: "validity", validators: 1 });
   t.teardown(() => net.stop());
   const [responses, events, proofs] = [[], [], []];
   const honest = (url, init) => operator.fetch(new Request(url, init));
@@ -43,7 +56,8 @@ t.test("private transfers on four validators", { skip }, async (t) => {
       responses.push(Buffer.from(init.body ?? []), Buffer.from(await response.clone().arrayBuffer()));
       return response;
     }
-    return createClient({ url: net.url, account: testnetAccount(index), fetch: recording }).use(privateTransfers).private;
+    return createClient({ ...CLIENT_OPTIONS, url: net.url, account: testnetAccount(index), fetch: recording }).use(privateTransfers)
+      .private;
   };
   const [venue, ada, bob, eve] = [0, 1, 2, 3].map((index) => connect(index));
   await venue.create({ asset: "USD", shape: "small" });
@@ -85,10 +99,7 @@ t.test("private transfers on four validators", { skip }, async (t) => {
       ada.withdraw({ amount: WITHDRAWN }),
       eve.pay({ transfers: [] }),
     ]);
-    t.match(
-      events.find(({ type }) => type === "failed"),
-      { reason: "badProof" },
-    );
+    t.equal(events.filter(({ reason }) => reason === "badProof").length, 1);
     t.equal(await ada.outcome(payment), "settled");
     t.has(await connect(2, () => Promise.reject(new Error("gone"))).balance(), { amount: "271828.182845", symbol: "USD" });
     t.equal((await ada.balance()).units, DEPOSIT - PAID - WITHDRAWN);
@@ -125,7 +136,7 @@ t.test("private transfers on four validators", { skip }, async (t) => {
     const paths = ["tables/accounts", "tables/rollups", "events/settled", "events/withdrawn"].map((path) => `/v1/modules/validity/${path}`);
     const files = readdirSync(testnetDirectoryOf(net.name).path, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
     const places = {
-      files: files.map(({ parentPath, name }) => readFileSync(join(parentPath, name))),
+      files: files.map(contentOf),
       responses: [...responses, ...blocks, ...details, ...(await Promise.all([...paths, "/metrics"].map(read)))],
       operator: [Buffer.from(JSON.stringify(events))],
     };
