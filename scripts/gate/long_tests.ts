@@ -253,4 +253,8 @@ export const LONG_TESTS: readonly string[] = [
   "test/types/codec.test.ts",
   "test/types/codec_refusals.test.ts",
   "test/client/dashboard/metrics.test.ts",
+  "test/simulator/view_model/check.test.ts",
+  "modules/rent/test/rules.test.ts",
+  "modules/fees/test/forecast.test.ts",
+  "modules/guards/test/detector.test.ts",
 ];

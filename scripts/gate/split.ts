@@ -14,6 +14,8 @@ export const LONG_ON_DENO: readonly string[] = [
   "modules/programs/test/specification.test.ts",
   "modules/channels/test/kills.test.ts",
   "modules/margin/test/model_comparison.test.ts",
+  "modules/fees/test/forecast.test.ts",
+  "modules/rent/test/rules.test.ts",
   "test/applications/",
   "test/client/honest_nodes.test.ts",
   "test/client/light_client.test.ts",
