@@ -20,7 +20,7 @@ import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
-import { createLedger, type Ledger } from "../ledger.ts";
+import { createLedger, type Ledger, type LedgerOptions } from "../ledger.ts";
 import { applicationState, type DefinedApplication, isApplication, mapValues, type TableReaders, versionsOf } from "./application.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "./interface.ts";
 
@@ -53,6 +53,9 @@ export interface ModuleChain extends TestChain {
   readonly genesis: Genesis;
 }
 
+/** Faster routines than the portable ones, for a test that opens many chains. */
+export type ChainRoutines = Pick<LedgerOptions, "hasher" | "suites">;
+
 const ACCOUNTS_MAX = 256;
 const BALANCE = 1_000_000n;
 const FEE_ASSET = 1;
@@ -69,14 +72,17 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
 
 /** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. The markets
  *  begin in their latest version, with the first account that the test names as their venue, unless `parameters` say otherwise. */
-export function openModuleChain(modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[]): ModuleChain {
+export function openModuleChain(
+  modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[],
+  routines?: ChainRoutines,
+): ModuleChain {
   const planned = modules.map(({ state: { api }, parameters }) =>
     api.legacy?.field === "markets"
       ? plannedMarketsOf({ venue: accountAt(0), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES, ...parameters })
       : plannedModuleOf(api, parameters),
   );
   const states = modules.map(({ state }) => state);
-  const run = new Run(states, planned);
+  const run = new Run(states, planned, routines);
   const chain = chainOf(run);
   const send: ModuleChain["send"] = (name, operations) => run.send(chain.account(name), operations);
   return Object.assign(chain, { send, ledger: run.ledger, genesis: run.genesis });
@@ -134,10 +140,12 @@ class Run {
   last: ExecutionResult | undefined;
   timeMs = START_MS;
   readonly genesis: Genesis;
+  readonly #routines: ChainRoutines | undefined;
   readonly #blocks: ExecutableBlock[] = [];
   readonly #nonces = new Map<AccountId, number>();
 
-  constructor(states: readonly ModuleState[], planned: readonly PlannedModule[]) {
+  constructor(states: readonly ModuleState[], planned: readonly PlannedModule[], routines?: ChainRoutines) {
+    this.#routines = routines;
     this.genesis = genesisOf(planned);
     this.ledger = this.#open(states);
   }
@@ -196,7 +204,7 @@ class Run {
   }
 
   #open(modules: readonly ModuleState[]): Ledger {
-    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules });
+    return createLedger({ ...this.#routines, genesis: this.genesis, chainId: chainIdOf(this.genesis), modules });
   }
 
   send(sender: AccountId, operations: readonly Operation[]): string {

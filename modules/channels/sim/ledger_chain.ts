@@ -2,7 +2,7 @@
 
 import type { ChannelChain, ChannelMove } from "../../../client/channels/ports.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
-import { type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { type ChainRoutines, type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import type { ChannelRecord } from "../../../types/channels/channels.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { channels } from "../api.ts";
@@ -12,8 +12,8 @@ export const TERMS = { asset0: 2, asset1: 3, periodMs: 10_000 } as const;
 export const [FUNDS, RECORD_DEPOSIT] = [1_000_000n, 50n];
 
 /** "client" and "provider" have FUNDS of both assets. */
-export function openLedger(): ModuleChain {
-  const ledger = openModuleChain([{ state, parameters: { deposit: RECORD_DEPOSIT, periodMsMin: TERMS.periodMs } }]);
+export function openLedger(routines?: ChainRoutines): ModuleChain {
+  const ledger = openModuleChain([{ state, parameters: { deposit: RECORD_DEPOSIT, periodMsMin: TERMS.periodMs } }], routines);
   const fundingOf = (asset: number, account: string) => [openAccount({ account, asset }), transfer({ to: account, asset, amount: FUNDS })];
   const funding = [TERMS.asset0, TERMS.asset1].flatMap((asset) => [
     registerAsset({ asset, decimals: 2 }),

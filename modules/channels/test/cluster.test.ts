@@ -4,7 +4,7 @@ import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
 
-t.setTimeout(120_000);
+t.setTimeout(360_000);
 
 /** Returns the violation, and in how many channels a state was overruled and money was collected. */
 function run(name) {

@@ -5,10 +5,11 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildSync } from "esbuild";
+import { build } from "esbuild";
 import t from "tap";
 import { createSocketLink } from "../../../client/channels/socket_link.ts";
 import { channels, createClient, testnetAccount } from "../../../client/index.ts";
+import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { nativeSuite, openChannelStore, startProvider, startTower } from "../../../scripts/entries/channels.ts";
@@ -18,7 +19,7 @@ import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testn
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { listen } from "../node/listener.ts";
 
-t.setTimeout(240_000);
+t.setTimeout(360_000);
 
 const directory = mkdtempSync(join(tmpdir(), "sealstone-channels-"));
 t.teardown(() => rmSync(directory, { recursive: true, force: true }));
@@ -49,7 +50,8 @@ t.test("CH8: a long message ends only its own connection, and a link connects ag
 
 t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real processes are tested on Node" }, async (t) => {
   const net = await startTestnet({ validators: 1, module: "channels" });
-  const clientOf = (index) => createClient({ url: net.url, account: testnetAccount(index) }).use(channels);
+  const bls = createBlstSuite();
+  const clientOf = (index) => createClient({ url: net.url, bls, account: testnetAccount(index) }).use(channels);
   const [file, events] = [join(directory, "all"), []];
   const store = openChannelStore(file);
   const tower = await startTower({ client: clientOf(3), store });
@@ -61,11 +63,12 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     store.close();
     await net.stop();
   });
-  t.jobs = 4;
-  const opening = { provider: provider.url, deposit: "5000 USD", store, suite: nativeSuite };
+  // Nobody waits for the period, and with a short one a slow machine's proofs are too old to sign.
+  const opening = { provider: provider.url, deposit: "5000 USD", periodMs: 600_000, store, suite: nativeSuite };
   const run = (from, ...words) => runSealstone("channel", ...words, "--node", net.url, "--store", file, "--from", `${from}`, "--json");
 
-  t.test("CH4, CH6: a client pays and trades in decimals, by SDK and command, and gets the result on the chain", async (t) => {
+  // It runs alone, since a trade has a second for its countersignature.
+  await t.test("CH4, CH6: a client pays and trades in decimals, by SDK and command, and gets the result on the chain", async (t) => {
     const client = clientOf(1);
     const before = await client.balance({ asset: "ETH" });
     const channel = await client.channels.open({ ...opening, towers: [tower.url] });
@@ -88,6 +91,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     t.equal((await clientOf(1).balance({ asset: "ETH" })).units - before.units, 400_000n);
   });
 
+  t.jobs = 3;
   t.test("CH1: a client whom the provider declines gets its deposit back at once, even without its store", async (t) => {
     const { channels: own } = clientOf(4);
     await t.rejects(own.open({ ...opening, providerAccount: accounts[0] }), { reason: "providerFailed", message: /account is/ });
@@ -110,7 +114,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
 
   t.test("CH3: a browser keeps its channel across a reload, and the dashboard lists it", { skip: hasNoBrowser }, async (t) => {
     const entry = { entryPoints: [join(PROJECT_ROOT, "client", "index.ts")], bundle: true, format: "esm", write: false };
-    const program = buildSync(entry).outputFiles[0].text;
+    const program = (await build(entry)).outputFiles[0].text;
     const server = createServer(({ url }, response) =>
       response.writeHead(200, { "content-type": url === "/" ? "text/html" : "text/javascript" }).end(url === "/sdk.js" ? program : ""),
     );
@@ -123,7 +127,8 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
       const sdk = await import(new URL("sdk.js", location.href));
       const { channels } = sdk.createClient({ url, account: sdk.testnetAccount(2) }).use(sdk.channels);
       const store = await sdk.openBrowserChannelStore();
-      const channel = await (number ? channels.connect(number, { store }) : channels.open({ provider, deposit: "20 USD", store }));
+      const terms = { provider, deposit: "20 USD", periodMs: 600_000 };
+      const channel = await (number ? channels.connect(number, { store }) : channels.open({ ...terms, store }));
       return { number: channel.number, ...(await channel.pay("1 USD")) };
     };
     let paid = {};

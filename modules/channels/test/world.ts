@@ -6,6 +6,7 @@ import { createProvider } from "../../../client/channels/provider.ts";
 import { recordsOf } from "../../../client/channels/records.ts";
 import { createTower } from "../../../client/channels/tower.ts";
 import { stateHashOf, stateSigningBytes } from "../../../crypto/channel_state.ts";
+import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
@@ -18,7 +19,7 @@ const CLIENT_SEED = new Uint8Array(32).fill(7);
 
 /** `kill`: the write of this role with this index ends its process, "before" or "after" the data is on the disk. */
 export class World {
-  ledger = openLedger();
+  ledger = openLedger(NATIVE_ROUTINES);
   disks = { client: new Map(), provider: new Map(), tower: new Map() };
   writes = { client: 0, provider: 0, tower: 0 };
   /** The running processes, by role. */

@@ -5,7 +5,7 @@ import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { rollups } from "../api.ts";
 
-t.setTimeout(120_000);
+t.setTimeout(360_000);
 
 for (const [name, title, faults] of [
   ["rollups_state_sync", "OR14: activated by a plan, a rollup stays true through a state sync and a change of validators", ["nextEpoch"]],

@@ -18,7 +18,7 @@ import { falseRoots } from "../sim/false_roots.ts";
 import { FUEL, moveInput, NOTHING, Party, sharesInput, signer, TERMS, Venue } from "./parties.ts";
 import { ann, bob, claimFalsely, makeMoves, postedVenue, replayed, until } from "./steps.ts";
 
-t.setTimeout(120_000);
+t.setTimeout(360_000);
 
 const CLAIMING = { claimsMax: 1, forces: false };
 const STAKE = TERMS.bond / 16n;

@@ -7,6 +7,7 @@ import { amountBytes } from "../../../crypto/rollups/keys.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
 import { hookFiles } from "../../../storage/files/files.ts";
+import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { decodeBatch } from "../../../types/rollups/batch_bytes.ts";
 import { signCall } from "../../../types/rollups/entries.ts";
@@ -44,10 +45,13 @@ export class Venue {
   constructor(terms = {}) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING };
     const prices = { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 0n, gasFee: 0n };
-    this.chain = openModuleChain([
-      { state: programsState, parameters: open },
-      { state, parameters: prices },
-    ]);
+    this.chain = openModuleChain(
+      [
+        { state: programsState, parameters: open },
+        { state, parameters: prices },
+      ],
+      NATIVE_ROUTINES,
+    );
     const { chain } = this;
     const { ledger } = chain;
     const { execute } = ledger;

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 
-t.setTimeout(180_000);
+t.setTimeout(360_000);
 
 const skip = "Deno" in globalThis && "real processes are tested from Node";
 

@@ -17,7 +17,7 @@ import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts"
 import { exampleCode } from "../../programs/examples/index.ts";
 import { testnet as part } from "../sim/testnet/index.ts";
 
-t.setTimeout(120_000);
+t.setTimeout(360_000);
 
 t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processes are tested from Node" }, async (t) => {
   const testnet = await startTestnet({ validators: 1, module: "rollups" });

@@ -1,9 +1,10 @@
 /** One rollup of the bank program on the real ledger. A replica and the models follow every block. */
 
-import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
+import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { nonceOf, proveExit } from "../../../crypto/rollups/keys.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { programs } from "../../../types/programs/programs.ts";
 import { signCall } from "../../../types/rollups/entries.ts";
@@ -34,10 +35,13 @@ export function signer(name) {
 export class World {
   constructor() {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING };
-    this.chain = openModuleChain([
-      { state: programsState, parameters: open },
-      { state, parameters: PRICES },
-    ]);
+    this.chain = openModuleChain(
+      [
+        { state: programsState, parameters: open },
+        { state, parameters: PRICES },
+      ],
+      NATIVE_ROUTINES,
+    );
     const { chain } = this;
     this.replica = new Replica({ chainId: chain.ledger.chainId, rollup: 1, program: PROGRAM, verifyEd25519 });
     this.#follow();
