@@ -13,7 +13,7 @@ import {
   stateSigningBytes,
   ZEROS,
 } from "../../crypto/channel_state.ts";
-import { fromHex, toHex } from "../../types/bytes.ts";
+import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { ChannelRecord } from "../../types/channels/channels.ts";
 import {
   type ChannelResponse,
@@ -96,6 +96,8 @@ class Provider implements ChannelService {
   readonly #watched = new WeakMap<ChainView, number>();
   /** The expiry of the first quote after the newest firm state. */
   readonly #firstExpiryMs = new WeakMap<ChainView, number>();
+  /** The newest quote's signing bytes and signature, so that its acceptance needs no verification. */
+  readonly #lastQuote = new WeakMap<ChainView, Uint8Array>();
   /** The trade that the client has sent to the chain is reported. */
   readonly #reported = new WeakSet<ChainView>();
   readonly #waiting = new WeakMap<ChainView, number>();
@@ -202,12 +204,10 @@ class Provider implements ChannelService {
     if (refusal !== undefined) return refuse(refusal);
     const expiryMs = Math.floor(clock.nowMs()) + QUOTE_MS.valid;
     if (!this.#firstExpiryMs.has(view)) this.#firstExpiryMs.set(view, expiryMs);
-    return {
-      type: "quote",
-      other,
-      expiryMs,
-      signature: this.#sign(quoteBytesOf(record, { channel, version, net: encodeNet(net), expiryMs })),
-    };
+    const message = quoteBytesOf(record, { channel, version, net: encodeNet(net), expiryMs });
+    const signature = this.#sign(message);
+    this.#lastQuote.set(view, concatBytes([message, signature]));
+    return { type: "quote", other, expiryMs, signature };
   }
 
   async #countersign(served: ServedChannel, record: ChannelRecord, request: RequestOf<"propose">): Promise<ChannelResponse> {
@@ -226,7 +226,8 @@ class Provider implements ChannelService {
       }
       if (version !== (last?.version ?? 0) + 2) return refuse("wrongVersion");
       const amounts = amountsAfter(last, net);
-      const refusal = this.#findTermsRefusal(record, request, amounts) ?? (await this.#findRefusal(served.view, last, decodeNet(net)));
+      const refusal =
+        this.#findTermsRefusal(served.view, record, request, amounts) ?? (await this.#findRefusal(served.view, last, decodeNet(net)));
       if (refusal !== undefined) return refuse(refusal);
       const firm = { version, net, salt, isFinal, clientSignature, providerSignature: this.#sign(message) };
       this.#firstExpiryMs.delete(served.view);
@@ -239,13 +240,15 @@ class Provider implements ChannelService {
 
   /** Without a quote, money moves only to the provider. */
   #findTermsRefusal(
+    view: ChainView,
     record: ChannelRecord,
     { channel, version, net, quote }: RequestOf<"propose">,
     amounts: ChannelAmounts,
   ): Refusal | undefined {
     if (quote === null) return amounts.some((amount) => amount < 0n) ? "declined" : undefined;
     const message = quoteBytesOf(record, { channel, version: version - 1, net, expiryMs: quote.expiryMs });
-    if (!isSignedBy(this.#options.suite.verify, this.#key, message, quote.signature)) return "badSignature";
+    const isLast = isSameSecret(concatBytes([message, quote.signature]), this.#lastQuote.get(view));
+    if (!isLast && !isSignedBy(this.#options.suite.verify, this.#key, message, quote.signature)) return "badSignature";
     return this.#options.clock.nowMs() < quote.expiryMs ? undefined : "quoteExpired";
   }
 

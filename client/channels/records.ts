@@ -53,11 +53,15 @@ export function recordsOf<Role extends StoreRole>(
   const keyOf = (chainId: string, channel: number): string => `${role}/${owner}${chainId}/${channel}`;
   /** CH2: of inherited channels, the chain of their opening. */
   const origins = new Map<number, string>();
+  /** By key, the last write. It is not parsed again if the store still has it. */
+  const written = new Map<string, { readonly text: string; readonly value: Held<Role> | undefined }>();
   const entryOf = (key: string, previous: string | undefined, value: Held<Role> | undefined): Entry<Held<Role>> => ({
     value,
     async replace(changed) {
       const next = changed && JSON.stringify(schema.write(changed));
       if (!(await store.swap(key, { previous, next }))) throw channelError("storeChanged");
+      if (next === undefined) written.delete(key);
+      else written.set(key, { text: next, value: changed });
       return entryOf(key, next, changed);
     },
   });
@@ -70,7 +74,8 @@ export function recordsOf<Role extends StoreRole>(
       }
       const key = keyOf(origins.get(channel) ?? chain.chainId, channel);
       text ??= await store.get(key);
-      const value = text === undefined ? undefined : schema.read(parseJson(text));
+      const last = written.get(key);
+      const value = text === undefined ? undefined : text === last?.text ? last.value : schema.read(parseJson(text));
       if (text !== undefined && value === undefined) throw channelError("storeDamaged", `Channel ${channel} cannot be used`);
       // Heights begin anew on a successor chain, all of whose blocks come after an inherited channel's opening.
       return entryOf(key, text, value && origins.has(channel) ? { ...value, height: 0 } : value);

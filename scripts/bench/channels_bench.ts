@@ -18,6 +18,7 @@ import { nativeSuite as suite } from "../../modules/channels/commands/services.t
 import { openChannelStore } from "../../modules/channels/node/file_store.ts";
 import { listen } from "../../modules/channels/node/listener.ts";
 import { chainAs, openLedger, TERMS } from "../../modules/channels/sim/ledger_chain.ts";
+import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 
@@ -38,6 +39,7 @@ export interface ChannelsBenchReport {
 const [CHANNELS, ROUNDS, DEPOSIT] = [16, 1_000, 50_000n];
 
 export async function benchChannels(): Promise<ChannelsBenchReport> {
+  useNativeBytes();
   const directory = mkdtempSync(join(tmpdir(), "sealstone-channels-"));
   const [store, own] = [openChannelStore(join(directory, "clients")), openChannelStore(join(directory, "provider"))];
   const ledger = openLedger();

@@ -13,6 +13,7 @@ import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.t
 import { idOf } from "../../../client/modules/session.ts";
 import type { AmountInput } from "../../../client/settlement/amounts.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
 import { channels } from "../api.ts";
 import { listen } from "../node/listener.ts";
 import { keepingFees } from "./fee_reserve.ts";
@@ -111,6 +112,7 @@ async function prepare({ client, store, accounts, channelsMax = 1 }: ServiceSett
   if (typeof client?.use !== "function" || typeof store?.swap !== "function")
     throw inputError("Give a `client` from createClient, and a `store` from openChannelStore.");
   if (!Number.isSafeInteger(channelsMax) || channelsMax < 1) throw inputError("`channelsMax` is a whole number from 1.");
+  useNativeBytes();
   const ids: readonly string[] | undefined = accounts?.map((account) => idOf(account, "accounts"));
   const ports: ChannelPorts = { store, suite: nativeSuite, clock: systemClock, chain: await chainOf(client) };
   const status = orThrow(await client.use(channels).channels.status({}), READ).value;

@@ -117,6 +117,9 @@ t.test("CH4, CH8: late, short, forged and changed quotes are refused, and so is 
   const quote = { expiryMs: old.expiryMs, signature: toHex(old.signature) };
   t.equal(await propose(world, { amounts: [-4n, 30n], quote }), "badSignature");
   t.equal(await propose(world, { amounts: [-3n, 30n], quote: { ...quote, expiryMs: quote.expiryMs + 1 } }), "badSignature");
+  const newest = { expiryMs: other.expiryMs, signature: toHex(other.signature) };
+  t.equal(await propose(world, { amounts: [-4n, 30n], quote: newest }), "badSignature");
+  t.equal(await propose(world, { amounts: [-4n, 40n], quote: { ...newest, signature: quote.signature } }), "badSignature");
   await t.rejects(client.accept({ ...other, expiryMs: world.clock.nowMs() + 2_999 }), { reason: "quoteLapsed" });
   await world.pass(1_001);
   await t.rejects(client.accept(old), { reason: "quoteLapsed" });
