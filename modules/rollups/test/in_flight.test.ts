@@ -60,6 +60,19 @@ t.test("OR23: a claim without a result is not made twice, and does not hold up a
   t.same([held.length, venue.view.disputes.length], [1, 1]);
 });
 
+t.test("OR23: a move in a dispute leaves before new batches are fetched, and they are replayed in the same round", async (t) => {
+  const [venue, turns] = [postedVenue(), []];
+  const batches = (port) => (from) => turns.push(venue.view.disputes[0]?.turn) && port.batches(from);
+  const party = new Party(venue, "verifier", { wrap: (port) => ({ batches: batches(port) }) });
+  const roots = claimFalsely(venue, 3);
+  await party.round();
+  makeMoves(venue, "liar", roots);
+  t.equal(venue.view.disputes[0].turn, "choose");
+  venue.must("operator", "batch", { batch: 4, timeMs: venue.chain.timeMs, inbox: 0, calls: venue.call(ann, 3, { input: NOTHING }) });
+  await party.round();
+  t.same([turns.at(-1), party.process.follower.replica.last.batches], ["bisect", 5]);
+});
+
 async function busySequencer(length) {
   const venue = new Venue({ fuelPerSecond: 4_000_000_000 });
   const sequencer = heldParty(venue, "operator");

@@ -7,7 +7,7 @@ const WAIT_MS = 20;
 
 export class InFlight<Label> {
   readonly #clock: Pick<Clock, "pause">;
-  readonly #open = new Map<Promise<void>, Label>();
+  readonly #open = new Map<Promise<unknown>, Label>();
   #failure: { readonly error: unknown } | undefined;
 
   constructor(clock: Pick<Clock, "pause">) {
@@ -20,8 +20,8 @@ export class InFlight<Label> {
   }
 
   /** Waits a moment for `sending`, which must end by itself. What it throws later is thrown by `check`. */
-  async add(label: Label, sending: Promise<void>): Promise<void> {
-    const owned: Promise<void> = sending
+  async add(label: Label, sending: Promise<unknown>): Promise<void> {
+    const owned: Promise<unknown> = sending
       .catch((error: unknown) => {
         if (this.#failure === undefined || this.#failure.error instanceof ChainError) this.#failure = { error };
       })

@@ -26,6 +26,7 @@ export interface Duties {
 /** `key` is the same whenever the same operation is due. */
 export type DueOperation = RollupOperation & { readonly key: string };
 
+const NO_DUTIES: Duties = { claimsMax: 0, forces: false };
 /** A move has up to two slots, and an urgent transaction 128. */
 const MOVES_AT_ONCE = 64;
 const PAUSE_MS = { inDispute: 20, min: 100, max: 1_000 } as const;
@@ -62,12 +63,13 @@ export class Verifier {
     this.#inFlight.check();
     this.#unseen = this.#inFlight.labels();
     const view = await chain.view();
-    // The moves that the replica can make must not wait for a node that withholds new batches.
+    // The moves that the replica can make must wait neither for the replay of new batches, nor for a node that withholds them.
+    const hasMoved = follower.final !== undefined && view.disputes.length > 0 && (await this.#act(view, NO_DUTIES));
     const behind = await follower.advance(view).catch((error: unknown) => {
       if (error instanceof ChainError) return error;
       throw error;
     });
-    const isBusy = follower.final !== undefined && (await this.#act(view, behind === false ? duties : { claimsMax: 0, forces: false }));
+    const isBusy = hasMoved || (follower.final !== undefined && (await this.#act(view, behind === false ? duties : NO_DUTIES)));
     if (behind instanceof ChainError) throw behind;
     const idleMs = Math.max(PAUSE_MS.min, Math.min(PAUSE_MS.max, view.periodMs / 100));
     return { view, pauseMs: behind || isBusy ? 0 : this.isInvolved(view, { inDispute: true }) ? PAUSE_MS.inDispute : idleMs };

@@ -2,8 +2,9 @@
  *  turn. It also disputes its own claim, in the hope that winning against itself confirms it. */
 
 import { ZERO_HASH } from "../../../../types/ids.ts";
-import type { ChainView, RollupChain } from "../../node/offchain/chain.ts";
+import type { ChainView, Clock, RollupChain } from "../../node/offchain/chain.ts";
 import type { Follower } from "../../node/offchain/follower.ts";
+import { InFlight } from "../../node/offchain/in_flight.ts";
 import { type Move, nextClaim, nextMoves, type Roots } from "../../replica/moves.ts";
 import { falseRoots } from "../false_roots.ts";
 
@@ -17,26 +18,32 @@ const PAUSE_MS = { inDispute: 20, idle: 200 } as const;
 
 export class FalseClaimant {
   readonly refutations: Refutation[] = [];
-  /** The least number of steps that a claim covers. Infinity: it makes no more. */
-  stepsMin: number;
+  /** It makes no more claims than so many. */
+  claimsMax = Number.POSITIVE_INFINITY;
   /** Whether it had a claim or a stake when it last looked. */
   isInvolved = false;
   readonly #chain: RollupChain;
   readonly #follower: Follower;
+  readonly #stepsMin: number;
+  /** By the keys of their moves. */
+  readonly #inFlight: InFlight<readonly string[]>;
   #claims = 0;
   #wrongStep = 0;
   #roots: Roots | undefined;
   #open: { readonly steps: number; readonly atMs: number; hasDisputed: boolean } | undefined;
 
-  /** Somebody else advances the follower. */
-  constructor(chain: RollupChain, follower: Follower, stepsMin: number) {
+  /** Somebody else advances the follower. A claim covers at least `stepsMin` steps. */
+  constructor(chain: RollupChain, { follower, clock }: { readonly follower: Follower; readonly clock: Clock }, stepsMin: number) {
     this.#chain = chain;
     this.#follower = follower;
-    this.stepsMin = Math.max(1, stepsMin);
+    this.#stepsMin = Math.max(1, stepsMin);
+    this.#inFlight = new InFlight(clock);
   }
 
   async round(): Promise<number> {
     const [chain, { account }] = [this.#chain, this.#chain];
+    this.#inFlight.check();
+    const sent = this.#inFlight.labels().flat();
     const view = await chain.view();
     const own = view.claims.find(({ claimant }) => claimant === account);
     this.isInvolved = own !== undefined || view.disputes.some(({ challenger }) => challenger === account);
@@ -53,18 +60,21 @@ export class FalseClaimant {
       return 0;
     }
     const moves = nextMoves({ ...view, claims: own === undefined ? [] : [own] }, { account, replica: this.#roots as Roots })
+      .filter(({ key }) => !sent.includes(key))
       // Against itself it rejects every root, so that the first step decides. If that is the wrong one, it stalls there.
       .map((move): Move => (move.operation === "choose" ? { ...move, input: { ...move.input, root: ZERO_HASH } } : move))
       .filter(({ operation, input }) => operation !== "prove" || input.challenger !== account || input.step !== this.#wrongStep);
     const proof = moves.find(({ operation }) => operation === "prove");
-    if (moves.length > 0) await chain.send(proof === undefined ? moves : [proof]);
+    const next = proof === undefined ? moves : [proof];
+    const keys = next.map(({ key }) => key);
+    if (next.length > 0) await this.#inFlight.add(keys, chain.send(next));
     return PAUSE_MS.inDispute;
   }
 
   async #claim(view: ChainView): Promise<number> {
     const { replica } = this.#follower;
     const steps = replica.last.steps - view.finalSteps;
-    if (steps < this.stepsMin || this.#follower.final === undefined) return PAUSE_MS.idle;
+    if (this.#claims >= this.claimsMax || steps < this.#stepsMin || this.#follower.final === undefined) return PAUSE_MS.idle;
     const wrongStep = view.finalSteps + ([Math.floor(Math.random() * steps), 0, steps - 1][this.#claims % 3] as number);
     const roots = falseRoots(replica, wrongStep);
     const claim = nextClaim(view, { account: this.#chain.account, replica: roots }, 1);

@@ -105,7 +105,7 @@ class RollupRun implements ModuleRun {
     const users = funded.map((account) => new User(account, sequenced));
     this.#users = users;
     this.#liarsClient = senders.clientOf(context.accounts[2] as FundedAccount);
-    if (settings.hasFalseClaims) this.#liar = new FalseClaimant(this.#chainOf(this.#liarsClient), replica.follower, settings.falseSteps);
+    if (settings.hasFalseClaims) this.#liar = new FalseClaimant(this.#chainOf(this.#liarsClient), replica, settings.falseSteps);
     for (const user of users) {
       const others = users.filter((other) => other !== user);
       senders.own(user.move(others, settings.calls / users.length, AbortSignal.any([senders.signal])));
@@ -229,7 +229,8 @@ class RollupRun implements ModuleRun {
     const isOver = (): boolean => this.#deadline.signal.aborted || sequencer.failure !== undefined || context.targets().length === 0;
     const drain = () => until(() => isOver() || users.every((user) => replayedOf(user) === user.nonce), DRAIN_MS_MAX);
     const timer = setTimeout(() => this.#deadline.abort(), DRAIN_MS_MAX);
-    if (this.#liar !== undefined) this.#liar.stepsMin = Number.POSITIVE_INFINITY;
+    // Its first claim may still come, since a slow machine may have had no batch for it so far.
+    if (this.#liar !== undefined) this.#liar.claimsMax = 1;
     try {
       await senders.stop();
       await drain();
@@ -239,6 +240,8 @@ class RollupRun implements ModuleRun {
         await Promise.all(users.map((user) => user.call([user.withdrawal])));
         this.#hasWithdrawn = await drain();
       }
+      // Its next round sees all steps, and says whether it has claimed them.
+      if (this.#liar !== undefined) this.#liar.isInvolved = true;
       // Nobody moves between here and `conclude`, while the clocks would run.
       if (context.isMeasured) await until(() => isOver() || this.#liar?.isInvolved !== true, DRAIN_MS_MAX);
     } finally {
