@@ -2,7 +2,9 @@
 
 import t from "tap";
 import { nonceOf } from "../../../crypto/rollups/keys.ts";
+import { concatBytes } from "../../../types/bytes.ts";
 import { ChainError } from "../node/offchain/chain.ts";
+import { createSequencerApp } from "../node/offchain/server.ts";
 import { NOTHING, Party, Venue } from "./parties.ts";
 import { ann, claimFalsely, makeMoves, postedVenue, replayed, until } from "./steps.ts";
 
@@ -113,4 +115,18 @@ t.test("OR26: another batch takes the number of the first one under way, the sec
   };
   await until(venue, () => venue.view.batches === 5, round, 100);
   t.equal(nonceOf(replayed(venue).last.tree, ann.account), 2 * 192);
+});
+
+t.test("OR25: other work runs between the calls of a long request, whose receipts keep their order", async (t) => {
+  const { venue, party } = await busySequencer(0);
+  const body = concatBytes(Array.from({ length: 40 }, (_, at) => venue.call(ann, at, { method: "none", input: NOTHING })));
+  const responding = createSequencerApp(party.process).request("/v1/sequencer/calls", { method: "POST", body });
+  const seen = new Set([0]);
+  for (let turns = 0; !seen.has(40) && turns < 1_000; turns++)
+    seen.add(await new Promise((resolve) => setImmediate(resolve)).then(() => party.process.sequencer.waiting));
+  t.same([...seen], [0, 16, 32, 40]);
+  t.same(
+    (await (await responding).json()).results.map(({ index }) => index),
+    Array.from({ length: 40 }, (_, at) => at),
+  );
 });

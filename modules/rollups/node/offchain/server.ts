@@ -33,8 +33,9 @@ interface Served {
 
 /** In milliseconds of the one thread, for views and exits together. */
 const READ_TIME = { perSecond: 200, burst: 1_000 };
-/** The calls that wait for the next write. */
-const GATHERED_MAX = 8 * BATCH_ENTRIES_MAX;
+const WAITING_MAX = 8 * BATCH_ENTRIES_MAX;
+/** Posting a batch takes many turns of the event loop. If each of them ran all waiting calls, batches would become too old for the chain. */
+const TURN_CALLS_MAX = 16;
 const SCANNED_MAX = 4_096;
 const NOBODY = "0".repeat(64) as AccountId;
 
@@ -63,18 +64,17 @@ export function createSequencerApp(served: Served): Hono {
   return app;
 }
 
-/** The requests of one turn of the event loop share one write. */
+/** The calls of one turn of the event loop share one write. */
 function serveCalls({ sequencer }: Served): ServedRoute {
-  let gathered:
-    | { readonly requests: CallRequest[]; calls: number; readonly results: Promise<readonly (readonly CallResult[])[]> }
-    | undefined;
-  const gather = () => {
-    const requests: CallRequest[] = [];
-    const results = new Promise((resolve) => setImmediate(resolve)).then(() => {
-      gathered = undefined;
-      return sequencer.accept(requests);
-    });
-    return { requests, calls: 0, results };
+  const waiting: (CallRequest & PromiseWithResolvers<readonly CallResult[]>)[] = [];
+  const runTurn = (): void => {
+    const turn = waiting.splice(0, TURN_CALLS_MAX);
+    if (waiting.length > 0) setImmediate(runTurn);
+    try {
+      for (const [at, results] of sequencer.accept(turn).entries()) turn[at]?.resolve(results);
+    } catch (error) {
+      for (const { reject } of turn) reject(error);
+    }
   };
   return serve(callsRoute, async ({ after }, context) => {
     const body = await bodyOf(context, BATCH_ENTRIES_MAX * CALL_BYTES);
@@ -82,12 +82,16 @@ function serveCalls({ sequencer }: Served): ServedRoute {
     const count = body.length / CALL_BYTES;
     if (count === 0 || !Number.isInteger(count))
       return failureResponse(badRequest(`the body has ${body.length} bytes`, `send whole calls of ${CALL_BYTES} bytes`));
-    gathered ??= gather();
-    if (gathered.calls + count > GATHERED_MAX)
+    if (waiting.length + count > WAITING_MAX)
       return failureResponse({ ...busy("too many calls wait"), advice: "send them again in a moment" });
-    gathered.calls += count;
-    const at = gathered.requests.push({ calls: Array.from({ length: count }, (_, index) => callAt(body, index).slice()), after }) - 1;
-    return { results: (await gathered.results)[at] ?? [] };
+    if (waiting.length === 0) setImmediate(runTurn);
+    const own = Array.from({ length: count }, (_, index) => ({
+      calls: [callAt(body, index).slice()],
+      after,
+      ...Promise.withResolvers<readonly CallResult[]>(),
+    }));
+    waiting.push(...own);
+    return { results: (await Promise.all(own.map(({ promise }) => promise))).flat() };
   });
 }
 
