@@ -22,7 +22,7 @@ import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type ProcessRunOptions, runProcesses } from "./process_run.ts";
-import { runMixedReleases } from "./process_scenarios/mixed_releases.ts";
+import { LOAD, runMixedReleases } from "./process_scenarios/mixed_releases.ts";
 import { planProcessScenario } from "./process_scenarios/plan.ts";
 import { BREAK_INVARIANTS, invariantsOf, PROCESS_SCENARIO_INVARIANTS, SHOWN_INVARIANTS } from "./report/invariants.ts";
 import { type MemoryUse, memoryOf } from "./report/memory.ts";
@@ -171,7 +171,7 @@ async function runReal(
       const modules = (await loadTestnetModules?.()) ?? [];
       const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
       const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
-      const traffic = { modules, modulePlans, receipts: true };
+      const traffic = { modules, modulePlans, receipts: true, load: scripted.load ?? LOAD };
       return runMixedReleases({ onLook: undefined, ...run, runtime: mixes ? "mixed" : run.runtime, validators, chaos, tell, traffic });
     }
     const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);

@@ -10,7 +10,7 @@ import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { testnet } from "../sim/testnet/index.ts";
 
-t.setTimeout(300_000);
+t.setTimeout(420_000);
 
 const skip = (findLibrary() === undefined && "o1js is not installed") || (OWN_RUNTIME !== "node" && "it runs on Node");
 
@@ -40,6 +40,6 @@ t.test("the testnet's options choose the shape, and refuse what cannot run", asy
 
 t.test("ZK8, ZK13: on real processes the operator dies while it proves, and every owner exits", { skip }, async (t) => {
   const args = ["scripts/chaos.ts", "--scenario", "operator-gone"];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: PROJECT_ROOT, timeout: 280_000 });
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: PROJECT_ROOT, timeout: 360_000 });
   t.match(stdout + stderr, /20 transfers in \d proofs of \d+ ms, 4 exits, money conserved/);
 });

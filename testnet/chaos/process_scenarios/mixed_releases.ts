@@ -25,11 +25,11 @@ export interface MixedReleasesOptions {
   readonly signal: AbortSignal;
   /** The modules that genesis activates: the last, and those that it needs. */
   readonly active?: readonly TestnetModule[] | undefined;
-  readonly traffic?: Pick<LiveOptions, "modules" | "modulePlans" | "receipts"> | undefined;
+  readonly traffic?: Pick<LiveOptions, "modules" | "modulePlans" | "receipts" | "load"> | undefined;
 }
 
 const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
-const LOAD = 20;
+export const LOAD = 20;
 const SETTLE_MS_MAX = 60_000;
 
 export async function runMixedReleases(options: MixedReleasesOptions): Promise<readonly Finding[]> {

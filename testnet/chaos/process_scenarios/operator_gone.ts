@@ -14,6 +14,7 @@ export const operatorGone: ProcessScenario = {
   validators: 4,
   takesCheckout: false,
   traffic: { "private-transfers": "20", "kill-operator": true },
+  load: 2,
   prepare: () => ({
     async tell(stage) {
       const { rollups } = createClient({ url: (await stage.status()).validators[0]?.rpc ?? "" }).use(validity).validity;

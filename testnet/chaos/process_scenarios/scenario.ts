@@ -20,6 +20,8 @@ export interface ProcessScenario {
   readonly parameters?: Values;
   /** Runs on a testnet with these options of modules, such as `{ shards: "2" }`, and with the same checks. */
   readonly traffic?: Readonly<Record<string, string | boolean>>;
+  /** With `traffic`: plain transfers a second beside it. Left out: 20, which is about as many blocks. */
+  readonly load?: number;
   /** With `traffic`: its validators alternate between Node and Deno wherever both are installed, whatever `--runtime` says. */
   readonly mixesRuntimes?: true;
   /** Returns the testnet's settings, and the script to run after the start. */
