@@ -27,9 +27,11 @@ const NEXT_KEY = `${push(0)}; local.get 0; ${push(1_664_525)}; i32.mul; i32.stor
 const PAYEE = idOf("bob").replace(/../g, "\\$&");
 const SETUP = `data 64 "\\01"; data 128 "\\01"; data 160 "${PAYEE}"; data 192 "BTC/USD"; data 256 "\\20"; data 324 "\\01\\00\\00\\00\\01"`;
 
-/** By name: the host call, what one turn runs, and the turns of a call. */
+/** By name: the host calls, what one turn runs, and the turns of a call. */
 const LOOPS: Readonly<Record<string, readonly [string, string, number]>> = {
+  emptyCall: ["now", "nop", 1],
   get: ["get", `${NEXT_KEY}; ${push(0, 512)}; call get`, 200],
+  storedCell: ["get put", `local.get 0; i32.eqz; if; ${push(64, 64)}; call put; end; ${push(64, 512)}; call get`, 200],
   newCell: ["put", `${NEXT_KEY}; ${push(0, 64)}; call put`, 200],
   sameCell: ["put", `${push(64, 64)}; call put`, 200],
   newAndDeleted: ["put", `${NEXT_KEY}; ${push(0, 64)}; call put; ${push(0, 512)}; call put`, 100],
@@ -42,8 +44,8 @@ const LOOPS: Readonly<Record<string, readonly [string, string, number]>> = {
   marginDeposit: ["operate", `${push(0, 256, 64)}; call operate; drop; ${push(1_792, 320, 16)}; call operate; drop`, 20],
 };
 
-const codeOf = ([name, turn, turns]: (typeof LOOPS)[string]): Uint8Array =>
-  assemble(`import input; import ${name}; ${SETUP}; func onTimer export; end_func
+const codeOf = ([names, turn, turns]: (typeof LOOPS)[string]): Uint8Array =>
+  assemble(`import input; import ${names.replaceAll(" ", "; import ")}; ${SETUP}; func onTimer export; end_func
     func run export local i32; ${push(4, 4)}; call input; drop
     loop; ${turn}; local.get 0; ${push(1)}; i32.add; local.tee 0; ${push(turns)}; i32.lt_u; br_if 0; end; end_func`);
 
@@ -74,7 +76,10 @@ export async function benchPrograms(): Promise<ProgramsBenchReport> {
   const world = new MarginWorld({ later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
   const deposit = { method: "deposit", asset: USD, amount: 5n, calls: 500 };
   const vaultDeposit = measure(world, "vault", exampleCode("vault"), deposit);
-  const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [name, measure(world, name.toLowerCase(), codeOf(loop), { calls: 20 })]);
+  const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [
+    name,
+    measure(world, name.toLowerCase(), codeOf(loop), { calls: name === "emptyCall" ? 500 : 20 }),
+  ]);
   return { vaultDeposit, hostCalls: Object.fromEntries(hostCalls) };
 }
 

@@ -5,7 +5,7 @@
 import { Account, Amount, blackScholes, Bytes32, caller, cancelTimer, check, get, indexPrice, input, key, now, output } from "./sealstone";
 import { outputText, payment, put, refusePayment, setTimer, transfer, U128, Writer } from "./sealstone";
 
-const TIMER_FUEL = 150_000;
+const TIMER_FUEL = 300_000;
 const PRICE_DECIMALS = 8;
 const PRICE_MAX: u64 = (1 << 53) - 1;
 

@@ -4,7 +4,7 @@
 import { Account, Amount, caller, cancelTimer, check, get, input, key, now, output, outputText, payment, put } from "./sealstone";
 import { refusePayment, remove, setTimer, transfer, U128, Writer } from "./sealstone";
 
-const TIMER_FUEL = 100_000;
+const TIMER_FUEL = 200_000;
 
 class Escrow {
   constructor(readonly buyer: Account, readonly held: Amount, readonly deadlineMs: u64, readonly seller: Account, readonly arbiter: Account) {}

@@ -215,12 +215,12 @@ class Model {
       get: (key) => tables.cells.get(keyOf(key))?.value,
       put(key, value, charge) {
         const cell = tables.cells.get(keyOf(key));
-        charge(cell === undefined ? 4_000 : 0);
+        charge(cell === undefined ? 16_000 : 0);
         if (cell === undefined) lock(parameters.cellDeposit);
         tables.cells.put(keyOf(key), { depositor: caller ?? program, deposit: parameters.cellDeposit, ...cell, value });
       },
       delete(key, charge) {
-        charge(tables.cells.has(keyOf(key)) ? 4_000 : 0);
+        charge(tables.cells.has(keyOf(key)) ? 16_000 : 0);
         const { depositor = FEE_ACCOUNT, deposit = 0n } = tables.cells.get(keyOf(key)) ?? {};
         tables.cells.delete(keyOf(key));
         bank.pay({ to: hosting.isOpen(depositor, bank.feeAsset) ? depositor : FEE_ACCOUNT, amount: deposit });

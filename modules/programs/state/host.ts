@@ -12,10 +12,15 @@ import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
 import type { Topics } from "./topics.ts";
 
 /** VM8: for adding or removing a cell, which also moves a deposit and changes the order of keys. */
-const CELL_FUEL = 4_000;
+const CELL_FUEL = 16_000;
+const CELL = programs.tables.cells;
+const KEY_WORDS = new Uint32Array(CELL.key.words);
+const VALUE_WORDS = new Uint32Array(CELL.value.words);
+const [KEY_BYTES, VALUE_BYTES] = [new Uint8Array(KEY_WORDS.buffer), new Uint8Array(VALUE_WORDS.buffer)];
 
 export interface HostTerms {
   readonly program: AccountId;
+  readonly programBytes: Uint8Array;
   readonly code: Prepared;
   /** Undefined in a timer, where the program pays for itself. */
   readonly caller: AccountId | undefined;
@@ -42,8 +47,15 @@ export class LedgerHost implements Host {
     return this.#context.verifyEd25519(publicKey, message, signature);
   }
 
+  /** In word form, since a key in hex would cost more than the price of the call. */
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#context.tables.cells.get(this.#cellKey(key))?.value;
+    const { cells } = this.#context.tables;
+    KEY_BYTES.set(this.#terms.programBytes, CELL.key.offsets.program);
+    KEY_BYTES.set(key, CELL.key.offsets.key);
+    const slot = cells.find(KEY_WORDS, 0);
+    if (slot === 0) return undefined;
+    cells.readValue(slot, VALUE_WORDS, 0);
+    return CELL.value.fields.value.decode(VALUE_BYTES, CELL.value.offsets.value);
   }
 
   put(key: Uint8Array, value: Uint8Array, charge: Charge): void {

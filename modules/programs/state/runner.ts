@@ -97,9 +97,9 @@ export class Runner {
 
   #run(code: Prepared, call: Call, caller: AccountId | undefined, report: Report): "ok" | "trapped" | "depositAbove" {
     const { program, method, input, fuel, asset, amount, depositMax } = call;
-    const host = new LedgerHost(this.#context, this.#topics, { program, code, caller, depositMax });
-    const payment = amount === 0n ? NO_PAYMENT : { asset, amount };
     const parties = { caller: fromHex(caller ?? program), self: fromHex(program) };
+    const host = new LedgerHost(this.#context, this.#topics, { program, programBytes: parties.self, code, caller, depositMax });
+    const payment = amount === 0n ? NO_PAYMENT : { asset, amount };
     report.fuelUsed = fuel;
     const outcome = this.#halting(() =>
       run({ program: code, method, input, fuel, ...parties, payment, nowMs: this.#context.block.timeMs, host }),

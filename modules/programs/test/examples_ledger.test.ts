@@ -4,6 +4,7 @@ import t from "tap";
 import { programIdOf } from "../../../crypto/program_ids.ts";
 import { parseUnits } from "../../../types/assets/units.ts";
 import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
+import { BUCKET_FUEL } from "../../../types/programs/limits.ts";
 import { BTC, COIN, idOf, order, USD } from "../../margin/test/margin_world.ts";
 import { descriptionOf } from "../description.ts";
 import { exampleCode } from "../examples/index.ts";
@@ -44,6 +45,14 @@ t.test("vault: a deposit comes back, with the deposit for its cell", async (t) =
   t.same([view("sharesOf", { owner: idOf("bob") }).worth, world.entries("cells").length], ["12.5 COIN", 2]);
   t.equal(send("carol", "withdraw", shares), "trapped");
   t.same([send("bob", "withdraw", shares), world.entries("cells").length], [{ paid: "12.5 COIN" }, 1]);
+});
+
+t.test("VM7, VM8: a new cell costs 16,000 fuel more, and 1,000 first deposits a second fit the bucket", async (t) => {
+  const { world } = deploy("vault", () => ({ asset: "COIN" }));
+  const deposit = (sender) => eventsOf(world.must([sender, callOf("vault", { method: "deposit", asset: COIN, amount: 5n })])).at(-1);
+  const [, first, second] = ["alice", "bob", "bob"].map((sender) => deposit(sender).fuelUsed);
+  t.equal(first - second, 16_000);
+  t.ok(1_000 * first < BUCKET_FUEL.calls);
 });
 
 t.test("escrow: the arbiter releases it, or else the timer refunds it", async (t) => {

@@ -153,7 +153,7 @@ t.test("VM8, VM12: cells cost their writer a deposit within its limit, which com
   world.play("carol", [steps.put(1, 0), steps.put(1, 0)], { depositMax: 0n });
   t.same([world.balanceOf("bob") - own, locked - held(), locked - before > 140n], [70n, 70n, true]);
   t.equal(world.programs.tables.instances.get({ program: ID }).cells, 1);
-  const events = (count) => world.send("bob", scripted(new Array(count).fill(steps.emit(new Uint8Array(0)))));
+  const events = (count) => world.send("bob", scripted(new Array(count).fill(steps.emit(new Uint8Array(0))), { fuel: 500_000 }));
   t.same([events(16), events(17)], ["ok", "trapped"]);
 });
 

@@ -144,7 +144,7 @@ t.test("VM3: endless code runs out of fuel, and no host call works on credit", a
   t.equal(openProgram(`${tree}; func leaf; end_func; ${method("call f0")}`).call("go").reason, "outOfFuel");
   let deleted = 0;
   const program = openProgram(`import delete; ${method(call("delete", 0))}`, { delete: () => deleted++ });
-  t.equal(program.call("go", { fuel: program.program.fuelMin + 15 + 2_999 }).reason, "outOfFuel");
+  t.equal(program.call("go", { fuel: program.program.fuelMin + 15 + HOST_IMPORTS.delete.fuel - 1 }).reason, "outOfFuel");
   t.equal(deleted, 0);
 });
 
@@ -173,9 +173,9 @@ t.test("VM5: a call sees nothing of the one before, runs _start first, and canno
   for (const other of ["_start", "sealstone.fuel", "toString"]) t.equal(program.call(other).reason, "noMethod");
 });
 
-t.test("VM5: an instance costs more once it has many imports, exports or entries in its table", async (t) => {
+t.test("VM5: an instance costs more once it has many imports, exports, functions or entries in its table", async (t) => {
   const { fuelMin, codeBytes } = openProgram(`${times(10, "import now")}; table 0 ${"go ".repeat(100)}; ${method("nop")}`).program;
-  t.equal(fuelMin, 12_000 + 10 * 300 + 500 + 100 * 200 + codeBytes);
+  t.equal(fuelMin, 12_000 + 10 * 300 + 500 + 60 + 100 * 200 + codeBytes);
 });
 
 t.test("VM5: the program's faults are traps, and the host's pass through", async (t) => {

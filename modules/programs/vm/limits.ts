@@ -38,4 +38,4 @@ export const FRAME_WEIGHT = 32;
 /** VM4: the most that a frame weighs for the callees that an engine may inline into it. */
 export const INLINING_WEIGHT_MAX = 512;
 /** VM5: the fuel for an instance, besides 1 for each byte of code. */
-export const INSTANCE_FUEL = { least: 20_000, base: 12_000, import: 300, export: 500, tableEntry: 200 } as const;
+export const INSTANCE_FUEL = { least: 20_000, base: 12_000, import: 300, export: 500, function: 60, tableEntry: 200 } as const;

@@ -37,9 +37,9 @@ export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
   }
 }
 
-function instanceFuelOf({ importedFunctions, exports, elements }: ParsedModule): number {
+function instanceFuelOf({ importedFunctions, exports, elements, bodies }: ParsedModule): number {
   const entries = elements.reduce((sum, { items }) => sum + items.length, 0);
   const links =
     INSTANCE_FUEL.import * importedFunctions.length + INSTANCE_FUEL.export * exports.length + INSTANCE_FUEL.tableEntry * entries;
-  return Math.max(INSTANCE_FUEL.least, INSTANCE_FUEL.base + links);
+  return Math.max(INSTANCE_FUEL.least, INSTANCE_FUEL.base + links + INSTANCE_FUEL.function * bodies.length);
 }

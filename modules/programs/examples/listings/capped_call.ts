@@ -188,7 +188,7 @@ func init export local i32 i32 i64 i64 i64 i64
  i64.load; local.get 0; i64.load 8; i64.or; i64.eqz; if; i32.const 2384; call f13; end; i32.const 2448; call f20; i32.const 64; call f16
  call f17; local.tee 0; call caller; local.get 0; call f25; call f30; call f45; local.get 5; call f21; local.get 4; i32.wrap_i64
  call f24; call f29; i32.const 2544; call f20; i32.const 64; call f16; local.get 1; call f25; local.get 2; call f21; local.get 3
- call f21; call f29; call f18; call f42; drop; local.get 5; i32.const 150000; call setTimer; if; i32.const 2752; call f13; end; end_func
+ call f21; call f29; call f18; call f42; drop; local.get 5; i32.const 300000; call setTimer; if; i32.const 2752; call f13; end; end_func
 func describe export local i32
  call f23; i32.const 1388; i32.load; i32.const 1; i32.shr_u; call f16; i32.const 1392; call f37; local.tee 0; i32.load; local.get 0
  i32.load 4; call output; end_func

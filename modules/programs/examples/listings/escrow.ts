@@ -125,7 +125,7 @@ func init export local i32 i64
  i32.const 64; call f14; local.get 0; call f17; call f15; local.get 0; call f17; call f15; call f29; local.get 0; i32.const 8; call f16
  i64.load; local.set 1; call now; local.get 1; i64.ge_u; if; i32.const 1952; call f11; end; call f24; i32.load 4; local.tee 0; i64.load
  local.get 0; i64.load 8; i64.or; i64.eqz; if; i32.const 2032; call f11; end; i32.const 2112; call f13; i32.const 64; call f14; call f18
- local.tee 0; call caller; local.get 0; call f15; call f24; call f31; local.get 1; call f22; call f29; local.get 1; i32.const 100000
+ local.tee 0; call caller; local.get 0; call f15; call f24; call f31; local.get 1; call f22; call f29; local.get 1; i32.const 200000
  call setTimer; if; i32.const 2144; call f11; end; end_func
 func describe export local i32
  call f21; i32.const 1388; i32.load; i32.const 1; i32.shr_u; call f14; i32.const 1392; call f25; local.tee 0; i32.load; local.get 0

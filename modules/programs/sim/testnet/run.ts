@@ -46,7 +46,7 @@ interface Run {
 }
 
 const [VAULT, CLOCK] = ["testnet-vault", "testnet-clock"];
-const [EVERY_MS, TICK_MS, FUEL, TICK_FUEL] = [100, 200, 70_000, 50_000];
+const [EVERY_MS, TICK_MS, FUEL, TICK_FUEL] = [100, 200, 100_000, 60_000];
 /** Nobody donates, so a unit is always worth so many shares. */
 const SHARES_PER_UNIT = 1_000_000n;
 const [DEPOSIT, WITHDRAWAL, CLOCK_FUNDS] = [3n, 2n, "100"];
