@@ -78,7 +78,7 @@ export async function benchPrograms(): Promise<ProgramsBenchReport> {
   const vaultDeposit = measure(world, "vault", exampleCode("vault"), deposit);
   const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [
     name,
-    measure(world, name.toLowerCase(), codeOf(loop), { calls: name === "emptyCall" ? 500 : 20 }),
+    measure(world, name.toLowerCase(), codeOf(loop), { calls: name === "emptyCall" ? 500 : 15 }),
   ]);
   return { vaultDeposit, hostCalls: Object.fromEntries(hostCalls) };
 }

@@ -97,7 +97,7 @@ export function startProgramTraffic(context: TrafficContext): ModuleTraffic {
 export function createCallDrawer(stream: Stream, callers: readonly Pick<Actor, "account">[]): () => Slots {
   const accounts = [...callers.map(({ account }) => account), ...SCRIPTS.map(programIdOf), "7".repeat(64)];
   const asset = (): number => stream.pick([FEE_ASSET, FEE_ASSET, SECOND_ASSET]);
-  const timer = (): Uint8Array => steps.setTimer(stream.between(0, 500) - 100, stream.pick([0, 1, 60_000, 60_000, 10_000_000]));
+  const timer = (): Uint8Array => steps.setTimer(stream.between(0, 500) - 100, stream.pick([0, 1, 120_000, 120_000, 10_000_000]));
   const failure = (): Uint8Array => stream.pick([steps.abort, steps.spin, steps.recurse, steps.stray])();
   const step = (): Uint8Array =>
     stream.pick([
