@@ -38,6 +38,8 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
       reveal: decoded(context, "reveal", (input) => reveal(context, input, useAmounts)),
     },
     withProof: ["withdraw", "order", "deal", "renew", "take"],
+    // HO9: by MK28 an operation with this hook stands alone, so one transaction cannot repeat its multiplications.
+    verify: { close: () => true, share: () => true, reveal: () => true },
     free: { share: (input) => freeSequenceOf(context, input), reveal: (input) => freeSequenceOf(context, input) },
     duties: createDuties(context),
     queries: queriesOf(context),

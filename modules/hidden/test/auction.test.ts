@@ -97,6 +97,14 @@ t.test("HO1, HO2: an owner gets back what it paid in, and a closed account's pro
   t.equal(world.send("alice", ["deposit", world.owner("alice", MARGIN_POOL).deposit("size", 1)]), "wrongKind");
   t.equal(world.send("alice", ["deposit", alice().deposit("cash", 500)]), "ok");
   t.equal(world.send("alice", ["close", alice().close()]), "notEmpty");
+  const twice = (action) => ["alice", [...slotsOfAction(action), ...slotsOfAction(action)]];
+  const empty = new Uint8Array(0);
+  const costly = [
+    ["close", alice().close()],
+    ["share", { request: 1, sharing: 1, proof: new Uint8Array(64), shares: empty }],
+    ["reveal", { request: 1, amounts: empty }],
+  ];
+  t.same(world.run(costly.map(twice)), Array(3).fill("vetoed"), "HO9: what multiplies points stands alone");
   const withdrawal = alice().withdraw("cash", 500);
   t.same([world.send("bob", ["withdraw", withdrawal]), world.send("alice", ["withdraw", withdrawal])], ["noAccount", "ok"]);
   t.equal(world.send("alice", ["close", alice().close()]), "ok");
