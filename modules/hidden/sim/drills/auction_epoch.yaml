@@ -11,7 +11,7 @@ sealing: { perSecond: 1 }
 members:
   seats: 4
   changes:
-    - { type: rotate, validator: 1, to: 4, at: 20s }
+    - { type: rotate, validator: 1, to: 4, at: 15s }
 byzantine:
   - { validator: 3, strategy: corruptedShares }
 modules:
@@ -27,5 +27,5 @@ workload: { clients: 1, perSecond: 1 }
 # With one validator down and one lying, two true shares are too few. So the opening waits for the new validator.
 faults:
   - { type: kill, validator: 1, at: 6s }
-phases: { faultsMs: 30s, settleMsMax: 1m }
+phases: { faultsMs: 20s, settleMsMax: 1m }
 expect: pass
