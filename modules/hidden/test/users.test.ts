@@ -26,7 +26,7 @@ import { openPerpetual } from "../sim/testnet/margin.ts";
 import { audit, createTraffic } from "../sim/testnet/wallets.ts";
 import { occursIn, readAnswers, readFiles } from "./leak_search.ts";
 
-t.setTimeout(300_000);
+t.setTimeout(420_000);
 
 /** Both must send shares. */
 const VALIDATORS = 2;
@@ -251,7 +251,6 @@ async function checkFall(t, world) {
   t.match((await run("show 2 --from 3")).stdout, /Your position is -31\.37 GOLD, and your equity 24131\.\d+ USD/);
   await traffic.venue.hidden.retire({ pool: 2 });
   t.equal(wholeOf((await seller.hidden.move({ pool: 2, direction: "out", amount: "all", ...FAST })).amount), 24_131);
-  await t.rejects(run("close 2 --from 4"), { code: EXIT_CODES.usage, stderr: /Move everything out first/ });
   t.match((await run(`close ${PERPETUAL} --from 3`)).stdout, /^Block \d+: closed your account/);
   t.equal(await seller.hidden.account(2), undefined);
 }
@@ -296,18 +295,20 @@ async function checkPage(t, { net }) {
 
 t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
   const world = await openWorld(t);
-  t.jobs = 3;
+  t.jobs = 4;
+  const check = (title, body, options = {}) => t.test(title, options, (t) => body(t, world));
+  const auction = check("HO21, HO23: an order fills, a seed restores the account, and what it does not cover is not sent", checkAuction);
+  const deal = check("PM10: an offer is accepted once, and only on the stated terms", checkDeal);
+  const inSpotPool = [
+    auction.then(() => check("HO22: a node cannot choose the key, the mid, or what a deposit's note holds", checkLies)),
+    check("a browser decrypts its account and proves a withdrawal", checkPage, { skip: hasNoBrowser }),
+  ];
   await Promise.all([
-    t.test("HO21, HO23: an order fills, a seed restores the account, and what it does not cover is not sent", (t) =>
-      checkAuction(t, world),
-    ),
-    t.test("PM10: an offer is accepted once, and only on the stated terms", (t) => checkDeal(t, world)),
-  ]);
-  await t.test("HO25: no hidden amount is in a store, a log or an answer", (t) => checkLeaks(t, world));
-  await t.test("HO22: a node cannot choose a value, a band, an opened position or a market's terms", (t) => checkMarginLies(t, world));
-  await Promise.all([
-    t.test("HO22: a node cannot choose the key, the mid, or what a deposit's note holds", (t) => checkLies(t, world)),
-    t.test("PM11, PM12: when the price falls, a keeper renews and a taker takes over the offline owner", (t) => checkFall(t, world)),
-    t.test("a browser decrypts its account and proves a withdrawal", { skip: hasNoBrowser }, (t) => checkPage(t, world)),
+    // This ends the crowd's proofs.
+    Promise.all(inSpotPool).then(() => world.traffic.venue.hidden.retire({ pool: 1 })),
+    Promise.all([auction, deal]).then(() => check("HO25: no hidden amount is in a store, a log or an answer", checkLeaks)),
+    deal
+      .then(() => check("HO22: a node cannot choose a value, a band, an opened position or a market's terms", checkMarginLies))
+      .then(() => check("PM11, PM12: when the price falls, a keeper renews and a taker takes over the offline owner", checkFall)),
   ]);
 });

@@ -35,13 +35,13 @@ function band(size, cash, change = { size: 0n, cash: 0n }) {
 }
 
 /** Buys at level 2, where a lot costs 102, and sells at level 5. A lot has 10 grains. */
-function order({ size = 10_230n, cash = 104_346n, buy = 1023n, sell = 1023n, damage = (bytes) => bytes }) {
+function order({ size = 10_230n, cash = 104_346n, buy = 1023n, sell = 1023n, damage = (bytes) => bytes, prover = {} }) {
   const { held, account } = accountOf(size, cash);
   const lots = Array.from({ length: 16 }, (_, level) => openingOf(level === 2 ? buy : level === 13 ? sell : 0n, `lots ${level}`));
   const ciphertexts = damage(concatBytes(lots.map((opening) => encrypt(key, opening))));
   const buyCosts = Array.from({ length: 8 }, (_, level) => BigInt(100 + level));
   const statement = { type: "order", scope, account, auction: 4, buyCosts, lotSize: 10n, ciphertexts };
-  return [statement, proveOrder(statement, { held, lots, randomness })];
+  return [statement, proveOrder(statement, { held, lots, randomness, ...prover })];
 }
 
 /** The first buys 10 lots at 100, so each side needs 100 of its own. */
@@ -98,10 +98,10 @@ t.test("HO20: statements that are barely false fail", async (t) => {
 });
 
 t.test("HO20: a prover cannot use a U or a second point of another r, even if two errors cancel", async (t) => {
-  for (const offset of [32, 64]) {
-    const damage = (bytes) => withChanged(withChanged(bytes, offset, 1n), 96 + offset, -1n);
-    t.notOk(verifyStatement(...order({ damage })));
-  }
+  // The range proof sees only C, so it is left out.
+  const verdictOf = (damage) => verifyStatement(...order({ damage, prover: { rangeProver: () => new Uint8Array(0) } }), () => true);
+  const cancelling = (offset) => (bytes) => withChanged(withChanged(bytes, offset, 1n), 96 + offset, -1n);
+  t.same([undefined, cancelling(32), cancelling(64)].map(verdictOf), [true, false, false]);
 });
 
 function withChanged(bytes, start, amount) {
