@@ -28,14 +28,16 @@ export function Own({ node, market, stored, testnetId }: OwnProps) {
   const member = stored.members.find(({ owner }) => owner === who?.account);
   const [read, setRead] = useState<HiddenDone | undefined>(undefined);
   const perform = (seed: string, act: HiddenAct): Promise<HiddenDone> => ask(node, { seed, pool: stored.pool, act });
+  // Also after an operation, since the read that its new version starts may end before that version is certified.
   useEffect(() => {
+    if (activity.isBusy) return undefined;
     let isWanted = true;
     if (who === undefined || member === undefined) setRead(undefined);
     else void perform(who.seed, { name: "read" }).then((done) => isWanted && setRead(done));
     return () => {
       isWanted = false;
     };
-  }, [who?.account, member?.version, member?.status, Math.round(1_000 * Math.log(1 + stored.value))]);
+  }, [who?.account, member?.version, member?.status, activity.isBusy, Math.round(1_000 * Math.log(1 + stored.value))]);
   const borrow = async (id: string): Promise<Done> => {
     const lent = await borrowTrader(id);
     if (typeof lent !== "string") trader.set(lent);

@@ -288,6 +288,8 @@ async function checkPage(t, { net }) {
   await page.getByText("Moved 50 USD in.").waitFor();
   await page.getByLabel("Public amount (USD)").fill("8");
   await page.getByRole("button", { name: "Move out" }).first().click();
+  // Without WebAssembly the proof takes seconds, and many times that on a busy machine.
+  await page.getByText("Moved 8 USD out.").waitFor({ timeout: 4 * WAIT_MS_MAX });
   await page.getByRole("region", { name: "Your hidden account" }).getByText("42.00").waitFor();
   await checkLayout(t, page);
   t.same(errors, []);
@@ -301,7 +303,7 @@ t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "run
   const deal = check("PM10: an offer is accepted once, and only on the stated terms", checkDeal);
   const inSpotPool = [
     auction.then(() => check("HO22: a node cannot choose the key, the mid, or what a deposit's note holds", checkLies)),
-    check("a browser decrypts its account and proves a withdrawal", checkPage, { skip: hasNoBrowser }),
+    auction.then(() => check("a browser decrypts its account and proves a withdrawal", checkPage, { skip: hasNoBrowser })),
   ];
   await Promise.all([
     // This ends the crowd's proofs.
