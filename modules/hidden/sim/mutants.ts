@@ -84,7 +84,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     class: "hidden",
-    scenario: "hidden_state_sync",
+    scenario: "hidden_plain_blocks",
     file: "engine/replica/sealing/duty_flow.ts",
     name: "shares-before-finality",
     rule: "MK42",
